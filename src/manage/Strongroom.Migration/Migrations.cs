@@ -14,8 +14,14 @@ public static class Migrations
     private const int MaxSeedSize = 4 << 20;
 
     /// <summary>Imports the private keys and certificates of files into the HSM.</summary>
-    /// <param name="askPassphrase">Gets the path of an encrypted file, and returns its passphrase in UTF-8. The result is cleared.</param>
-    public static async Task FromFilesAsync(IEnumerable<string> paths, Func<string, byte[]> askPassphrase, OwnToken strongroom, MigrationReport report)
+    /// <param name="askPassphrase">Gets the path of an encrypted file, and returns the forms of its passphrase in UTF-8. The result is cleared.</param>
+    public static async Task FromFilesAsync(
+        IEnumerable<string> paths,
+        FileLabels labels,
+        Func<string, byte[][]> askPassphrase,
+        OwnToken strongroom,
+        MigrationReport report
+    )
     {
         using var contents = new KeyFileReader(askPassphrase, skipped => report.Add(skipped.Kind, skipped.Name, ResultOf(skipped)));
         foreach (var path in paths)
@@ -26,7 +32,7 @@ public static class Migrations
 
         await strongroom.UseAsync(token =>
         {
-            new FileMigration(token, report).Run(contents);
+            new FileMigration(token, labels, report).Run(contents);
             return Task.CompletedTask;
         });
     }

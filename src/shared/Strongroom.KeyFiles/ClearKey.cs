@@ -10,6 +10,9 @@ public sealed class ClearKey(ulong keyClass, ulong type, byte[] bytes) : IDispos
     /// <summary>The CKK_ number.</summary>
     public ulong Type { get; } = type;
 
+    /// <summary>What the user must know about the import, such as the parts of the file that are left out.</summary>
+    public string[] Notes { get; init; } = [];
+
     public ReadOnlySpan<byte> Bytes => bytes;
 
     public void Dispose() => CryptographicOperations.ZeroMemory(bytes);

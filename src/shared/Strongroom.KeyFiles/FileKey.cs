@@ -1,5 +1,5 @@
-using System.Formats.Asn1;
-using System.Security.Cryptography.Pkcs;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Org.BouncyCastle.Math.EC.Rfc7748;
 using Org.BouncyCastle.Math.EC.Rfc8032;
 using Strongroom.Pkcs11;
@@ -12,7 +12,25 @@ namespace Strongroom.KeyFiles;
 /// <param name="PublicKey">The SubjectPublicKeyInfo.</param>
 public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[] PublicKey) : IDisposable
 {
+    public const string PssNote = "the file limits the key to RSA-PSS, but the HSM also signs with other paddings";
+
+    internal const int MaxRsaBits = 8192;
     private const int Size25519 = 32;
+
+    /// <summary>The HSM's curves, with the size of their secrets.</summary>
+    internal static readonly Dictionary<string, int> Curves = new()
+    {
+        ["1.3.132.0.33"] = 28,
+        ["1.2.840.10045.3.1.7"] = 32,
+        ["1.3.132.0.34"] = 48,
+        ["1.3.132.0.35"] = 66,
+        ["1.3.132.0.10"] = 32,
+    };
+
+    /// <summary>Why no HSM takes this key. Null if its size and curve are supported.</summary>
+    public string? Obstacle { get; private init; }
+
+    public bool IsForPss { get; init; }
 
     public string Kind =>
         Type switch
@@ -24,7 +42,21 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         };
 
     internal static FileKey Of(string label, AsymmetricAlgorithm key) =>
-        new(label, key is RSA ? Ckk.Rsa : Ckk.Ec, key.ExportPkcs8PrivateKey(), key.ExportSubjectPublicKeyInfo());
+        new(label, key is RSA ? Ckk.Rsa : Ckk.Ec, key.ExportPkcs8PrivateKey(), key.ExportSubjectPublicKeyInfo())
+        {
+            Obstacle = key switch
+            {
+                RSA { KeySize: var bits } when bits != MaxRsaBits && (bits is < 2048 or > 4096 || bits % 256 != 0) =>
+                    $"the RSA key has {bits} bits; the HSM takes 2048 to 4096 bits in steps of 256, and 8192. Generate a new key",
+                ECAlgorithm ec when ec.ExportParameters(includePrivateParameters: false).Curve.Oid.Value is { } oid && !Curves.ContainsKey(oid) => OtherCurve(
+                    oid
+                ),
+                _ => null,
+            },
+        };
+
+    internal static string OtherCurve(string? oid) =>
+        $"the EC key is on {(oid is null ? "a curve without a name" : KeyFileException.NameOf(oid))}; the HSM takes P-224, P-256, P-384, P-521 and secp256k1. Generate a new key";
 
     /// <summary>Encodes the 32 bytes of an Ed25519 or X25519 key as RFC 8410 describes. .NET has no classes for these keys.</summary>
     internal static FileKey Of25519(string label, bool isEdwards, ReadOnlySpan<byte> secret)
@@ -48,7 +80,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         return new(
             label,
             isEdwards ? Ckk.EcEdwards : Ckk.EcMontgomery,
-            Pkcs8.Encode(isEdwards ? Pkcs8.Ed25519 : Pkcs8.X25519, [], secret),
+            Pkcs8.Encode25519(isEdwards ? Pkcs8.Ed25519 : Pkcs8.X25519, secret),
             [0x30, 42, .. algorithm, 3, 33, 0, .. point]
         );
     }
@@ -56,63 +88,42 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
     /// <summary>Reads unencrypted PKCS#8. Returns null if the key is damaged or of another type.</summary>
     public static FileKey? FromPkcs8(string label, ReadOnlyMemory<byte> pkcs8)
     {
-        return Try(() => Import(RSA.Create())) ?? Try(() => Import(ECDsa.Create())) ?? Try(Find25519);
-
-        FileKey Import(AsymmetricAlgorithm key)
-        {
-            using (key)
-            {
-                key.ImportPkcs8PrivateKey(pkcs8.Span, out _);
-                return Of(label, key);
-            }
-        }
-
-        FileKey? Find25519() =>
-            Pkcs8PrivateKeyInfo.Decode(pkcs8, out _, skipCopy: true)
-                is { AlgorithmId.Value: (Pkcs8.Ed25519 or Pkcs8.X25519) and var oid, PrivateKeyBytes.Span: [4, Size25519, .. var secret] }
-                ? Of25519(label, oid == Pkcs8.Ed25519, secret)
-                : null;
-    }
-
-    /// <summary>Reads the unencrypted RSA or EC key of a PEM text.</summary>
-    /// <exception cref="CryptographicException">The text does not contain exactly one such key.</exception>
-    public static FileKey FromPem(string text, bool isRsa)
-    {
-        using var pem = new PemFile(text);
-        var blocks = pem.Blocks.FindAll(block => block.Label == "PRIVATE KEY" || block.Label == (isRsa ? "RSA PRIVATE KEY" : "EC PRIVATE KEY"));
-        var key = blocks is [var only] ? FromDer("", only.Der, () => []) : null;
-        if (key?.Type == (isRsa ? Ckk.Rsa : Ckk.Ec))
-        {
-            return key;
-        }
-
-        key?.Dispose();
-        throw new CryptographicException("it does not contain exactly one private key of this type");
-    }
-
-    public void Dispose() => CryptographicOperations.ZeroMemory(PrivateKey);
-
-    public override string ToString() => Label;
-
-    /// <summary>Reads a private key in any format of DER. Returns null if the passphrase is wrong, or if the key is damaged or of another type.</summary>
-    internal static FileKey? FromDer(string label, ReadOnlyMemory<byte> der, Func<char[]> passphrase)
-    {
-        byte[]? pkcs8 = null;
-        var key = Try(() => FromPkcs8(label, pkcs8 = Pkcs8.FromDer(label, der, encrypted => EncryptedPkcs8.Decrypt(encrypted, passphrase()))));
-        CryptographicOperations.ZeroMemory(pkcs8);
-        return key;
-    }
-
-    private static FileKey? Try(Func<FileKey?> read)
-    {
         try
         {
-            return read();
+            return DerFormats.Of(pkcs8) == DerFormat.Pkcs8 ? PrivateKeyDer.Read(label, pkcs8) : null;
         }
-        catch (Exception other)
-            when (other is CryptographicException or AsnContentException or KeyFileException or ArgumentException or PlatformNotSupportedException)
+        catch (Exception other) when (other is KeyFileException || KeyFileReader.IsDamage(other))
         {
             return null;
         }
     }
+
+    /// <summary>Reads the only private key of a text without a passphrase.</summary>
+    /// <param name="type">The CKK_ number that the key must have.</param>
+    /// <exception cref="CryptographicException">The text does not contain exactly one such key. The message names the cause.</exception>
+    public static FileKey FromText(string text, ulong type)
+    {
+        List<SkippedEntry> skipped = [];
+        using var reader = new KeyFileReader(_ => throw new KeyFileException("it is encrypted"), skipped.Add);
+        reader.Read("", Encoding.UTF8.GetBytes(text));
+        return reader.Keys switch
+        {
+            [var key] when key.Type == type => key with { PrivateKey = [.. key.PrivateKey] },
+            [var key] => throw new CryptographicException($"it is an {key.Kind} key"),
+            [] when skipped is [var first, ..] => throw new CryptographicException(first.Reason),
+            _ => throw new CryptographicException($"it contains {reader.Keys.Count} private keys"),
+        };
+    }
+
+    /// <summary>Returns a certificate's public key in the form of <see cref="PublicKey"/>.</summary>
+    public static byte[] PublicKeyOf(X509Certificate2 certificate) =>
+        (
+            certificate.PublicKey is { Oid.Value: Pkcs8.RsaPss } pss
+                ? new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), pss.EncodedKeyValue)
+                : certificate.PublicKey
+        ).ExportSubjectPublicKeyInfo();
+
+    public void Dispose() => CryptographicOperations.ZeroMemory(PrivateKey);
+
+    public override string ToString() => Label;
 }

@@ -1,19 +1,87 @@
+using System.Numerics;
 using System.Text;
 
 namespace Strongroom.KeyFiles;
 
-/// <summary>A passphrase as characters, because PKCS#12 and JKS derive their keys from UTF-16. Disposing clears it.</summary>
-internal sealed class FilePassphrase : IDisposable
+/// <summary>The passphrase of one file, in each encoding that tools use. Disposing clears it.</summary>
+/// <param name="ask">Returns the Unicode forms of the passphrase, in UTF-8. It is called at most once, and its result is cleared.</param>
+internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
 {
-    /// <param name="utf8">It is cleared.</param>
-    public FilePassphrase(byte[] utf8)
+    // NSS uses 600,000 iterations, and OWASP recommends at most 1,400,000.
+    private const int MaxIterations = 10_000_000,
+        MaxIterationsOfFile = 100_000_000;
+
+    private byte[][]? _forms;
+    private long _iterations;
+
+    // The empty passphrase comes first, so that nobody is asked for a file that has none.
+    private IEnumerable<byte[]> Forms
     {
-        Text = GC.AllocateUninitializedArray<char>(Encoding.UTF8.GetCharCount(utf8), pinned: true);
-        Encoding.UTF8.GetChars(utf8, Text);
-        CryptographicOperations.ZeroMemory(utf8);
+        get
+        {
+            if (_forms is null)
+            {
+                yield return [];
+                _forms = ask();
+            }
+
+            foreach (var form in _forms)
+            {
+                yield return form;
+            }
+        }
     }
 
-    public char[] Text { get; }
+    /// <summary>Returns the first result that is not null.</summary>
+    public T? TryUtf8<T>(Func<byte[], T?> open)
+        where T : class => Forms.Select(open).FirstOrDefault(result => result is not null);
 
-    public void Dispose() => Array.Clear(Text);
+    public T? TryText<T>(Func<char[], T?> open)
+        where T : class => TryUtf8(form => Wiping(Encoding.UTF8.GetChars(form), open));
+
+    /// <summary>
+    /// Tries UTF-16 with two zeros at the end (RFC 7292, B.1). Windows and .NET encode a missing passphrase as no bytes. OpenSSL 1.0 takes each byte of UTF-8
+    /// for a character.
+    /// </summary>
+    public T? TryPkcs12<T>(Func<byte[], T?> open)
+        where T : class
+    {
+        return TryUtf8(form =>
+            As(Encoding.UTF8, form)
+            ?? (
+                form is [] ? open([])
+                : Ascii.IsValid(form) ? null
+                : As(Encoding.Latin1, form)
+            )
+        );
+
+        T? As(Encoding encoding, byte[] form) => Wiping(encoding.GetChars(form), text =>
+            {
+                var encoded = new byte[(2 * text.Length) + 2];
+                Encoding.BigEndianUnicode.GetBytes(text, encoded);
+                return Wiping(encoded, open);
+            });
+    }
+
+    /// <summary>Checks the cost of a key derivation before it runs.</summary>
+    public int Allow(BigInteger iterations) =>
+        iterations < 1 ? throw new CryptographicException("it has no valid number of iterations")
+        : iterations > MaxIterations ? throw KeyFileException.Unsupported($"more than {MaxIterations} iterations")
+        : (_iterations += (long)iterations) > MaxIterationsOfFile ? throw KeyFileException.Unsupported($"more than {MaxIterationsOfFile} iterations in total")
+        : (int)iterations;
+
+    public void Dispose() => Array.ForEach(_forms ?? [], form => CryptographicOperations.ZeroMemory(form));
+
+    /// <summary>Uses a secret, and then clears it.</summary>
+    public static TResult Wiping<T, TResult>(T[] secret, Func<T[], TResult> use)
+    {
+        try
+        {
+            return use(secret);
+        }
+        finally
+        {
+            Array.Clear(secret);
+        }
+    }
 }

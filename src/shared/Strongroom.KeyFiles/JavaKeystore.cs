@@ -5,13 +5,14 @@ using System.Text;
 namespace Strongroom.KeyFiles;
 
 /// <summary>
-/// Reads a keystore of the type JKS, as OpenJDK's classes JavaKeyStore and KeyProtector write it. Bouncy Castle's JksStore returns
+/// Reads a keystore of the type JKS or JCEKS, as OpenJDK's classes JavaKeyStore, JceKeyStore and KeyProtector write it. Bouncy Castle's JksStore returns
 /// private keys only as objects whose memory can't be cleared.
 /// </summary>
 internal sealed class JavaKeystore
 {
     private const int PrivateKeyTag = 1;
     private const int CertificateTag = 2;
+    private const int SecretKeyTag = 3;
     private const int HashSize = SHA1.HashSizeInBytes;
 
     private readonly byte[] _file;
@@ -29,7 +30,13 @@ internal sealed class JavaKeystore
             Take(8); // the date
             if (tag == PrivateKeyTag)
             {
-                Keys.Add((alias, Take(Number())));
+                Entries.Add(new(StoredEntry.PrivateKey, alias, Take(Number())));
+            }
+            else if (tag == SecretKeyTag)
+            {
+                SkipSealedObject();
+                Entries.Add(new(StoredEntry.SecretKey, alias, default));
+                continue;
             }
             else if (tag != CertificateTag)
             {
@@ -39,7 +46,7 @@ internal sealed class JavaKeystore
             for (var chain = tag == PrivateKeyTag ? Number() : 1; chain > 0; chain--)
             {
                 _ = namesTypes ? Text() : null;
-                Certificates.Add(Take(Number()));
+                Entries.Add(new(StoredEntry.Certificate, alias, Take(Number())));
             }
         }
 
@@ -49,22 +56,34 @@ internal sealed class JavaKeystore
         }
     }
 
-    /// <summary>The private keys, each as an EncryptedPrivateKeyInfo.</summary>
-    public List<(string Alias, ReadOnlyMemory<byte> Encrypted)> Keys { get; } = [];
+    public List<StoredEntry> Entries { get; } = [];
 
-    public List<ReadOnlyMemory<byte>> Certificates { get; } = [];
+    public static bool Is(ReadOnlySpan<byte> bytes) => bytes is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..];
 
-    public static bool Is(ReadOnlySpan<byte> bytes) => bytes is [0xFE, 0xED, 0xFE, 0xED, ..];
-
-    /// <summary>Returns a key in PKCS#8, which the caller must clear. Returns null if the key has another passphrase.</summary>
-    /// <exception cref="AsnContentException">The key is damaged.</exception>
-    public static byte[]? Decrypt(ReadOnlyMemory<byte> encrypted, ReadOnlySpan<char> passphrase)
+    /// <summary>Returns the key and the IV of Java's PBEWithMD5AndTripleDES. Each half of the salt gives one half of the result.</summary>
+    public static byte[] DeriveJceksKey(byte[] passphrase, byte[] salt, int iterations)
     {
-        var info = new AsnReader(encrypted, AsnEncodingRules.BER).ReadSequence();
-        info.ReadSequence();
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
+        var derived = new byte[2 * hash.HashLengthInBytes];
+        for (var half = 0; half < 2; half++)
+        {
+            var block = derived.AsSpan(half * hash.HashLengthInBytes, hash.HashLengthInBytes);
+            for (var round = 0; round < iterations; round++)
+            {
+                hash.AppendData(round == 0 ? salt.AsSpan(4 * half, 4) : block);
+                hash.AppendData(passphrase);
+                hash.GetHashAndReset(block);
+            }
+        }
 
+        return derived;
+    }
+
+    /// <summary>Returns a key of JKS in PKCS#8, which the caller must clear. Returns null if the key has another passphrase.</summary>
+    /// <exception cref="AsnContentException">The key is damaged.</exception>
+    public static byte[]? Decrypt(byte[] content, ReadOnlySpan<char> passphrase)
+    {
         // The content is a salt, the masked key and a checksum. Each block of the mask is the hash of the passphrase and the block before it.
-        var content = info.ReadOctetString();
         if (content.Length <= 2 * HashSize)
         {
             throw new AsnContentException("a key is too short");
@@ -102,6 +121,15 @@ internal sealed class JavaKeystore
         CryptographicOperations.ZeroMemory(encoded);
         hash.AppendData(data);
         hash.GetHashAndReset(result);
+    }
+
+    // A serialized Java object has no length. This one ends with the name of its cipher, twice. The second can be a reference of 5 bytes.
+    private void SkipSealedObject()
+    {
+        var cipher = "t\0\u0016PBEWithMD5AndTripleDES"u8;
+        Take(_rest.Span.IndexOf(cipher));
+        Take(cipher.Length);
+        Take(_rest.Span.StartsWith(cipher) ? cipher.Length : 5);
     }
 
     private int Number() => BinaryPrimitives.ReadInt32BigEndian(Take(4).Span);

@@ -28,9 +28,9 @@ public static class Jwk
             return Name(members, "kty") switch
             {
                 "oct" => new ClearKey(Cko.SecretKey, secretType, Need("k")),
-                "RSA" => Pkcs8.Clear(path, Rsa(Need)),
-                "EC" => Pkcs8.Clear(path, Ec(path, Name(members, "crv"), Need)),
-                "OKP" when Name(members, "crv") == "Ed25519" => Pkcs8.Clear(path, Ed25519(Need("d"))),
+                "RSA" => new ClearKey(Cko.PrivateKey, Ckk.Rsa, Rsa(Need)),
+                "EC" => new ClearKey(Cko.PrivateKey, Ckk.Ec, Ec(path, Name(members, "crv"), Need)),
+                "OKP" when Name(members, "crv") == "Ed25519" => new ClearKey(Cko.PrivateKey, Ckk.EcEdwards, Ed25519(Need("d"))),
                 _ => throw new KeyFileException($"{path}: this kty and crv can't be imported. Supported: RSA, EC, OKP with Ed25519, and oct"),
             };
         }
@@ -160,7 +160,7 @@ public static class Jwk
 
     private static byte[] Ed25519(byte[] seed)
     {
-        var pkcs8 = Pkcs8.Encode(Pkcs8.Ed25519, [], seed);
+        var pkcs8 = Pkcs8.Encode25519(Pkcs8.Ed25519, seed);
         CryptographicOperations.ZeroMemory(seed);
         return pkcs8;
     }

@@ -1,4 +1,15 @@
 namespace Strongroom.KeyFiles;
 
-/// <summary>A file contains no usable key. The message names the file and the cause.</summary>
-public sealed class KeyFileException(string message, Exception? inner = null) : Exception(message, inner);
+/// <summary>A file contains no usable key. The message names the cause.</summary>
+public sealed class KeyFileException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    internal const string WrongPassphrase = "the passphrase is wrong";
+
+    /// <summary>Whether only the file's protection is the problem, so that OpenSSL can convert the file.</summary>
+    internal bool IsConvertible { get; init; }
+
+    internal static KeyFileException Unsupported(string protection) =>
+        new($"it is protected with {protection}, which is not supported") { IsConvertible = true };
+
+    internal static string NameOf(string oid) => new Oid(oid, null).FriendlyName ?? oid;
+}

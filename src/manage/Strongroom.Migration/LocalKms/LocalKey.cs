@@ -56,7 +56,7 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
                     : throw new CryptographicException();
             }
 
-            using var key = FileKey.FromPem(pem, isRsa: list == "Rsa" || stated.StartsWith("RSA", StringComparison.Ordinal));
+            using var key = FileKey.FromText(pem, list == "Rsa" || stated.StartsWith("RSA", StringComparison.Ordinal) ? Ckk.Rsa : Ckk.Ec);
             using AsymmetricAlgorithm pair = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
             pair.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
             var spec = pair switch

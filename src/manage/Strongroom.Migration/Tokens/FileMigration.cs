@@ -7,27 +7,43 @@ using static Strongroom.Migration.Pkcs11.Ck.Attribute;
 namespace Strongroom.Migration.Tokens;
 
 /// <summary>Imports keys and certificates. The id of each object is a hash of its public key, so a certificate gets the id of its key.</summary>
-internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
+internal sealed class FileMigration(Pkcs11Token token, FileLabels labels, MigrationReport report)
 {
     private const int IdLength = 20;
     private readonly Lazy<ImportKeyPair> _import = new(() => new ImportKeyPair(token));
 
+    // The labels of the keys that are in the HSM, or that a dry run would have moved. By id.
+    private readonly Dictionary<string, string> _labelOf = [];
+    private readonly HashSet<string> _taken = [];
+
     public void Run(KeyFileReader contents)
     {
-        Dictionary<string, (string Label, bool HasFailed)> keys = [];
+        var ids = contents.Keys.ToLookup(key => Convert.ToHexString(IdOf(key.PublicKey)));
+        if (labels.Only is not null && ids.Count != 1)
+        {
+            throw new RefusalException($"--label needs exactly one private key, and {ids.Count} were read.", "For several keys, use --label-prefix.");
+        }
+
         foreach (var key in contents.Keys)
         {
-            var id = IdOf(key.PublicKey);
-            var result = Try(() => Move(key.Label, id, key));
-            keys.TryAdd(Convert.ToHexString(id), (key.Label, result.Outcome == MoveOutcome.Failed));
-            report.Add($"{key.Kind} private key", key.Label, result);
+            var label = labels.Prefix + (labels.Only ?? key.Label);
+            report.Add(
+                $"{key.Kind} private key",
+                label,
+                key.Obstacle is { } obstacle ? MoveResult.Failed(obstacle) : Try(() => Move(label, IdOf(key.PublicKey), key))
+            );
         }
 
         foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
         {
-            var id = IdOf(certificate.PublicKey.ExportSubjectPublicKeyInfo());
-            var (label, hasFailed) = keys.GetValueOrDefault(Convert.ToHexString(id), (certificate.GetNameInfo(X509NameType.SimpleName, false), false));
-            report.Add("certificate", label, hasFailed ? MoveResult.Stays("its private key was not moved") : Try(() => Move(label, id, certificate)));
+            var id = IdOf(FileKey.PublicKeyOf(certificate));
+            var (key, moved) = (ids[Convert.ToHexString(id)].FirstOrDefault(), _labelOf.GetValueOrDefault(Convert.ToHexString(id)));
+            var label = moved ?? labels.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false));
+            report.Add(
+                "certificate",
+                label,
+                key is not null && moved is null ? MoveResult.Stays("its private key was not moved") : Try(() => Move(label, id, certificate))
+            );
         }
     }
 
@@ -47,15 +63,21 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
 
     private MoveResult Move(string label, byte[] id, FileKey key)
     {
-        var same = token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Id, id));
-        if (same is [] && token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not [])
+        if (_labelOf.TryGetValue(Convert.ToHexString(id), out var earlier))
         {
-            return MoveResult.Failed("another private key has this label; rename the file or that key");
+            return new(MoveOutcome.Present, $"it is the same key as {earlier}, and has that label");
+        }
+
+        var same = token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Id, id));
+        if (same is [] && (_taken.Contains(label) || token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not []))
+        {
+            return MoveResult.Failed("another private key has this label; migrate this file alone, with --label or --label-prefix");
         }
 
         if (same is [] && report.IsDryRun)
         {
-            return new(MoveOutcome.Moved, "");
+            _taken.Add(_labelOf[Convert.ToHexString(id)] = label);
+            return new(MoveOutcome.Moved, key.IsForPss ? FileKey.PssNote : "");
         }
 
         var handle = same is [var found, ..] ? found : Import(label, id, key);
@@ -69,9 +91,13 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
             PublicHalf.Ensure(token, handle);
         }
 
+        var stored = _labelOf[Convert.ToHexString(id)] = same is []
+            ? label
+            : System.Text.Encoding.UTF8.GetString(TokenObject.Read(token, handle).Attributes[Label].AsSpan());
+        var notes = (stored == label ? "" : $"; its label is {stored}") + (key.IsForPss ? $"; {FileKey.PssNote}" : "");
         return new(
             same is [] ? MoveOutcome.Moved : MoveOutcome.Present,
-            $"verified by {(key.Type is Ckk.Rsa or Ckk.Ec ? "a signature" : "its public key")}; id {Convert.ToHexStringLower(id)}"
+            $"verified by {(key.Type is Ckk.Rsa or Ckk.Ec ? "a signature" : "its public key")}{notes}; id {Convert.ToHexStringLower(id)}"
         );
     }
 
@@ -96,7 +122,7 @@ internal sealed class FileMigration(Pkcs11Token token, MigrationReport report)
         var template = ObjectAttributes.Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type).Set(Label, label).Set(Id, id).Allow(Token);
         template = key.Type switch
         {
-            Ckk.Rsa => template.Allow(Sign, Decrypt),
+            Ckk.Rsa => key.IsForPss ? template.Allow(Sign) : template.Allow(Sign, Decrypt),
             Ckk.Ec => template.Allow(Sign, Derive),
             Ckk.EcEdwards => template.Allow(Sign),
             _ => template.Allow(Derive),

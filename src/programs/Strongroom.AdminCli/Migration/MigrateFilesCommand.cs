@@ -6,27 +6,32 @@ namespace Strongroom.AdminCli.Migration;
 /// <summary><c>strongroom migrate files</c>.</summary>
 internal static class MigrateFilesCommand
 {
-    private static readonly Argument<string[]> Paths = new("FILE") { Description = "PEM, PKCS#12, JKS or OpenPGP files", Arity = ArgumentArity.OneOrMore };
+    private static readonly Argument<string[]> Paths = new("FILE") { Description = "files with keys or certificates", Arity = ArgumentArity.OneOrMore };
     private static readonly Option<string?> PassphraseFile = new("--passphrase-file")
     {
         Description = "file whose first line opens encrypted files; without it, the command asks or reads a pipe",
         HelpName = "FILE",
     };
+    private static readonly Option<string?> Label = new("--label") { Description = "the label, if the files contain one private key", HelpName = "LABEL" };
+    private static readonly Option<string?> Prefix = new("--label-prefix") { Description = "text to put before every label", HelpName = "TEXT" };
 
     public static Command Create()
     {
         var command = MigrateCommand.Source(
             "files",
-            "Import private keys with their certificates and chains from PEM, PKCS#12, JKS and OpenPGP files.",
+            "Import private keys with their certificates and chains from PEM, DER, PKCS#12, Java, SSH and OpenPGP files.",
             "strongroom migrate files web.key web.pem signer.p12",
             (parsed, report, _) =>
                 Migrations.FromFilesAsync(
                     parsed.GetValue(Paths)!,
-                    path => SecretInput.Read(parsed.GetValue(PassphraseFile), $"Passphrase of {path}"),
+                    new(parsed.GetValue(Label), parsed.GetValue(Prefix) ?? ""),
+                    path => SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), $"Passphrase of {path}"),
                     new OwnToken(Environment.GetEnvironmentVariable),
                     report
                 ),
-            PassphraseFile
+            PassphraseFile,
+            Label,
+            Prefix
         );
         command.Add(Paths);
         return command;

@@ -50,11 +50,11 @@ internal static class ImportKeyCommands
         yield return Define(
             shell,
             "pkcs8",
-            "Import a private key from PKCS#8, PEM or DER, also encrypted. Example: key import pkcs8 --path key.pem --label web --attributes sign=true",
+            "Import a private key from PEM, DER, OpenSSH or PuTTY, also encrypted. Example: key import pkcs8 --path key.pem --label web --attributes sign=true",
             Pkcs8Key,
             [.. common, Passphrase]
         );
-        yield return Define(shell, "pkcs12", "Import the private key of a PKCS#12 file", Pkcs12Key, [.. common, Passphrase]);
+        yield return Define(shell, "pkcs12", "Import the private key of a PKCS#12 file or a Java keystore", Pkcs12Key, [.. common, Passphrase]);
         yield return Define(shell, "jwk", "Import a private or secret JSON Web Key", JwkKey, [.. common, OctClass]);
         yield return Define(
             shell,
@@ -73,10 +73,10 @@ internal static class ImportKeyCommands
         shell.Define(name, description, call => RunAsync(call, read), options);
 
     private static ClearKey Pkcs8Key(Call call, string path, byte[] file) =>
-        Pkcs8.Read(path, file, () => PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
+        PrivateKeyChoice.Read(path, file, mustBeOnly: false, () => PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
 
     private static ClearKey Pkcs12Key(Call call, string path, byte[] file) =>
-        Pkcs12.Read(path, file, PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
+        PrivateKeyChoice.Read(path, file, mustBeOnly: true, () => PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
 
     private static ClearKey JwkKey(Call call, string path, byte[] file) => Jwk.Read(path, file, SecretClasses[call.Need(OctClass)].Number);
 
@@ -107,6 +107,11 @@ internal static class ImportKeyCommands
         if (publicTemplate is not null)
         {
             answer["public_key"] = await PublicHalfAsync(session, handle, publicTemplate, call.Get(PublicAttributes) ?? [], call.Cancel);
+        }
+
+        if (key.Notes is not [])
+        {
+            answer["notes"] = new JsonArray([.. key.Notes.Select(note => JsonValue.Create(note))]);
         }
 
         answer["message"] = "Successfully imported key";

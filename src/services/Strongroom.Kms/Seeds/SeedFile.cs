@@ -5,6 +5,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Signatures;
 using Strongroom.Files;
 using Strongroom.KeyFiles;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Kms.Seeds;
 
@@ -116,11 +117,15 @@ public sealed record SeedKey(
 
         try
         {
-            return FileKey.FromPem(PrivateKey!, isRsa: Spec.StartsWith("RSA_", StringComparison.Ordinal)).PrivateKey;
+            var type =
+                Spec.StartsWith("RSA_", StringComparison.Ordinal) ? Ckk.Rsa
+                : Spec == "ECC_NIST_EDWARDS25519" ? Ckk.EcEdwards
+                : Ckk.Ec;
+            return FileKey.FromText(PrivateKey!, type).PrivateKey;
         }
         catch (Exception wrong) when (wrong is ArgumentException or CryptographicException)
         {
-            throw new FormatException($"{Id}: \"private_key\" is not a private key in PEM of the spec {Spec}.", wrong);
+            throw new FormatException($"{Id}: \"private_key\" is not a private key in PEM of the spec {Spec}: {wrong.Message.TrimEnd('.')}.", wrong);
         }
     }
 }

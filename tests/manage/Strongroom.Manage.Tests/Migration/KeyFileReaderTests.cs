@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.KeyFiles;
 
@@ -34,10 +36,10 @@ public sealed class KeyFileReaderTests
         Assert.Equal(original, OpenSsl("pkey -inform DER", key.PrivateKey));
         Assert.All(passphrases.Append(file), secret => Assert.Equal(new byte[secret.Length], secret));
 
-        byte[] Ask(string path)
+        byte[][] Ask(string path)
         {
             passphrases.Add("secret"u8.ToArray());
-            return passphrases[^1];
+            return [passphrases[^1]];
         }
     }
 
@@ -48,12 +50,83 @@ public sealed class KeyFileReaderTests
     public void Read_reports_a_file_that_it_cannot_use(string conversion, string reason)
     {
         List<SkippedEntry> skipped = [];
-        using var reader = new KeyFileReader(_ => Encoding.UTF8.GetBytes("wrong"), skipped.Add);
+        using var reader = new KeyFileReader(_ => [Encoding.UTF8.GetBytes("wrong")], skipped.Add);
 
         reader.Read("web.key", OpenSsl(conversion, OpenSsl($"genpkey {Ec}", [])));
 
         Assert.Empty(reader.Keys);
         Assert.Contains(reason, Assert.Single(skipped).Reason, StringComparison.Ordinal);
+    }
+
+    // The third password is how OpenSSL 1.0 has encoded the typed one.
+    [Theory]
+    [InlineData(null, "not asked", Pkcs12ExportPbeParameters.Pkcs12TripleDesSha1)]
+    [InlineData(null, "not asked", Pkcs12ExportPbeParameters.Pbes2Aes256Sha256)]
+    [InlineData("Gr\u00C3\u00BCn", "Grün", Pkcs12ExportPbeParameters.Pkcs12TripleDesSha1)]
+    [InlineData("Grün", "Grün", Pkcs12ExportPbeParameters.Pbes2Aes256Sha256)]
+    public void Read_opens_the_PKCS12_files_of_dotnet(string? password, string typed, Pkcs12ExportPbeParameters encryption)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.UnixEpoch
+        );
+        using var reader = new KeyFileReader(_ => [Encoding.UTF8.GetBytes(typed)], skipped => Assert.Fail(skipped.Reason));
+
+        reader.Read("a.pfx", certificate.ExportPkcs12(encryption, password));
+        reader.Read("a.cer", certificate.RawData);
+        reader.Read("a.p7b", new X509Certificate2Collection(certificate).Export(X509ContentType.Pkcs7)!);
+
+        Assert.Equal(key.ExportSubjectPublicKeyInfo(), Assert.Single(reader.Keys).PublicKey);
+        Assert.Equal([certificate, certificate, certificate], reader.Certificates);
+    }
+
+    // Written by OpenSSL 3.5 with -pbmac1_pbkdf2, which Debian 12's lacks.
+    [Theory]
+    [InlineData("secret", 1)]
+    [InlineData("wrong", 0)]
+    public void Read_checks_PBMAC1(string typed, int keys)
+    {
+        var file =
+            """
+            MIIBaQIBAzCB5AYJKoZIhvcNAQcBoIHWBIHTMIHQMIHNBgkqhkiG9w0BBwGggb8EgbwwgbkwgbYGCyqGSIb3DQEMCgECoIGmMIGjMF8GCSqGSIb3DQEFDTBSMDEGCSqGSIb3DQEFDDAk
+            BBADjO3LcA3DNk5o5U0Xhe3GAgIIADAMBggqhkiG9w0CCQUAMB0GCWCGSAFlAwQBKgQQ8MreJ9hypNbJlSwKP3qoSwRAOfQL0hfQ/GRAo4fKVRaAKbxKIT26lybnylDa4jow26YXc/pD
+            oomtVwaJW3lEVZ/rEJWR390n8zjGPcuHtqPY2DB9MG0wSQYJKoZIhvcNAQUOMDwwLAYJKoZIhvcNAQUMMB8ECHCQ9UsqUuwqAgIIAAIBIDAMBggqhkiG9w0CCQUAMAwGCCqGSIb3DQIJ
+            BQAEIC8Z89ibYKpdeC/6mJQouVpumqjpr5bgWWT92wGHfgcvBAhwkPVLKlLsKgICCAA=
+            """u8;
+        using var reader = new KeyFileReader(_ => [Encoding.UTF8.GetBytes(typed)], skipped => Assert.Equal("file", skipped.Kind));
+        reader.Read("a.p12", file.ToArray());
+        Assert.Equal(keys, reader.Keys.Count);
+    }
+
+    [Fact]
+    public void Read_refuses_too_many_iterations_before_it_asks()
+    {
+        // PBE-SHA1-3DES with 2^31 - 1 iterations.
+        var file = Convert.FromHexString(
+            "3023 3017 060A2A864886F70D010C0103 3009 040100 02047FFFFFFF 04080000000000000000".Replace(" ", "", StringComparison.Ordinal)
+        );
+        List<SkippedEntry> skipped = [];
+        using var reader = new KeyFileReader(_ => throw new UnreachableException(), skipped.Add);
+        reader.Read("a.key", file);
+        Assert.Contains("iterations", Assert.Single(skipped).Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ec -outform DER")]
+    [InlineData("pkcs8 -topk8 -iter 1 -outform DER -passout pass:secret")]
+    [InlineData("pkcs12 -export -nocerts -nomac -keypbe NONE -name a -passout pass:")]
+    public void Changed_byte_gives_a_report_or_the_original_key(string conversion)
+    {
+        var original = OpenSsl($"genpkey {Ec}", []);
+        var (file, expected) = (OpenSsl(conversion, original), OpenSsl("pkey -pubout -outform DER", original));
+        for (var at = 0; at < file.Length; at++)
+        {
+            List<SkippedEntry> skipped = [];
+            using var reader = new KeyFileReader(_ => ["secret"u8.ToArray()], skipped.Add);
+            reader.Read("a", [.. file[..at], (byte)(file[at] ^ 2), .. file[(at + 1)..]]);
+            Assert.True(reader.Keys is [var key] ? key.PublicKey.SequenceEqual(expected) : skipped is not [], $"byte {at}");
+        }
     }
 
     private static byte[] OpenSsl(string command, byte[] input)

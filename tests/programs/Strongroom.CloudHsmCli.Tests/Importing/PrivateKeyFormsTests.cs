@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.CloudHsmCli.Importing;
 using Strongroom.KeyFiles;
 
 namespace Strongroom.CloudHsmCli.Tests.Importing;
@@ -8,6 +9,8 @@ namespace Strongroom.CloudHsmCli.Tests.Importing;
 /// <summary>key import pkcs8 reads every file that `openssl pkey -in FILE` reads, whichever editor saved it.</summary>
 public sealed class PrivateKeyFormsTests : IDisposable
 {
+    private static readonly RSAParameters RsaKey = GenerateRsaKey();
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("sr-forms-");
 
     private string Made => Path.Combine(_folder.FullName, "made");
@@ -27,13 +30,29 @@ public sealed class PrivateKeyFormsTests : IDisposable
     [InlineData("pkcs8 -topk8 -passout pass:secret1")]
     [InlineData("pkcs8 -topk8 -v1 PBE-SHA1-3DES -passout pass:secret1")]
     [InlineData("pkcs8 -topk8 -v1 PBE-SHA1-3DES -passout pass:secret1 -outform DER")]
+    [InlineData("pkcs8 -topk8 -scrypt -scrypt_N 16 -passout pass:secret1")]
+    [InlineData("rsa -traditional -camellia256 -passout pass:secret1")]
+    [InlineData("rsa -traditional -provider default -provider legacy -des -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -v2 des3 -v2prf hmacWithSHA224 -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -provider default -provider legacy -v2 rc2-40-cbc -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -provider default -provider legacy -v1 PBE-MD5-DES -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -provider default -provider legacy -v1 PBE-SHA1-RC2-64 -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -provider default -provider legacy -v1 PBE-SHA1-RC4-128 -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -provider default -provider legacy -v1 PBE-SHA1-RC4-40 -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -provider default -provider legacy -v1 PBE-SHA1-2DES -passout pass:secret1")]
+    [InlineData("pkcs8 -topk8 -provider default -provider legacy -v1 PBE-SHA1-RC2-40 -passout pass:secret1")]
+    [InlineData("pkcs12 -export -nocerts -nomac -passout pass:secret1")]
+    [InlineData("pkcs12 -export -nocerts -macalg sha512 -passout pass:secret1")]
+    [InlineData("pkcs12 -export -nocerts -macalg md5 -nomaciter -passout pass:secret1")]
+    [InlineData("ec -param_enc explicit")]
+    [InlineData("ec -no_public")]
     [InlineData("ec -outform DER")]
     [InlineData("ec -conv_form compressed")]
     [InlineData("ec -conv_form compressed -aes256 -passout pass:secret1")]
     public void Every_form_that_OpenSSL_writes_is_read(string command, string? encoding = null)
     {
         var isEc = command.StartsWith("ec", StringComparison.Ordinal);
-        using var rsa = RSA.Create(1024);
+        using var rsa = RSA.Create(RsaKey);
         using var ec = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         Make(command, isEc ? ec : rsa);
         if (encoding is not null)
@@ -76,14 +95,16 @@ public sealed class PrivateKeyFormsTests : IDisposable
     }
 
     [Theory]
-    [InlineData("pkcs8 -topk8 -scrypt -passout pass:secret1", "scrypt")]
-    [InlineData("rsa -traditional -camellia256 -passout pass:secret1", "CAMELLIA-256-CBC")]
+    [InlineData("pkcs8 -topk8 -v2 aes-256-ofb -passout pass:secret1", "aes-256-ofb")]
+    [InlineData("rsa -traditional -aria256 -passout pass:secret1", "ARIA-256-CBC")]
+    [InlineData("rsa -outform PVK -pvk-none", "PVK")]
+    [InlineData("rsa -outform MSBLOB", "PRIVATEKEYBLOB")]
     public void Unsupported_encryption_is_refused_with_the_command_that_converts_it(string command, string cause)
     {
-        using var rsa = RSA.Create(1024);
+        using var rsa = RSA.Create(RsaKey);
         Make(command, rsa);
         var refused = Assert.Throws<KeyFileException>(() => Read("secret1")).Message;
-        Assert.Contains(cause, refused, StringComparison.Ordinal);
+        Assert.Contains(cause, refused, StringComparison.OrdinalIgnoreCase);
 
         var conversion = refused[(refused.IndexOf("openssl ", StringComparison.Ordinal) + "openssl ".Length)..];
         OpenSsl(conversion.Replace("NEW.pem", Made + ".new", StringComparison.Ordinal) + " -passin pass:secret1 -passout pass:secret1");
@@ -92,7 +113,26 @@ public sealed class PrivateKeyFormsTests : IDisposable
         Assert.True(key.Bytes.IndexOf(rsa.ExportRSAPrivateKey()) > 0);
     }
 
-    private ClearKey Read(string password) => Pkcs8.Read(Made, File.ReadAllBytes(Made), () => Encoding.UTF8.GetBytes(password));
+    [Theory]
+    [InlineData("genrsa -out FILE 1024", "1024 bits")]
+    [InlineData("genrsa -out FILE -primes 3 1024", "two primes")]
+    [InlineData("ecparam -genkey -name brainpoolP256r1 -out FILE", "brainpoolP256r1")]
+    [InlineData("ecparam -genkey -name brainpoolP256r1 -param_enc explicit -out FILE", "without a name")]
+    [InlineData("dsaparam -genkey -out FILE 1024", "algorithm DSA")]
+    [InlineData("genpkey -algorithm ED448 -aes256 -pass pass:secret1 -out FILE", "algorithm ED448")]
+    public void Refusal_names_the_size_curve_or_algorithm(string command, string cause)
+    {
+        OpenSsl(command.Replace("FILE", Made, StringComparison.Ordinal));
+        Assert.Contains(cause, Assert.Throws<KeyFileException>(() => Read("secret1")).Message, StringComparison.Ordinal);
+    }
+
+    private static RSAParameters GenerateRsaKey()
+    {
+        using var key = RSA.Create(2048);
+        return key.ExportParameters(includePrivateParameters: true);
+    }
+
+    private ClearKey Read(string password) => PrivateKeyChoice.Read(Made, File.ReadAllBytes(Made), mustBeOnly: false, () => Encoding.UTF8.GetBytes(password));
 
     private void Make(string command, AsymmetricAlgorithm key)
     {

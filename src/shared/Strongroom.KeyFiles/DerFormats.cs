@@ -1,0 +1,51 @@
+using System.Formats.Asn1;
+
+namespace Strongroom.KeyFiles;
+
+/// <summary>Recognizes an ASN.1 structure by the types of its fields.</summary>
+internal static class DerFormats
+{
+    private const byte Integer = 2,
+        Bits = 3,
+        Octets = 4,
+        Oid = 6,
+        Sequence = 0x30,
+        Tagged = 0xA0;
+    private const int MaxFields = 10;
+
+    /// <summary>A text can begin with "0" too, but it does not continue like this.</summary>
+    public static bool IsBinary(ReadOnlySpan<byte> file) =>
+        file is [Sequence, >= 0x80, ..] or [Sequence, _, Integer or Oid, ..] or [Sequence, _, Sequence, _, Oid, ..];
+
+    /// <exception cref="AsnContentException">The structure is damaged.</exception>
+    public static DerFormat Of(ReadOnlyMemory<byte> der) =>
+        Tags(der) switch
+        {
+            [Integer, Sequence, Octets, ..] => DerFormat.Pkcs8,
+            [Integer, Sequence] or [Integer, Sequence, Sequence] => DerFormat.Pkcs12,
+            [Integer, Octets, ..] => DerFormat.Sec1,
+            [Integer, Integer, ..] and { Length: >= 9 } => DerFormat.Pkcs1,
+            [Integer, Integer, Integer, Integer, Integer, Integer] => DerFormat.Dsa,
+            [Sequence, Octets] => DerFormat.EncryptedPkcs8,
+            [Sequence, Bits] => DerFormat.PublicKey,
+            [Oid, Tagged] => DerFormat.Pkcs7,
+
+            // Requests and CRLs are signed in the same way.
+            [Sequence, Sequence, Bits] when Tags(Fields(der)[0]) is [Tagged, ..] or [Integer, Sequence, Sequence, Sequence, ..] => DerFormat.Certificate,
+            _ => DerFormat.Other,
+        };
+
+    /// <summary>Returns the first fields of a sequence.</summary>
+    public static List<ReadOnlyMemory<byte>> Fields(ReadOnlyMemory<byte> der)
+    {
+        List<ReadOnlyMemory<byte>> fields = [];
+        for (var reader = new AsnReader(der, AsnEncodingRules.BER).ReadSequence(); reader.HasData && fields.Count < MaxFields; )
+        {
+            fields.Add(reader.ReadEncodedValue());
+        }
+
+        return fields;
+    }
+
+    private static byte[] Tags(ReadOnlyMemory<byte> der) => [.. Fields(der).Select(field => field.Span[0])];
+}

@@ -1,0 +1,232 @@
+using System.Buffers.Text;
+using System.Formats.Asn1;
+using System.Security.Cryptography.Pkcs;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Files;
+
+namespace Strongroom.KeyFiles;
+
+/// <summary>Reads one file. It recognizes each part by its content, and either adds the part to <paramref name="found"/> or reports it.</summary>
+internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileReader found, Action<SkippedEntry> skip)
+{
+    private const string WholeFile = "file";
+
+    private readonly string _label = Path.GetFileNameWithoutExtension(path);
+    private readonly (int Keys, int Certificates) _before = (found.Keys.Count, found.Certificates.Count);
+    private readonly List<(string Name, string What, string? PublicKey)> _others = [];
+    private bool _hasReported;
+
+    // The command that writes the file with OpenSSL's default encryption.
+    private string[] _conversion = ["openssl", "pkcs8", "-topk8", "-provider", "default", "-provider", "legacy", "-in", path, "-out", "NEW.pem"];
+
+    public void Read(byte[] bytes)
+    {
+        var text = SavedText.ToUtf8(bytes);
+        Guard(WholeFile, path, () => ReadAny(bytes, text));
+        CryptographicOperations.ZeroMemory(text);
+        if (!_hasReported && _before == (found.Keys.Count, found.Certificates.Count))
+        {
+            var content = _others is [] ? "in a known format" : $"but only: {string.Join(", ", _others.Select(other => other.What).Distinct().Take(10))}";
+            skip(new(WholeFile, path, $"it contains no private key or certificate {content}"));
+            return;
+        }
+
+        var imported = found.Keys[_before.Keys..].Select(key => (string?)Convert.ToHexString(key.PublicKey)).ToHashSet();
+        foreach (var (name, what, _) in _others.Where(other => !imported.Contains(other.PublicKey)))
+        {
+            skip(new("entry", name, $"its {what} is neither a private key nor a certificate") { IsUnsupported = true });
+        }
+    }
+
+    private void ReadAny(byte[] bytes, byte[] text)
+    {
+        if (JavaKeystore.Is(bytes))
+        {
+            var keystore = new JavaKeystore(bytes);
+            _ = passphrase.TryText(form => keystore.HasPassphrase(form) ? keystore : null)
+                ?? throw new KeyFileException($"{KeyFileException.WrongPassphrase}, or the file was changed");
+            keystore.Entries.ForEach(entry =>
+                ReadEntry(entry, "it has its own passphrase; give it that of the keystore:", "keytool", "-keypasswd", "-keystore", path, "-alias", entry.Alias!)
+            );
+        }
+        else if (OpenPgpFile.Is(bytes) || OpenPgpFile.Is(text))
+        {
+            ReadOpenPgp(OpenPgpFile.Is(bytes) ? bytes : text);
+        }
+        else if (bytes is [0x1E, 0xF1, 0xB5, 0xB0, ..] or [7, 2, 0, 0, ..])
+        {
+            throw new KeyFileException($"Windows' format {(bytes[0] == 7 ? "PRIVATEKEYBLOB" : "PVK")} is not supported") { IsConvertible = true };
+        }
+        else if (DerFormats.IsBinary(bytes))
+        {
+            ReadAllDer(bytes);
+        }
+        else if (text is [(byte)'M', ..] && Base64.IsValid(text))
+        {
+            Base64.DecodeFromUtf8InPlace(text, out var size);
+            ReadAllDer(text.AsMemory(0, size));
+        }
+        else
+        {
+            ReadText(bytes);
+        }
+    }
+
+    private void ReadText(byte[] bytes)
+    {
+        using var pem = new PemFile(bytes);
+        if (SshKeyFile.IsPutty(pem.Text))
+        {
+            _conversion = [];
+            found.Keys.Add(SshKeyFile.ReadPutty(_label, pem.Text, passphrase));
+            return;
+        }
+
+        var encrypted = EncryptedPem.Blocks(pem.Text);
+        encrypted.ForEach(block => Guard(WholeFile, path, () => AddDecrypted(_label, EncryptedPem.Decrypt(block, passphrase))));
+
+        // A key names its curve itself.
+        foreach (var (label, der) in pem.Blocks.Where(block => block.Label != "EC PARAMETERS"))
+        {
+            Guard(label.EndsWith("CERTIFICATE", StringComparison.Ordinal) ? StoredEntry.Certificate : WholeFile, path, () => ReadBlock($"block {label}", der));
+        }
+
+        if (pem.Text.Count("-----BEGIN ") > pem.Blocks.Count + encrypted.Count)
+        {
+            var isPgp = pem.Text.Contains("BEGIN PGP", StringComparison.Ordinal);
+            throw new KeyFileException(isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : "one of its PEM blocks is damaged");
+        }
+    }
+
+    private void ReadAllDer(ReadOnlyMemory<byte> rest)
+    {
+        while (DerFormats.IsBinary(rest.Span))
+        {
+            var value = new AsnReader(rest, AsnEncodingRules.BER).PeekEncodedValue();
+            ReadBlock("DER structure", value);
+            rest = rest[value.Length..];
+        }
+
+        _others.AddRange(rest.Span.ContainsAnyExcept("\0\r\n "u8) ? [(path, $"remainder of {rest.Length} bytes", null)] : []);
+    }
+
+    private void ReadBlock(string what, ReadOnlyMemory<byte> block)
+    {
+        switch (block.Span is [0x30, ..] ? DerFormats.Of(block) : DerFormat.Other)
+        {
+            case DerFormat.Other when SshKeyFile.IsOpenSsh(block.Span):
+                _conversion = [];
+                found.Keys.Add(SshKeyFile.ReadOpenSsh(_label, block, passphrase));
+                break;
+            case DerFormat.Other:
+                _others.Add((path, what, null));
+                break;
+            case DerFormat.PublicKey:
+                _others.Add((path, "public key", Convert.ToHexString(block.Span)));
+                break;
+            case DerFormat.Certificate:
+                // OpenSSL's TRUSTED CERTIFICATE has its settings behind the certificate.
+                found.Certificates.Add(X509CertificateLoader.LoadCertificate(new AsnReader(block, AsnEncodingRules.BER).PeekEncodedValue().Span));
+                break;
+            case DerFormat.Pkcs7:
+                var bundle = new SignedCms();
+                bundle.Decode(block.Span);
+                found.Certificates.AddRange(bundle.Certificates);
+                var parts = DerFormats.Fields(new AsnReader(DerFormats.Fields(block)[1], AsnEncodingRules.BER).PeekContentBytes());
+                _others.AddRange(parts.Exists(part => part.Span is [0xA1, not 0, ..]) ? [(path, "CRL", null)] : []);
+                break;
+            case DerFormat.Pkcs12:
+                _conversion = ["openssl", "pkcs12", "-legacy", "-in", path, "-out", "NEW.pem"];
+                var file = new Pkcs12File(passphrase);
+                foreach (var entry in file.Read(block))
+                {
+                    ReadEntry(entry, file.IsVerified ? "it has another passphrase than its file" : KeyFileException.WrongPassphrase);
+                }
+
+                break;
+            case DerFormat.EncryptedPkcs8:
+                AddDecrypted(_label, EncryptedPkcs8.Decrypt(block, passphrase));
+                break;
+            default:
+                found.Keys.Add(PrivateKeyDer.Read(_label, block));
+                break;
+        }
+    }
+
+    private void ReadEntry(StoredEntry entry, string ifLocked, params string[] remedy) => Guard(entry.Kind, entry.Alias ?? path, () =>
+        {
+            if (entry.Kind == StoredEntry.Certificate)
+            {
+                found.Certificates.Add(X509CertificateLoader.LoadCertificate(entry.Der.Span));
+            }
+            else if (entry.Kind != StoredEntry.PrivateKey)
+            {
+                _others.Add((entry.Alias ?? path, entry.Kind, null));
+            }
+            else if (DerFormats.Of(entry.Der) != DerFormat.EncryptedPkcs8)
+            {
+                found.Keys.Add(PrivateKeyDer.Read(entry.Alias ?? _label, entry.Der));
+            }
+            else if (EncryptedPkcs8.Decrypt(entry.Der, passphrase) is { } decrypted)
+            {
+                AddDecrypted(entry.Alias ?? _label, decrypted);
+            }
+            else
+            {
+                Report(new(entry.Kind, entry.Alias ?? path, ifLocked, remedy));
+            }
+        });
+
+    private void ReadOpenPgp(byte[] bytes)
+    {
+        foreach (var packet in OpenPgpFile.Packets(bytes) is [_, ..] packets ? packets : throw new CryptographicException("it contains no secret key"))
+        {
+            var label = $"{_label}-{OpenPgpFile.IdOf(packet)}";
+            if (OpenPgpFile.ObstacleOf(packet) is { } obstacle)
+            {
+                Report(new("OpenPGP key", label, obstacle) { IsUnsupported = true });
+                continue;
+            }
+
+            Guard("OpenPGP key", label, () =>
+                found.Keys.Add(
+                    (
+                        OpenPgpFile.IsEncrypted(packet)
+                            ? passphrase.TryText(form => form is [] ? null : OpenPgpFile.Open(label, packet, form))
+                            : OpenPgpFile.Open(label, packet, [])
+                    ) ?? throw new KeyFileException(OpenPgpFile.IsEncrypted(packet) ? KeyFileException.WrongPassphrase : "it is damaged")
+                )
+            );
+        }
+    }
+
+    private void AddDecrypted(string label, byte[]? der) =>
+        found.Keys.Add(FilePassphrase.Wiping(der ?? throw new KeyFileException(KeyFileException.WrongPassphrase), plain => PrivateKeyDer.Read(label, plain)));
+
+    // The failure of one part does not stop the others.
+    private void Guard(string kind, string name, Action read)
+    {
+        try
+        {
+            read();
+        }
+        catch (KeyFileException refused)
+        {
+            Report(
+                refused.IsConvertible && _conversion is not []
+                    ? new(kind, name, $"{refused.Message}; convert it:", _conversion)
+                    : new(kind, name, refused.Message)
+            );
+        }
+        catch (Exception damaged) when (KeyFileReader.IsDamage(damaged))
+        {
+            Report(new(kind, name, $"it is damaged: {damaged.Message}"));
+        }
+    }
+
+    private void Report(SkippedEntry entry)
+    {
+        _hasReported = true;
+        skip(entry);
+    }
+}

@@ -1,0 +1,127 @@
+using System.Formats.Asn1;
+using Org.BouncyCastle.Crypto.Generators;
+using Org.BouncyCastle.Crypto.Parameters;
+using Org.BouncyCastle.Security;
+
+namespace Strongroom.KeyFiles;
+
+/// <summary>Opens a PKCS#12 file (RFC 7292). .NET's classes lack PBMAC1, RC4 and a limit on iterations, and don't tell a wrong passphrase from other faults.</summary>
+internal sealed class Pkcs12File(FilePassphrase passphrase)
+{
+    private const string Data = "1.2.840.113549.1.7.1",
+        EncryptedData = "1.2.840.113549.1.7.6",
+        Pbmac1 = "1.2.840.113549.1.5.14",
+        FriendlyName = "1.2.840.113549.1.9.20",
+        Bags = "1.2.840.113549.1.12.10.1.";
+
+    private static readonly Asn1Tag Content = new(TagClass.ContextSpecific, 0);
+
+    /// <summary>Whether the file's MAC has confirmed the passphrase.</summary>
+    public bool IsVerified { get; private set; }
+
+    /// <summary>Returns the entries. The bytes of each are cleared when the enumeration continues.</summary>
+    public IEnumerable<StoredEntry> Read(ReadOnlyMemory<byte> file)
+    {
+        var fields = Open(file);
+        fields.ReadInteger();
+        var safes = ReadContent(fields.ReadSequence());
+        byte[]? safe = null;
+        try
+        {
+            IsVerified =
+                fields.HasData
+                && (HasMac(fields.ReadSequence(), safes) ? true : throw new KeyFileException($"{KeyFileException.WrongPassphrase}, or the file was changed"));
+            for (var list = Open(safes); list.HasData; CryptographicOperations.ZeroMemory(safe))
+            {
+                for (var bags = Open(safe = ReadContent(list.ReadSequence())); bags.HasData; )
+                {
+                    yield return ReadBag(bags.ReadSequence());
+                }
+            }
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(safe);
+            CryptographicOperations.ZeroMemory(safes);
+        }
+    }
+
+    private static AsnReader Open(ReadOnlyMemory<byte> sequence) => new AsnReader(sequence, AsnEncodingRules.BER).ReadSequence();
+
+    private static StoredEntry ReadBag(AsnReader bag)
+    {
+        var (type, value, alias) = (bag.ReadObjectIdentifier(), bag.ReadSequence(Content).ReadEncodedValue(), (string?)null);
+        for (var attributes = bag.HasData ? bag.ReadSetOf() : null; attributes is { HasData: true }; )
+        {
+            var attribute = attributes.ReadSequence();
+            if (attribute.ReadObjectIdentifier() == FriendlyName)
+            {
+                // Tools write surrogates into this BMPString, which .NET would refuse.
+                var name = attribute.ReadSetOf().PeekContentBytes().Span;
+                alias = System.Text.Encoding.BigEndianUnicode.GetString(name).TrimEnd('\0') is { Length: > 0 } text ? text : null;
+            }
+        }
+
+        return type switch
+        {
+            Bags + "1" or Bags + "2" => new(StoredEntry.PrivateKey, alias, value),
+            Bags + "3" when Open(value) is var certificate && certificate.ReadObjectIdentifier() == "1.2.840.113549.1.9.22.1" => new(
+                StoredEntry.Certificate,
+                alias,
+                certificate.ReadSequence(Content).ReadOctetString()
+            ),
+            Bags + "4" => new("CRL", alias, default),
+            Bags + "5" => new(StoredEntry.SecretKey, alias, default),
+            _ => new($"bag of the type {KeyFileException.NameOf(type)}", alias, default),
+        };
+    }
+
+    private byte[] ReadContent(AsnReader info)
+    {
+        var (type, content) = (info.ReadObjectIdentifier(), info.ReadSequence(Content));
+        if (type != EncryptedData)
+        {
+            return type == Data
+                ? content.ReadOctetString()
+                : throw new KeyFileException($"it contains {KeyFileException.NameOf(type)}, which is not supported");
+        }
+
+        content = content.ReadSequence();
+        content.ReadInteger();
+        content = content.ReadSequence();
+        content.ReadObjectIdentifier();
+        return PasswordEncryption.Decrypt(content.ReadSequence(), content.ReadOctetString(Content), passphrase)
+            ?? throw new KeyFileException(IsVerified ? "its content has another passphrase than its MAC" : KeyFileException.WrongPassphrase);
+    }
+
+    private bool HasMac(AsnReader fields, byte[] safes)
+    {
+        var digest = fields.ReadSequence();
+        var (algorithm, expected) = (digest.ReadSequence(), digest.ReadOctetString());
+        string hash;
+        if (algorithm.Clone() is var named && named.ReadObjectIdentifier() == Pbmac1)
+        {
+            // RFC 9579. OpenSSL takes the passphrase in UTF-8, and other tools in UTF-16.
+            var parameters = named.ReadSequence();
+            var derivation = KeyDerivation.Read(parameters.ReadSequence(), passphrase);
+            hash = KeyDerivation.HashOf(parameters.ReadSequence());
+            return (passphrase.TryUtf8(Derived) ?? passphrase.TryPkcs12(Derived)) is not null;
+
+            byte[]? Derived(byte[] form) => Verify(derivation.Derive(form, derivation.KeySize ?? 32));
+        }
+
+        hash = KeyDerivation.HashOf(algorithm);
+        var (salt, iterations, function) = (
+            fields.ReadOctetString(),
+            passphrase.Allow(fields.HasData ? fields.ReadInteger() : 1),
+            DigestUtilities.GetDigest(hash)
+        );
+        return passphrase.TryPkcs12(form =>
+            Verify(KeyDerivation.Run(new Pkcs12ParametersGenerator(function), form, salt, iterations, function.GetDigestSize()))
+        )
+            is not null;
+
+        byte[]? Verify(byte[] key) =>
+            CryptographicOperations.FixedTimeEquals(MacUtilities.CalculateMac($"HMAC-{hash}", new KeyParameter(key), safes), expected) ? expected : null;
+    }
+}

@@ -1,0 +1,91 @@
+using System.Formats.Asn1;
+
+namespace Strongroom.KeyFiles;
+
+/// <summary>Reads an unencrypted private key in PKCS#1 (RFC 8017), SEC1 (RFC 5915) or PKCS#8 (RFC 5958), and checks that its parts fit together.</summary>
+internal static class PrivateKeyDer
+{
+    private const string Supported = "only RSA, EC, Ed25519 and X25519 keys can be imported from files";
+
+    public static FileKey Read(string label, ReadOnlyMemory<byte> der) =>
+        DerFormats.Of(der) switch
+        {
+            DerFormat.Pkcs1 => Rsa(label, der),
+            DerFormat.Sec1 => Ec(label, der, default),
+            DerFormat.Pkcs8 => FromPkcs8(label, DerFormats.Fields(der)),
+            DerFormat.Dsa => throw OtherAlgorithm("DSA"),
+            _ => throw new CryptographicException("a private key has an unknown structure"),
+        };
+
+    public static KeyFileException OtherAlgorithm(string name) => new($"its key has the algorithm {name}; {Supported}");
+
+    private static AsnReader Reader(ReadOnlyMemory<byte> der) => new(der, AsnEncodingRules.BER);
+
+    private static FileKey FromPkcs8(string label, List<ReadOnlyMemory<byte>> fields)
+    {
+        var (algorithm, key) = (Reader(fields[1]).ReadSequence(), Reader(fields[2]).PeekContentBytes());
+        return algorithm.ReadObjectIdentifier() switch
+        {
+            Pkcs8.Rsa => Rsa(label, key),
+            Pkcs8.RsaPss => Rsa(label, key) with { IsForPss = true },
+            Pkcs8.Ec => Ec(label, key, algorithm.HasData ? algorithm.ReadEncodedValue() : default),
+            (Pkcs8.Ed25519 or Pkcs8.X25519) and var oid => FileKey.Of25519(label, oid == Pkcs8.Ed25519, Reader(key).PeekContentBytes().Span),
+            var other => throw OtherAlgorithm(KeyFileException.NameOf(other)),
+        };
+    }
+
+    private static FileKey Rsa(string label, ReadOnlyMemory<byte> der)
+    {
+        // Checking the primes of a huge key would take minutes.
+        var fields = DerFormats.Fields(der);
+        if (fields.Count > 9 || fields.Exists(number => number.Length > (FileKey.MaxRsaBits / 8) + 8))
+        {
+            throw new KeyFileException(
+                $"its RSA key has more than {(fields.Count > 9 ? "two primes" : $"{FileKey.MaxRsaBits} bits")}, which the HSM does not support"
+            );
+        }
+
+        using var key = RSA.Create();
+        key.ImportRSAPrivateKey(der.Span, out _);
+        return FileKey.Of(label, key);
+    }
+
+    // .NET's own import refuses compressed points, and secrets without their leading zeros.
+    private static FileKey Ec(string label, ReadOnlyMemory<byte> der, ReadOnlyMemory<byte> parameters)
+    {
+        var fields = DerFormats.Fields(der);
+        var (curve, size) = CurveOf(parameters.IsEmpty ? Optional(0xA0) : parameters);
+        var secret = fields.Count > 1 ? Reader(fields[1]).PeekContentBytes().TrimStart((byte)0) : default;
+        if (secret.IsEmpty || secret.Length > size || fields.Skip(2).Any(field => field.Span[0] is not (0xA0 or 0xA1)))
+        {
+            throw new CryptographicException("its EC key has a wrong structure");
+        }
+
+        using var key = FilePassphrase.Wiping(new byte[size], padded =>
+        {
+            secret.CopyTo(padded.AsMemory(size - secret.Length));
+            return ECDsa.Create(new ECParameters { Curve = curve, D = padded });
+        });
+        return Optional(0xA1) is { IsEmpty: false } point && point.Span.IndexOf(key.ExportParameters(includePrivateParameters: false).Q.X) < 0
+            ? throw new CryptographicException("its public key does not belong to its secret")
+            : FileKey.Of(label, key);
+
+        ReadOnlyMemory<byte> Optional(byte tag) =>
+            fields.Find(field => field.Span[0] == tag) is { IsEmpty: false } found ? Reader(found).PeekContentBytes() : default;
+    }
+
+    private static (ECCurve Curve, int Size) CurveOf(ReadOnlyMemory<byte> parameters)
+    {
+        var oid = parameters.Span is [6, ..] ? Reader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(IsSpelledOut);
+        return oid is not null && FileKey.Curves.TryGetValue(oid, out var size)
+            ? (ECCurve.CreateFromValue(oid), size)
+            : throw new KeyFileException(FileKey.OtherCurve(oid));
+
+        bool IsSpelledOut(string candidate)
+        {
+            using var example = ECDsa.Create(ECCurve.CreateFromValue(candidate));
+            var curve = example.ExportExplicitParameters(includePrivateParameters: false).Curve;
+            return Array.TrueForAll([curve.Prime, curve.Order, curve.G.X], number => parameters.Span.IndexOf(number) >= 0);
+        }
+    }
+}

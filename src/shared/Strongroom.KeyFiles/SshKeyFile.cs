@@ -1,0 +1,117 @@
+using System.Buffers.Binary;
+using System.Formats.Asn1;
+using System.Globalization;
+using System.Numerics;
+using System.Text;
+using Renci.SshNet;
+using Renci.SshNet.Common;
+using Renci.SshNet.Security;
+
+namespace Strongroom.KeyFiles;
+
+/// <summary>Reads the key files of OpenSSH and PuTTY with SSH.NET. That library keeps the key and the passphrase in strings, which can't be cleared.</summary>
+internal static class SshKeyFile
+{
+    // About as many iterations of PBKDF2 take as long as one round of bcrypt. ssh-keygen uses 16 or 24 rounds, and guides recommend 100.
+    private const int CostOfRound = 5000;
+    private const int MaxArgon2KiB = 1 << 20,
+        MaxFileSize = 16 << 10;
+
+    private static ReadOnlySpan<byte> Magic => "openssh-key-v1\0"u8;
+
+    public static bool IsOpenSsh(ReadOnlySpan<byte> block) => block.StartsWith(Magic);
+
+    public static bool IsPutty(ReadOnlySpan<char> text) => text.TrimStart().StartsWith("PuTTY-User-Key-File-", StringComparison.Ordinal);
+
+    /// <summary>The format is described in OpenSSH's PROTOCOL.key.</summary>
+    public static FileKey ReadOpenSsh(string label, ReadOnlyMemory<byte> block, FilePassphrase passphrase)
+    {
+        var rest = block[Magic.Length..];
+        var (cipher, _, options) = (Take(ref rest), Take(ref rest), Take(ref rest));
+        passphrase.Allow(options.IsEmpty ? 1 : (long)CostOfRound * BinaryPrimitives.ReadUInt32BigEndian(options.Span[^4..]));
+        rest = rest[4..]; // the number of keys
+        var publicKey = Take(ref rest);
+        var text = PemEncoding.WriteString("OPENSSH PRIVATE KEY", block.Span);
+        var key = Read(label, text, Encoding.ASCII.GetString(Take(ref publicKey).Span), cipher.Span.SequenceEqual("none"u8) ? null : passphrase);
+
+        // The file has no checksum. Both encodings of the public key contain the end of its point or modulus.
+        if (key.PublicKey.AsSpan().IndexOf(publicKey.Span[^32..]) < 0)
+        {
+            key.Dispose();
+            throw new CryptographicException("its public key does not belong to its secret");
+        }
+
+        return key;
+    }
+
+    /// <summary>The format is described in appendix C of PuTTY's manual.</summary>
+    public static FileKey ReadPutty(string label, ReadOnlySpan<char> file, FilePassphrase passphrase)
+    {
+        var text = file.Trim().ToString().ReplaceLineEndings("\n");
+        var memory = Number("Argon2-Memory");
+        passphrase.Allow(
+            memory <= MaxArgon2KiB ? (long)memory * Number("Argon2-Passes") : throw new KeyFileException("its passphrase needs more than 1 GiB of memory")
+        );
+        return Read(label, text, Header("PuTTY-User-Key-File-") ?? "", Header("Encryption") == "none" ? null : passphrase);
+
+        string? Header(string name) => text.Split('\n').SingleOrDefault(line => line.StartsWith(name, StringComparison.Ordinal))?.Split(' ')[^1];
+
+        int Number(string name) => int.Parse(Header(name) ?? "1", CultureInfo.InvariantCulture);
+    }
+
+    private static ReadOnlyMemory<byte> Take(ref ReadOnlyMemory<byte> rest)
+    {
+        var taken = rest.Slice(4, BinaryPrimitives.ReadInt32BigEndian(rest.Span));
+        rest = rest[(4 + taken.Length)..];
+        return taken;
+    }
+
+    private static FileKey Read(string label, string text, string algorithm, FilePassphrase? passphrase)
+    {
+        if (algorithm is not ("ssh-rsa" or "ssh-ed25519" or "ecdsa-sha2-nistp256" or "ecdsa-sha2-nistp384" or "ecdsa-sha2-nistp521"))
+        {
+            throw PrivateKeyDer.OtherAlgorithm(algorithm);
+        }
+
+        using var file =
+            text.Length > MaxFileSize ? throw new CryptographicException("it is too long for an SSH key")
+            : passphrase is null ? Open(text, null)
+            : passphrase.TryText(form => form is [] ? null : Open(text, new(form)));
+        return file?.Key switch
+        {
+            RsaKey rsa => Rsa(label, [0, rsa.Modulus, rsa.Exponent, rsa.D, rsa.P, rsa.Q, rsa.DP, rsa.DQ, rsa.InverseQ]),
+            EcdsaKey { Ecdsa: { } ec } => FileKey.Of(label, ec),
+            ED25519Key edwards => FilePassphrase.Wiping(edwards.PrivateKey, secret => FileKey.Of25519(label, isEdwards: true, secret.AsSpan(0, 32))),
+            _ => throw new KeyFileException(KeyFileException.WrongPassphrase),
+        };
+    }
+
+    // The library has no exception for a wrong passphrase. It reports the check that has failed.
+    private static PrivateKeyFile? Open(string text, string? passphrase)
+    {
+        try
+        {
+            using var stream = new MemoryStream(Encoding.UTF8.GetBytes(text + "\n"));
+            return new(stream, passphrase);
+        }
+        catch (Exception wrong) when (passphrase is not null && Array.Exists(["random check bytes", "MAC"], wrong.Message.Contains))
+        {
+            return null;
+        }
+        catch (SshException damaged)
+        {
+            throw new CryptographicException(damaged.Message, damaged);
+        }
+    }
+
+    private static FileKey Rsa(string label, BigInteger[] numbers)
+    {
+        var writer = new AsnWriter(AsnEncodingRules.DER);
+        using (writer.PushSequence())
+        {
+            Array.ForEach(numbers, number => writer.WriteInteger(number));
+        }
+
+        return FilePassphrase.Wiping(writer.Encode(), der => PrivateKeyDer.Read(label, der));
+    }
+}
