@@ -34,7 +34,9 @@ internal static class KmsKeyActs
             OnKey("schedule-deletion", 20, Model.Enabled, (site, key) =>
                 key == site.Model.Facts.In(Keys).MinBy(one => one.Length) ? null : Schedule(site, key)
             ),
-            OnKey("cancel-deletion", 12, Pending, (site, key) => Call(site, "CancelKeyDeletion", key) with { Change = (key, Model.Disabled) }),
+            OnKey("cancel-deletion", 12, Pending, (site, key) =>
+                site.Model.Deleted.Contains(key) ? null : Call(site, "CancelKeyDeletion", key) with { Change = (key, Model.Disabled) }
+            ),
             OnKey("change-grant", 30, Model.Enabled, ChangeGrant),
             OnKey("change-policy", 30, Model.Enabled, ChangePolicy),
         ];
@@ -44,6 +46,7 @@ internal static class KmsKeyActs
         var (model, keys) = (site.Model, await ListAsync(site));
         foreach (var key in model.Facts.In(Keys).Where(key => model.Facts[key].Contains(Pending)))
         {
+            model.Deleted.UnionWith(keys.ContainsKey(Path.GetFileName(key)) ? [] : [key]);
             var waited = Clock.Passed - model.Scheduled.GetValueOrDefault(key, Clock.Passed - MinWait);
             model.Facts =
                 waited > MaxWait && waited > MaxWait + Uncounted(site) ? model.Facts.With(key, Facts.Absent)

@@ -30,6 +30,9 @@ internal sealed class Model
     /// <summary>When the waiting period of each scheduled KMS key began, by <see cref="Clock.Passed"/>.</summary>
     public Dictionary<string, TimeSpan> Scheduled { get; } = [];
 
+    /// <summary>KMS keys that were deleted. Older records can list them again, but the HSMs may refuse to cancel their deletion.</summary>
+    public HashSet<string> Deleted { get; } = [];
+
     /// <summary>HSMs that nobody unseals for now.</summary>
     public HashSet<string> LeftSealed { get; } = [];
 

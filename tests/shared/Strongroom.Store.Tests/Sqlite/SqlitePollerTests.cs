@@ -25,7 +25,13 @@ public sealed class SqlitePollerTests : IDisposable
         await using var store = await SqliteStore.OpenAsync(_files.Database, _options, Cancel);
         using var turns = new TurnLock(_files, _options);
         var faults = new Queue<Exception>([new StoreBusyException("busy"), new StoreFullException("full", null), new IOException("full", hresult: 28)]);
-        await using var poller = new SqlitePoller(() => Throw(faults), turns, new SqliteReader(SqliteDatabase.Connect(_files.Database), _files), Revision.None, _options);
+        await using var poller = new SqlitePoller(
+            () => Throw(faults),
+            turns,
+            new SqliteReader(SqliteDatabase.Connect(_files.Database), _files),
+            Revision.None,
+            _options
+        );
         poller.Start();
         await ((IStore)store).CommitAsync(new([], [StoreOperation.Put("a", "1"u8.ToArray())]), Cancel);
         await poller.WhenAfterAsync(Revision.None, Cancel).AsTask().WaitAsync(Waiting.Limit, Cancel);
