@@ -44,12 +44,14 @@ bool hsm_use(bool decrypt, const CK_MECHANISM *mechanism, CK_OBJECT_HANDLE key, 
   return true;
 }
 
+// Once it is set, new HSMs are not asked either. Two different results for one ciphertext would reveal a wrong padding.
+static atomic_bool has_met_old_hsm;
+
 static CK_RV reject_in_this_process(struct use *u) {
-  static atomic_flag is_told = ATOMIC_FLAG_INIT;
   u->mechanism.mechanism = CKM_RSA_PKCS;
   CK_RV rv = hsm_in_session(use_key, u);
   if (rv != CKR_OK && rv != CKR_ENCRYPTED_DATA_INVALID) return rv;
-  if (!atomic_flag_test_and_set(&is_told))
+  if (!atomic_exchange(&has_met_old_hsm, true))
     sr_log(SR_LOG_WARN,
            "%s: the HSM lacks implicit rejection, so the result for wrong RSA padding differs between processes. "
            "Upgrade all HSMs, then restart this program",
@@ -71,7 +73,7 @@ bool hsm_decrypt_with_implicit_rejection(CK_OBJECT_HANDLE key, const uint8_t *in
     u.in = padded;
     u.in_size = *out_size;
   }
-  CK_RV rv = hsm_in_session(use_key, &u);
+  CK_RV rv = has_met_old_hsm ? CKR_MECHANISM_INVALID : hsm_in_session(use_key, &u);
   // HSMs of earlier releases lack the mechanism. During an upgrade, C_Decrypt can reach such an HSM after C_DecryptInit
   // has succeeded, and then returns CKR_FUNCTION_FAILED. Neither result depends on the padding.
   if (rv == CKR_MECHANISM_INVALID || rv == CKR_FUNCTION_FAILED) rv = reject_in_this_process(&u);
