@@ -47,7 +47,9 @@ internal static class SshKeyFile
     /// <summary>The format is described in appendix C of PuTTY's manual.</summary>
     public static FileKey ReadPutty(string label, ReadOnlySpan<char> file, FilePassphrase passphrase)
     {
-        var text = file.Trim().ToString().ReplaceLineEndings("\n");
+        // The MAC covers spaces at the end of the comment. So lines are trimmed only if an editor has padded them.
+        var lines = file.Trim().ToString().ReplaceLineEndings("\n").Split('\n');
+        var text = string.Join('\n', char.IsWhiteSpace(lines[0][^1]) ? lines.Select(line => line.TrimEnd()) : lines);
         var memory = Number("Argon2-Memory");
         passphrase.Allow(
             memory <= MaxArgon2KiB ? (long)memory * Number("Argon2-Passes") : throw new KeyFileException("its passphrase needs more than 1 GiB of memory")
