@@ -3,8 +3,9 @@ using Strongroom.Hsm.Keys;
 namespace Strongroom.Hsm.Mechanisms;
 
 /// <summary>
-/// The HMACs (PKCS#11 3.2, 6.18 to 6.23; FIPS 198-1). Each accepts its own key type and CKK_GENERIC_SECRET. The parameter of a _GENERAL
-/// mechanism states the length of the result. In FIPS mode, a key that creates new HMACs must have at least 112 bits (SP 800-131A 10).
+/// The HMACs (PKCS#11 3.2, 6.18 to 6.23; FIPS 198-1). Each accepts its own key type, CKK_GENERIC_SECRET and, as in CloudHSM,
+/// CKK_AES. The parameter of a _GENERAL mechanism states the length of the result. In FIPS mode, a key that creates new HMACs must have
+/// at least 112 bits (SP 800-131A 10).
 /// </summary>
 public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm hash, KeyType ownKeyType, bool isGeneral = false) : MacMechanism
 {
@@ -24,7 +25,7 @@ public sealed class HmacMechanism(ulong number, string name, DigestAlgorithm has
     protected override MacStream Start(SecretKey key) => MacStream.Hmac(hash, key.Value);
 
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
-        objectClass == ObjectClass.SecretKey && (type == KeyType.GenericSecret || type == ownKeyType || type == EarlierKeyType);
+        objectClass == ObjectClass.SecretKey && (type is KeyType.GenericSecret or KeyType.Aes || type == ownKeyType || type == EarlierKeyType);
 
     // The PKCS#11 draft's number for this mechanism's own key type. Stored keys and older programs still use it.
     private KeyType? EarlierKeyType =>

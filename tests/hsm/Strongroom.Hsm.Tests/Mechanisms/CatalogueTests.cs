@@ -104,7 +104,11 @@ public sealed partial class CatalogueTests
             }
         )
         {
-            if ((key.Class, key.Type) != (right.Class, right.Type))
+            if (mechanism is HmacMechanism && (key == TestKeys.Aes || key == TestKeys.Generic))
+            {
+                Assert.True(mechanism.Check(use, TestKeys.Call(mechanism), key, ClusterMode.NonFips).IsOk);
+            }
+            else if ((key.Class, key.Type) != (right.Class, right.Type))
             {
                 Assert.Equal(expected, mechanism.Check(use, TestKeys.Call(mechanism), key, ClusterMode.NonFips).Rv);
             }

@@ -39,7 +39,8 @@ final class HsmMac extends MacSpi {
         if (parameters != null) {
             throw new InvalidAlgorithmParameterException("This MAC takes no parameters");
         }
-        key = keys.usable(given, kind, CKO_SECRET_KEY);
+        // As in CloudHSM, HMAC also accepts AES keys.
+        key = keys.usable(given, keys.usable(given).kind == KeyKind.AES ? KeyKind.AES : kind, CKO_SECRET_KEY);
         engineReset();
     }
 

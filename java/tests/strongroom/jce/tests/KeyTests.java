@@ -14,6 +14,8 @@ import com.amazonaws.cloudhsm.jce.provider.attributes.EcParams;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttribute;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttributePermissiveProfile;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttributesMap;
+import com.amazonaws.cloudhsm.jce.provider.attributes.KeyPairAttributesMap;
+import com.amazonaws.cloudhsm.jce.provider.attributes.KeyPairAttributesMapBuilder;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyType;
 import com.amazonaws.cloudhsm.jce.provider.spec.EcdhWithX963KdfParamSpec;
 import java.io.ByteArrayOutputStream;
@@ -63,6 +65,25 @@ import strongroom.jce.encoding.Bytes;
 /** Generating, importing, deriving, extracting and destroying keys. */
 final class KeyTests {
     private KeyTests() {}
+
+    public static void Hmac_accepts_an_AES_key_that_may_sign() throws Exception {
+        for (String algorithm : "HmacSHA1 HmacSHA224 HmacSHA256 HmacSHA384 HmacSHA512".split(" ")) {
+            same(Hsm.mac(algorithm, new SecretKeySpec(bytes(32), algorithm)), Hsm.mac(algorithm, Hsm.imported("AES", bytes(32))));
+        }
+        refused(KeyUsageException.class, "usage attribute", () -> Hsm.mac("HmacSHA256", Hsm.secret("AES", KeyAttribute.SIGN, false)));
+    }
+
+    public static void Attributes_of_a_pair_can_be_set_one_at_a_time() {
+        KeyAttributesMap common = Hsm.attributes(KeyAttribute.TOKEN, true);
+        KeyPairAttributesMap pair = new KeyPairAttributesMapBuilder()
+                .withPublic(KeyAttribute.LABEL, "public").withPublic(common).withPrivate(common).withPrivate(KeyAttribute.TOKEN, false).build();
+        pair.putPublic(KeyAttribute.ID, "id");
+        pair.putPrivate(KeyAttribute.LABEL, "private");
+        KeyAttribute[] names = {KeyAttribute.LABEL, KeyAttribute.TOKEN, KeyAttribute.ID};
+        same(new Object[] {"public", true, "id"}, Arrays.stream(names).map(pair.getPublic()::get).toArray());
+        same(new Object[] {"private", false, null}, Arrays.stream(names).map(pair.getPrivate()::get).toArray());
+        same(true, common.get(KeyAttribute.TOKEN));
+    }
 
     public static void Generators_make_session_keys_of_the_requested_size() throws Exception {
         KeyGenerator generator = KeyGenerator.getInstance("AES", Hsm.NAME);

@@ -23,6 +23,16 @@ public final class KeyPairAttributesMap implements AlgorithmParameterSpec {
         return ofPrivate;
     }
 
+    /** Returns the previous value. */
+    public Object putPublic(KeyAttribute attribute, Object value) throws AddAttributeException {
+        return ofPublic.put(attribute, value);
+    }
+
+    /** Returns the previous value. */
+    public Object putPrivate(KeyAttribute attribute, Object value) throws AddAttributeException {
+        return ofPrivate.put(attribute, value);
+    }
+
     public void putAll(KeyPairAttributesMap other) throws AddAttributeException {
         ofPublic.putAll(other.ofPublic);
         ofPrivate.putAll(other.ofPrivate);

@@ -1,7 +1,10 @@
 package com.amazonaws.cloudhsm.jce.provider.attributes;
 
-/** Builds a {@link KeyPairAttributesMap} with chained calls. */
+import com.amazonaws.cloudhsm.jce.jni.exception.AddAttributeException;
+
+/** Builds a {@link KeyPairAttributesMap} with chained calls. A single attribute overrides the same attribute in a map. */
 public final class KeyPairAttributesMapBuilder {
+    private final KeyPairAttributesMap single = new KeyPairAttributesMap();
     private KeyAttributesMap ofPublic = new KeyAttributesMap();
     private KeyAttributesMap ofPrivate = new KeyAttributesMap();
 
@@ -15,7 +18,19 @@ public final class KeyPairAttributesMapBuilder {
         return this;
     }
 
+    public KeyPairAttributesMapBuilder withPublic(KeyAttribute attribute, Object value) throws AddAttributeException {
+        single.putPublic(attribute, value);
+        return this;
+    }
+
+    public KeyPairAttributesMapBuilder withPrivate(KeyAttribute attribute, Object value) throws AddAttributeException {
+        single.putPrivate(attribute, value);
+        return this;
+    }
+
     public KeyPairAttributesMap build() {
-        return new KeyPairAttributesMap(ofPublic, ofPrivate);
+        KeyPairAttributesMap all = new KeyPairAttributesMap(ofPublic, ofPrivate);
+        all.putAll(single);
+        return all;
     }
 }
