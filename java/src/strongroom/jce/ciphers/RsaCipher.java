@@ -2,18 +2,23 @@ package strongroom.jce.ciphers;
 
 import static strongroom.jce.library.Pkcs11.*;
 
+import com.amazonaws.cloudhsm.jce.jni.exception.InternalException;
 import java.security.AlgorithmParameters;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.SecureRandom;
 import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.MGF1ParameterSpec;
+import java.util.function.Function;
 import javax.crypto.spec.OAEPParameterSpec;
 import javax.crypto.spec.PSource;
 import strongroom.jce.encoding.Software;
+import strongroom.jce.keys.HsmKey;
 import strongroom.jce.keys.KeyKind;
 import strongroom.jce.keys.Keys;
 import strongroom.jce.library.Hash;
 import strongroom.jce.library.Mechanism;
+import strongroom.jce.library.Refusal;
+import strongroom.jce.library.Template;
 
 /** RSA encryption and wrapping. Unlike in SunJCE, MGF1 uses by default the hash function in the cipher's name. */
 public final class RsaCipher extends HsmCipher {
@@ -30,6 +35,8 @@ public final class RsaCipher extends HsmCipher {
     private final Hash named;
     private OAEPParameterSpec oaep;
     private Mechanism mechanism;
+    /** What SunJCE means by the cipher's name. Null if that is the same mechanism, or if the program gave parameters. */
+    private Mechanism ofSunJce;
 
     public RsaCipher(Keys keys, Padding padding, Hash named) {
         super(keys, KeyKind.RSA, padding == Padding.NONE || padding == Padding.PKCS1 ? null : OAEPParameterSpec.class);
@@ -60,6 +67,17 @@ public final class RsaCipher extends HsmCipher {
         Hash mask = Hash.ofMask(oaep.getMGFAlgorithm(), oaep.getMGFParameters());
         byte[] label = ((PSource.PSpecified) oaep.getPSource()).getValue();
         mechanism = padding == Padding.OAEP ? Mechanism.oaep(hash, mask, label) : Mechanism.rsaAes(hash, mask, label);
+        ofSunJce = padding == Padding.OAEP && parameters == null && mask != Hash.SHA1 ? Mechanism.oaep(hash, Hash.SHA1, label) : null;
+    }
+
+    @Override
+    byte[] last(byte[] input) {
+        return encrypts ? key.encrypt(mechanism, input) : withEitherMask(chosen -> key.decrypt(chosen, input));
+    }
+
+    @Override
+    HsmKey unwrap(byte[] wrapped, Template template) {
+        return withEitherMask(chosen -> key.unwrap(chosen, wrapped, template));
     }
 
     @Override
@@ -80,5 +98,17 @@ public final class RsaCipher extends HsmCipher {
     @Override
     protected AlgorithmParameters engineGetParameters() {
         return oaep == null ? null : Software.parameters("OAEP", oaep);
+    }
+
+    /** If a program names no provider, Java encrypts with SunJCE and decrypts with this provider. */
+    private <T> T withEitherMask(Function<Mechanism, T> decryption) {
+        try {
+            return decryption.apply(mechanism);
+        } catch (InternalException e) {
+            if (ofSunJce == null || !Refusal.caused(e, CKR_ENCRYPTED_DATA_INVALID, CKR_WRAPPED_KEY_INVALID)) {
+                throw e;
+            }
+            return decryption.apply(ofSunJce);
+        }
     }
 }

@@ -13,6 +13,7 @@ import java.security.Security;
 import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.InvalidParameterSpecException;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import strongroom.jce.library.Hash;
@@ -56,7 +57,8 @@ public final class Software {
             if (provider == null) {
                 provider = Arrays.stream(Security.getProviders())
                         .filter(one -> !(one instanceof CloudHsmProvider) && one.getService(type, algorithm) != null)
-                        .findFirst()
+                        // The JDK's providers are preferred, because Bouncy Castle treats PKCS#12 files and curves differently.
+                        .min(Comparator.comparing(one -> !one.getName().regionMatches(true, 0, "Sun", 0, 3)))
                         .orElseThrow(NoSuchAlgorithmException::new);
                 PROVIDERS.put(name, provider);
             }

@@ -128,6 +128,10 @@ public abstract class JavaKey implements Key, Destroyable {
     /** Returns a part of an RSA or EC private key, or null if the key can't be read. */
     protected final BigInteger privatePart(Function<PrivateKey, BigInteger> part) {
         byte[] encoded = getEncoded();
+        if (encoded == null && isOfferedToProvider()) {
+            // Bouncy Castle accepts null parts, and fails only when it uses them. After an exception, Java tries the next provider.
+            throw new UnsupportedOperationException("The key can't leave the HSM. Install its provider with Security.addProvider(), and use one of its algorithms");
+        }
         try {
             return encoded == null ? null : part.apply(Software.keyFactory(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded)));
         } catch (InvalidKeySpecException e) {
@@ -144,6 +148,12 @@ public abstract class JavaKey implements Key, Destroyable {
             throw new NotSerializableException("A key in the HSM can't be serialized. Store its label instead");
         }
         return new KeyRep(KeyRep.Type.PUBLIC, algorithm, getFormat(), getEncoded());
+    }
+
+    /** Whether a Signature, Cipher or KeyAgreement is looking for a provider that accepts the key. */
+    private static boolean isOfferedToProvider() {
+        return Arrays.stream(new Throwable().getStackTrace())
+                .anyMatch(caller -> caller.getClassName().startsWith("java") && caller.getMethodName().equals("chooseProvider"));
     }
 
     /** Keys are sensitive, so they leave the HSM only by wrapping. All rules of the cluster for wrapping apply. */

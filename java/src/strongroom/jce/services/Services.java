@@ -22,6 +22,7 @@ import strongroom.jce.library.Hash;
 import strongroom.jce.library.Mechanism;
 import strongroom.jce.signatures.EcdsaSignature;
 import strongroom.jce.signatures.MessageSignature;
+import strongroom.jce.signatures.PlainEcdsaSignature;
 import strongroom.jce.signatures.PssSignature;
 import strongroom.jce.signatures.RsaSignature;
 import strongroom.jce.store.HsmKeyStore;
@@ -70,11 +71,13 @@ public final class Services {
     private void addSignatures() {
         add("Signature", "NONEwithRSA", () -> new RsaSignature(keys, null));
         add("Signature", "NONEwithECDSA", () -> new EcdsaSignature(keys, null));
+        add("Signature", "NONEwithECDSAinP1363Format", () -> new PlainEcdsaSignature(keys, null));
         add("Signature", "RSASSA-PSS", () -> new PssSignature(keys, null));
         for (Hash hash : Hash.values()) {
             add("Signature", hash + "withRSA", () -> new RsaSignature(keys, hash));
             add("Signature", hash + "withRSA/PSS", () -> new PssSignature(keys, hash), hash + "withRSAandMGF1");
             add("Signature", hash + "withECDSA", () -> new EcdsaSignature(keys, hash));
+            add("Signature", hash + "withECDSAinP1363Format", () -> new PlainEcdsaSignature(keys, hash), hash + "withPLAIN-ECDSA");
         }
         add("Signature", "Ed25519", () -> new MessageSignature(keys, KeyKind.EDDSA, Mechanism.of(CKM_EDDSA), null), "EdDSA");
         add("Signature", "Ed25519ph", () -> new MessageSignature(keys, KeyKind.EDDSA, Mechanism.ed25519ph(), null));
@@ -91,22 +94,24 @@ public final class Services {
                 add("Cipher", kind.algorithm + "/" + mode + "/NoPadding", () -> new BlockCipher(keys, kind, mode, false));
                 add("Cipher", kind.algorithm + "/" + mode + "/PKCS5Padding", () -> new BlockCipher(keys, kind, mode, true));
             }
+            add("Cipher", kind.algorithm, () -> new BlockCipher(keys, kind, BlockCipher.Mode.ECB, true));
         }
         add("Cipher", "AES/CTR/NoPadding", () -> new BlockCipher(keys, KeyKind.AES, BlockCipher.Mode.CTR, false));
         add("Cipher", "AES/GCM/NoPadding", () -> new GcmCipher(keys));
-        add("Cipher", "AESWrap/ECB/NoPadding", () -> new AesWrapCipher(keys, CKM_CLOUDHSM_AES_KEY_WRAP_NO_PAD));
+        add("Cipher", "AESWrap/ECB/NoPadding", () -> new AesWrapCipher(keys, CKM_CLOUDHSM_AES_KEY_WRAP_NO_PAD), "AESWrap", "AES/KW/NoPadding");
         add("Cipher", "AESWrap/ECB/PKCS5Padding", () -> new AesWrapCipher(keys, CKM_CLOUDHSM_AES_KEY_WRAP_PKCS5_PAD));
-        add("Cipher", "AESWrap/ECB/ZeroPadding", () -> new AesWrapCipher(keys, CKM_CLOUDHSM_AES_KEY_WRAP_ZERO_PAD));
-        add("Cipher", "RSA/ECB/NoPadding", () -> new RsaCipher(keys, RsaCipher.Padding.NONE, null));
-        add("Cipher", "RSA/ECB/PKCS1Padding", () -> new RsaCipher(keys, RsaCipher.Padding.PKCS1, null));
+        add("Cipher", "AESWrap/ECB/ZeroPadding", () -> new AesWrapCipher(keys, CKM_CLOUDHSM_AES_KEY_WRAP_ZERO_PAD), "AES/KWP/NoPadding");
+        add("Cipher", "RSA/ECB/NoPadding", () -> new RsaCipher(keys, RsaCipher.Padding.NONE, null), "RSA/NONE/NoPadding");
+        add("Cipher", "RSA/ECB/PKCS1Padding", () -> new RsaCipher(keys, RsaCipher.Padding.PKCS1, null), "RSA", "RSA/NONE/PKCS1Padding");
         addOaep("OAEPPadding", null);
         for (Hash hash : Hash.values()) {
             addOaep("OAEPWith" + hash.standardName + "ANDMGF1Padding", hash);
+            addOaep("OAEPWith" + hash + "ANDMGF1Padding", hash);
         }
     }
 
     private void addOaep(String padding, Hash hash) {
-        add("Cipher", "RSA/ECB/" + padding, () -> new RsaCipher(keys, RsaCipher.Padding.OAEP, hash));
+        add("Cipher", "RSA/ECB/" + padding, () -> new RsaCipher(keys, RsaCipher.Padding.OAEP, hash), "RSA/NONE/" + padding);
         add("Cipher", "RSAAESWrap/ECB/" + padding, () -> new RsaCipher(keys, RsaCipher.Padding.OAEP_AND_AES, hash));
     }
 

@@ -103,8 +103,13 @@ final class CertificateFile {
         return isEncoded(stored) ? new String(Bytes.fromHex(stored), UTF_8) : stored;
     }
 
+    /** Plain aliases such as "ca" and "01" are hexadecimal too, but their bytes are not printable UTF-8. */
     private static boolean isEncoded(String stored) {
-        return stored.length() % 2 == 0 && stored.matches("[0-9a-fA-F]*");
+        if (stored.length() % 2 != 0 || !stored.matches("[0-9a-fA-F]*")) {
+            return false;
+        }
+        String text = new String(Bytes.fromHex(stored), UTF_8);
+        return Bytes.toHex(text.getBytes(UTF_8)).equalsIgnoreCase(stored) && text.chars().noneMatch(Character::isISOControl);
     }
 
     private static <T> T read(Access<T> access) {

@@ -49,6 +49,19 @@ final class KeyStoreTests {
 
     private KeyStoreTests() {}
 
+    public static void A_plain_file_keeps_aliases_that_look_hexadecimal() throws Exception {
+        Certificate certificate = certify(Hsm.rsa.getPublic())[0];
+        for (String alias : "ca cafe 01 10 ec dead root".split(" ")) {
+            KeyStore plain = KeyStore.getInstance("PKCS12");
+            plain.load(null, null);
+            plain.setCertificateEntry(alias, certificate);
+            KeyStore store = Hsm.store();
+            store.load(new ByteArrayInputStream(save(plain)), PASSWORD);
+            same(certificate, store.getCertificate(alias));
+            same(alias, store.getCertificateAlias(certificate));
+        }
+    }
+
     public static void Store_makes_a_session_key_persistent() throws Exception {
         KeyPair pair = Hsm.ec(EcParams.EC_CURVE_PRIME256, KeyAttribute.LABEL, "Caf\u00e9:Private");
         Certificate[] chain = certify(pair.getPublic());
@@ -114,7 +127,7 @@ final class KeyStoreTests {
         for (KeyPair pair : Arrays.asList(rsa, Hsm.ec(EcParams.EC_CURVE_PRIME256, KeyAttribute.LABEL, "not the alias"))) {
             KeyStore store = Hsm.store();
             Certificate[] chain = certify(pair.getPublic());
-            store.setKeyEntry("tls " + pair.getPublic().getAlgorithm(), pair.getPrivate(), PASSWORD, chain);
+            store.setKeyEntry("tls " + ((CloudHsmKey) pair.getPublic()).getHandle(), pair.getPrivate(), PASSWORD, chain);
             KeyStore trusted = KeyStore.getInstance("PKCS12");
             trusted.load(null, null);
             trusted.setCertificateEntry("server", chain[0]);

@@ -9,7 +9,8 @@ import java.util.Comparator;
 /** Runs the public static methods of the test classes. An argument selects those whose names contain it. */
 public final class Main {
     private static final Class<?>[] SUITES = {
-        KeyTests.class, SignatureTests.class, CipherTests.class, WrappingTests.class, KeyStoreTests.class, LoginTests.class, ToolTests.class, LoadTests.class,
+        KeyTests.class, SignatureTests.class, CipherTests.class, WrappingTests.class, KeyStoreTests.class, SelectionTests.class,
+        LoginTests.class, ToolTests.class, LoadTests.class,
     };
 
     private Main() {}
