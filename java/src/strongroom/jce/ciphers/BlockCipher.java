@@ -99,6 +99,9 @@ public final class BlockCipher extends HsmCipher {
         if (mode != Mode.CTR && !addsPadding && input.length % block != 0) {
             throw new IllegalBlockSizeException("The length of the input must be a multiple of " + block + " bytes");
         }
+        if (input.length == 0 && isPadded && !encrypts) {
+            throw new BadPaddingException("The ciphertext is empty. With padding, it has at least one block");
+        }
         if (input.length == 0 && !addsPadding) {
             return Bytes.EMPTY;
         }

@@ -6,6 +6,8 @@ import java.security.InvalidAlgorithmParameterException;
 import java.security.SecureRandom;
 import java.security.spec.AlgorithmParameterSpec;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.logging.Logger;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.BadPaddingException;
 import javax.crypto.IllegalBlockSizeException;
@@ -25,6 +27,8 @@ import strongroom.jce.library.Template;
  */
 public final class GcmCipher extends HsmCipher {
     private static final int IV_SIZE = 12;
+    private static final int MAX_IV_SIZE = 128;
+    private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
 
     private final Buffer associated = new Buffer();
     private int tagBits = 128;
@@ -49,6 +53,12 @@ public final class GcmCipher extends HsmCipher {
         tagBits = spec == null ? 128 : spec.getTLen();
         if (tagBits < 96 || tagBits > 128 || tagBits % 8 != 0) {
             throw new InvalidAlgorithmParameterException("A tag has 96, 104, 112, 120 or 128 bits, not " + tagBits);
+        }
+        if (!encrypts && spec.getIV().length > MAX_IV_SIZE) {
+            throw new InvalidAlgorithmParameterException("An IV has 1 to " + MAX_IV_SIZE + " bytes, not " + spec.getIV().length);
+        }
+        if (encrypts && spec != null && spec.getIV().length > 0 && !HAS_WARNED.getAndSet(true)) {
+            warn("AES-GCM ignores the program's IV, because the HSM generates one. Call getIV() after doFinal() or wrap(), and store that IV with the ciphertext");
         }
         iv = encrypts ? null : spec.getIV();
     }
@@ -104,6 +114,7 @@ public final class GcmCipher extends HsmCipher {
         if (pending.size() > 0) {
             throw new IllegalStateException("Call updateAAD() before update()");
         }
+        parts.add();
         associated.add(input, offset, length);
     }
 
@@ -132,6 +143,15 @@ public final class GcmCipher extends HsmCipher {
     @Override
     protected AlgorithmParameters engineGetParameters() {
         return iv == null ? null : Software.parameters("GCM", new GCMParameterSpec(tagBits, iv));
+    }
+
+    private static void warn(String text) {
+        try {
+            Logger.getLogger("com.amazonaws.cloudhsm.jce").warning(text);
+        } catch (NoClassDefFoundError e) {
+            // A runtime from jlink may not have the module java.logging.
+            System.err.println(text);
+        }
     }
 
     private byte[] takeIv(byte[] output) {

@@ -26,6 +26,7 @@ import javax.crypto.NoSuchPaddingException;
 import javax.crypto.ShortBufferException;
 import strongroom.jce.encoding.Buffer;
 import strongroom.jce.encoding.Bytes;
+import strongroom.jce.encoding.MessageParts;
 import strongroom.jce.keys.HsmKey;
 import strongroom.jce.keys.JavaKey;
 import strongroom.jce.keys.KeyKind;
@@ -39,6 +40,7 @@ import strongroom.jce.library.Template;
 abstract class HsmCipher extends CipherSpi {
     final Keys keys;
     final Buffer pending = new Buffer();
+    final MessageParts parts = new MessageParts(0);
     HsmKey key;
     /** In ENCRYPT_MODE and WRAP_MODE. */
     boolean encrypts;
@@ -165,11 +167,13 @@ abstract class HsmCipher extends CipherSpi {
         unwrappedAttributes = attributes.build();
         configure(parameters, random);
         reset();
+        parts.reset();
     }
 
     @Override
     protected final byte[] engineUpdate(byte[] input, int offset, int length) {
         pending.add(input, offset, length);
+        parts.add();
         int size = ready(pending.size());
         if (size == 0) {
             return Bytes.EMPTY;
@@ -213,8 +217,11 @@ abstract class HsmCipher extends CipherSpi {
 
     @Override
     protected final byte[] engineWrap(Key payload) throws InvalidKeyException {
+        parts.end();
         try {
-            return wrap(keys.usable(payload));
+            byte[] wrapped = wrap(keys.usable(payload));
+            parts.reset();
+            return wrapped;
         } catch (InternalException | KeyUsageException e) {
             throw new InvalidKeyException("Cannot wrap the key: " + e.getMessage(), e);
         }
@@ -226,6 +233,8 @@ abstract class HsmCipher extends CipherSpi {
         if (type != (payload.isSecret() ? Cipher.SECRET_KEY : Cipher.PRIVATE_KEY)) {
             throw new InvalidKeyException("A key of type " + algorithm + " is unwrapped as a " + (payload.isSecret() ? "SECRET_KEY" : "PRIVATE_KEY"));
         }
+        // A repeated call without the associated data fails by itself.
+        parts.reset();
         try {
             HsmKey unwrapped = unwrap(wrapped, Templates.forUnwrappedKey(payload, unwrappedAttributes));
             return payload.isSecret() ? new CloudHsmSecretKey(unwrapped, algorithm) : JavaKey.of(unwrapped);
@@ -236,17 +245,24 @@ abstract class HsmCipher extends CipherSpi {
 
     /** After a failure, the cipher is ready for the next message. */
     private byte[] finish(byte[] input, int offset, int length) throws IllegalBlockSizeException, BadPaddingException {
+        parts.end();
         pending.add(input, offset, length);
         byte[] all = pending.first(pending.size());
         byte[] output = null;
         try {
             output = last(all);
+            parts.reset();
             return output;
+        } catch (IllegalBlockSizeException | BadPaddingException e) {
+            parts.reset();
+            throw e;
         } catch (InternalException e) {
             if (Refusal.caused(e, CKR_DATA_LEN_RANGE, CKR_ENCRYPTED_DATA_LEN_RANGE)) {
+                parts.reset();
                 throw (IllegalBlockSizeException) new IllegalBlockSizeException(e.getMessage()).initCause(e);
             }
             if (Refusal.caused(e, CKR_DATA_INVALID, CKR_ENCRYPTED_DATA_INVALID, CKR_AEAD_DECRYPT_FAILED)) {
+                parts.reset();
                 throw (BadPaddingException) invalidCiphertext(e.getMessage()).initCause(e);
             }
             throw e;

@@ -33,7 +33,7 @@ import strongroom.jce.library.Mechanism;
 import strongroom.jce.library.Refusal;
 import strongroom.jce.library.Template;
 
-/** What all key objects of this provider share. Two objects are equal if they refer to the same key in the HSM. */
+/** What all key objects of this provider share. Private and secret keys are equal if they refer to the same key in the HSM. */
 public abstract class JavaKey implements Key, Destroyable {
     private static final long serialVersionUID = 1;
 
@@ -106,6 +106,10 @@ public abstract class JavaKey implements Key, Destroyable {
 
     @Override
     public final boolean equals(Object other) {
+        if (stored.objectClass == CKO_PUBLIC_KEY) {
+            // The JDK's public keys compare encodings, and equality must be symmetric.
+            return other instanceof PublicKey && Arrays.equals(getEncoded(), ((PublicKey) other).getEncoded());
+        }
         return other instanceof JavaKey && ((JavaKey) other).stored.keys == stored.keys && ((JavaKey) other).getHandle() == getHandle();
     }
 

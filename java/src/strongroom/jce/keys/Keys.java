@@ -3,7 +3,6 @@ package strongroom.jce.keys;
 import static strongroom.jce.library.Pkcs11.*;
 
 import com.amazonaws.cloudhsm.jce.jni.exception.CloudHsmException;
-import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttributesMap;
 import java.security.InvalidKeyException;
 import java.security.Key;
 import java.security.KeyPair;
@@ -23,6 +22,7 @@ import strongroom.jce.library.Template;
 public final class Keys {
     public final Connection connection;
     final SessionKeys sessionKeys;
+    private final PublicKeyCache publicKeys = new PublicKeyCache();
 
     public Keys(Connection connection) {
         this.connection = connection;
@@ -82,7 +82,7 @@ public final class Keys {
     public HsmKey usable(Key key) throws InvalidKeyException {
         HsmKey own = behind(key);
         if (own == null && key instanceof PublicKey) {
-            return Imports.of(this, key, new KeyAttributesMap());
+            return publicKeys.get(this, (PublicKey) key);
         }
         if (own == null) {
             throw new InvalidKeyException(key instanceof JavaKey

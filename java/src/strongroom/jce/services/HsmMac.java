@@ -8,6 +8,7 @@ import java.security.Key;
 import java.security.spec.AlgorithmParameterSpec;
 import javax.crypto.MacSpi;
 import strongroom.jce.encoding.Buffer;
+import strongroom.jce.encoding.MessageParts;
 import strongroom.jce.keys.HsmKey;
 import strongroom.jce.keys.KeyKind;
 import strongroom.jce.keys.Keys;
@@ -20,6 +21,7 @@ final class HsmMac extends MacSpi {
     private final Mechanism mechanism;
     private final int size;
     private final Buffer message = new Buffer();
+    private final MessageParts parts = new MessageParts(1);
     private HsmKey key;
 
     HsmMac(Keys keys, KeyKind kind, long mechanism, int size) {
@@ -46,21 +48,27 @@ final class HsmMac extends MacSpi {
 
     @Override
     protected void engineUpdate(byte input) {
-        message.add(new byte[] {input}, 0, 1);
+        engineUpdate(new byte[] {input}, 0, 1);
     }
 
     @Override
     protected void engineUpdate(byte[] input, int offset, int length) {
+        parts.add();
         message.add(input, offset, length);
     }
 
     @Override
     protected byte[] engineDoFinal() {
-        return key.sign(mechanism, message.take());
+        byte[] input = message.take();
+        parts.end();
+        byte[] code = key.sign(mechanism, input);
+        parts.reset();
+        return code;
     }
 
     @Override
     protected void engineReset() {
         message.truncate(0);
+        parts.reset();
     }
 }

@@ -1,17 +1,26 @@
 package strongroom.jce.services;
 
+import com.amazonaws.cloudhsm.jce.provider.CloudHsmProvider;
+import java.io.InvalidObjectException;
+import java.security.NoSuchAlgorithmException;
+import java.security.Provider;
 import java.security.SecureRandomSpi;
+import java.security.Security;
 import strongroom.jce.encoding.Bytes;
 import strongroom.jce.library.Bridge;
 import strongroom.jce.library.Connection;
 
 /** Random bytes from the HSM. */
 final class HsmRandom extends SecureRandomSpi {
+    static final String ALGORITHM = "AES-CTR-DRBG";
+
     private static final long serialVersionUID = 1;
 
     private final transient Connection connection;
+    private final String providerName;
 
-    HsmRandom(Connection connection) {
+    HsmRandom(String providerName, Connection connection) {
+        this.providerName = providerName;
         this.connection = connection;
     }
 
@@ -32,5 +41,18 @@ final class HsmRandom extends SecureRandomSpi {
             throw new IllegalArgumentException("The number of bytes is negative");
         }
         return connection.call((library, session) -> Bridge.random(library, session, size));
+    }
+
+    /** A connection can't be serialized, so the copy uses the installed provider of the same name. */
+    private Object readResolve() throws InvalidObjectException {
+        Provider provider = Security.getProvider(providerName);
+        if (!(provider instanceof CloudHsmProvider)) {
+            throw new InvalidObjectException("This SecureRandom needs the provider " + providerName + ". Install it with Security.addProvider()");
+        }
+        try {
+            return provider.getService("SecureRandom", ALGORITHM).newInstance(null);
+        } catch (NoSuchAlgorithmException e) {
+            throw new InvalidObjectException(e.getMessage());
+        }
     }
 }

@@ -46,7 +46,7 @@ public final class Services {
             add("KeyAgreement", "ECDHwithX963" + hash + "KDF", () -> new EcdhAgreement(keys, hash));
         }
         add("Mac", "AESCMAC", () -> new HsmMac(keys, KeyKind.AES, CKM_AES_CMAC, 16));
-        add("SecureRandom", "AES-CTR-DRBG", () -> new HsmRandom(keys.connection));
+        add("SecureRandom", HsmRandom.ALGORITHM, () -> new HsmRandom(provider.getName(), keys.connection));
         String[] ownName = provider.getName().equals(CloudHsmProvider.PROVIDER_NAME) ? new String[0] : new String[] {provider.getName()};
         add("KeyStore", CloudHsmProvider.CLOUDHSM_KEYSTORE_TYPE, () -> new HsmKeyStore(keys), ownName);
     }

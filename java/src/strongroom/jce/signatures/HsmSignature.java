@@ -16,6 +16,7 @@ import java.security.SignatureSpi;
 import java.security.spec.AlgorithmParameterSpec;
 import java.util.Objects;
 import strongroom.jce.encoding.Buffer;
+import strongroom.jce.encoding.MessageParts;
 import strongroom.jce.encoding.Software;
 import strongroom.jce.keys.HsmKey;
 import strongroom.jce.keys.KeyKind;
@@ -27,6 +28,7 @@ abstract class HsmSignature extends SignatureSpi {
     private final Keys keys;
     private final KeyKind kind;
     private final Buffer message = new Buffer();
+    private final MessageParts parts = new MessageParts(0);
     private MessageDigest digest;
     private boolean hasInput;
     HsmKey key;
@@ -71,6 +73,7 @@ abstract class HsmSignature extends SignatureSpi {
     @Override
     protected final void engineUpdate(byte[] input, int offset, int length) {
         hasInput = true;
+        parts.add();
         if (digest != null) {
             digest.update(input, offset, length);
         } else {
@@ -80,8 +83,11 @@ abstract class HsmSignature extends SignatureSpi {
 
     @Override
     protected final byte[] engineSign() throws SignatureException {
+        parts.end();
         try {
-            return sign(takeInput());
+            byte[] signature = sign(takeInput());
+            parts.reset();
+            return signature;
         } catch (InternalException | KeyUsageException e) {
             throw new SignatureException(e.getMessage(), e);
         }
@@ -89,8 +95,11 @@ abstract class HsmSignature extends SignatureSpi {
 
     @Override
     protected final boolean engineVerify(byte[] signature) throws SignatureException {
+        parts.end();
         try {
-            return verify(takeInput(), Objects.requireNonNull(signature));
+            boolean isValid = verify(takeInput(), Objects.requireNonNull(signature));
+            parts.reset();
+            return isValid;
         } catch (InternalException | KeyUsageException e) {
             throw new SignatureException(e.getMessage(), e);
         }
@@ -123,6 +132,7 @@ abstract class HsmSignature extends SignatureSpi {
     private void begin(HsmKey given) throws InvalidKeyException {
         check(given);
         key = given;
+        parts.reset();
         if (hasInput) {
             takeInput();
         }

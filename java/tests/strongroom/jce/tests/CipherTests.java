@@ -6,6 +6,7 @@ import static strongroom.jce.tests.Checks.refused;
 import static strongroom.jce.tests.Checks.same;
 
 import java.nio.ByteBuffer;
+import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
 import java.security.Key;
 import java.security.PublicKey;
@@ -29,6 +30,19 @@ import javax.crypto.spec.SecretKeySpec;
 /** Ciphers of the HSM are compared with those of the JDK. */
 final class CipherTests {
     private CipherTests() {}
+
+    public static void Gcm_checks_the_length_of_the_iv_at_init() throws Exception {
+        SecretKey key = Hsm.imported("AES", bytes(16));
+        for (int size : new int[] {1, 128}) {
+            GCMParameterSpec iv = new GCMParameterSpec(128, bytes(size));
+            byte[] ciphertext = cipher("AES/GCM/NoPadding", "SunJCE", Cipher.ENCRYPT_MODE, new SecretKeySpec(bytes(16), "AES"), iv).doFinal(bytes(9));
+            same(bytes(9), cipher("AES/GCM/NoPadding", Hsm.NAME, Cipher.DECRYPT_MODE, key, iv).doFinal(ciphertext));
+        }
+        for (int size : new int[] {0, 129, 257}) {
+            GCMParameterSpec iv = new GCMParameterSpec(128, bytes(size));
+            refused(InvalidAlgorithmParameterException.class, "IV", () -> cipher("AES/GCM/NoPadding", Hsm.NAME, Cipher.DECRYPT_MODE, key, iv));
+        }
+    }
 
     public static void Block_ciphers_equal_those_of_the_JDK_in_any_parts() throws Exception {
         for (String name : ("AES/ECB/NoPadding AES/ECB/PKCS5Padding AES/CBC/NoPadding AES/CBC/PKCS5Padding AES/CTR/NoPadding "
@@ -62,6 +76,7 @@ final class CipherTests {
             IvParameterSpec iv = mode.equals("ECB") ? null : new IvParameterSpec(bytes(16));
             Cipher raw = cipher("AES/" + mode + "/NoPadding", Hsm.NAME, Cipher.ENCRYPT_MODE, key, iv);
             Cipher padded = cipher("AES/" + mode + "/PKCS5Padding", Hsm.NAME, Cipher.DECRYPT_MODE, key, iv);
+            refused(BadPaddingException.class, "empty", padded::doFinal);
             byte[] block = new byte[16];
             for (int last : new int[] {0, 2, 17, 255}) {
                 block[15] = (byte) last;

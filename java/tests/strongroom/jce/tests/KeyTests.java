@@ -18,8 +18,10 @@ import com.amazonaws.cloudhsm.jce.provider.attributes.KeyPairAttributesMap;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyPairAttributesMapBuilder;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyType;
 import com.amazonaws.cloudhsm.jce.provider.spec.EcdhWithX963KdfParamSpec;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.NotSerializableException;
+import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -65,6 +67,21 @@ import strongroom.jce.encoding.Bytes;
 /** Generating, importing, deriving, extracting and destroying keys. */
 final class KeyTests {
     private KeyTests() {}
+
+    public static void A_public_key_equals_the_same_key_of_the_JDK() throws Exception {
+        for (PublicKey key : Arrays.asList(Hsm.rsa.getPublic(), Hsm.ec(EcParams.EC_CURVE_PRIME256).getPublic())) {
+            same(key, Hsm.inSoftware(key));
+            same(Hsm.inSoftware(key), key);
+            same(Hsm.inSoftware(key).hashCode(), key.hashCode());
+        }
+    }
+
+    public static void SecureRandom_works_after_deserialization() throws Exception {
+        ByteArrayOutputStream stored = new ByteArrayOutputStream();
+        new ObjectOutputStream(stored).writeObject(SecureRandom.getInstance("AES-CTR-DRBG"));
+        SecureRandom copy = (SecureRandom) new ObjectInputStream(new ByteArrayInputStream(stored.toByteArray())).readObject();
+        check(copy.nextLong() != copy.nextLong(), "random numbers");
+    }
 
     public static void Hmac_accepts_an_AES_key_that_may_sign() throws Exception {
         for (String algorithm : "HmacSHA1 HmacSHA224 HmacSHA256 HmacSHA384 HmacSHA512".split(" ")) {

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Paths;
 import java.security.InvalidKeyException;
 import java.security.Key;
+import java.security.KeyPairGenerator;
 import java.security.Security;
 import java.security.Signature;
 import javax.crypto.Cipher;
@@ -40,6 +41,45 @@ import strongroom.jce.encoding.Bytes;
 /** Configuration, logins, and several clusters. */
 final class LoginTests {
     private LoginTests() {}
+
+    public static void A_failed_operation_must_be_repeated_with_the_whole_message() throws Exception {
+        CloudHsmProvider provider = Hsm.provider(Hsm.FIRST.cluster("repeated"));
+        provider.login(null, Hsm.pin(Hsm.user, Hsm.PASSWORD));
+        SecretKey key = Hsm.secret(provider, "AES", KeyAttribute.TOKEN, true);
+        Mac mac = Mac.getInstance("HmacSHA256", provider);
+        mac.init(key);
+        byte[] expected = mac.doFinal(Bytes.join(bytes(3), bytes(4)));
+        mac.update(bytes(3));
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding", provider);
+        cipher.init(Cipher.ENCRYPT_MODE, key);
+        cipher.updateAAD(bytes(3));
+        Signature signature = Signature.getInstance("SHA256withECDSA", provider);
+        signature.initSign(KeyPairGenerator.getInstance("EC", provider).generateKeyPair().getPrivate());
+        signature.update(bytes(3));
+        provider.logout();
+        for (Checks.Action last : new Checks.Action[] {() -> mac.doFinal(bytes(4)), cipher::doFinal, signature::sign}) {
+            refused(AuthenticationException.class, "", last);
+            refused(IllegalStateException.class, "whole message", last);
+            refused(IllegalStateException.class, "whole message", last);
+        }
+        provider.login(null, Hsm.pin(Hsm.user, Hsm.PASSWORD));
+        mac.update(bytes(3));
+        same(expected, mac.doFinal(bytes(4)));
+    }
+
+    public static void A_public_key_is_imported_once_for_each_login() throws Exception {
+        CloudHsmProvider provider = Hsm.provider(Hsm.FIRST.cluster("verifier"));
+        String user = Hsm.FIRST.createUser(Hsm.PASSWORD);
+        byte[] signature = Hsm.sign(Signature.getInstance("SHA256withRSA"), Hsm.rsa.getPrivate(), bytes(9));
+        for (int login = 1; login <= 2; login++) {
+            provider.login(null, Hsm.pin(user, Hsm.PASSWORD));
+            for (int i = 0; i < 20; i++) {
+                same(true, Hsm.verify(Signature.getInstance("SHA256withRSA", provider), Hsm.inSoftware(Hsm.rsa.getPublic()), bytes(9), signature));
+            }
+            check(Hsm.store(provider).getKeys(Hsm.attributes(KeyAttribute.TOKEN, false)).size() <= login, "at most one session key for each login");
+            provider.logout();
+        }
+    }
 
     public static void Explicit_login_and_logout_decide_whether_keys_work() throws Exception {
         System.setProperty("strongroom.jce.config", Hsm.CONFIGURATION);
