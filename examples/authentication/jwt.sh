@@ -6,6 +6,7 @@ issuer=$here/issuer
 unless_kept "$issuer" remove
 in_background /usr/bin/python3 -m http.server --bind 127.0.0.1 --directory site "$port" >site.log 2>&1
 eventually curl --fail --noproxy '*' "$ISSUER/.well-known/jwks.json"
+for member in response_types_supported subject_types_supported; do shows $member cat site/.well-known/openid-configuration; done
 
 # A service that accepts tokens knows only the issuer's address. PyJWT finds the key and checks the token.
 accept() {
@@ -26,6 +27,13 @@ cp site/.well-known/jwks.json cached.json
 new=$("$issuer" token bob shop)
 shows "accepted alice" accept "$old"
 shows "accepted bob" accept "$new"
+
+say "JWT: if a rotation stops before its last step, the next run only completes it"
+key_of() { kms DescribeKey "{\"KeyId\": \"$ISSUER_ALIASES/$1\"}" | jq .KeyMetadata.KeyId; }
+quietly kms ScheduleKeyDeletion "{\"KeyId\": $(key_of next)}"
+quietly kms UpdateAlias "{\"AliasName\": \"$ISSUER_ALIASES/next\", \"TargetKeyId\": $(key_of current)}"
+"$issuer" rotate
+shows "accepted alice" accept "$old"
 
 say "JWT: after the next rotation, the oldest key is gone"
 "$issuer" rotate

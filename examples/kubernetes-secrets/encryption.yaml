@@ -9,5 +9,5 @@ resources:
           name: strongroom
           endpoint: unix:///run/strongroom-kms/kms.sock
           timeout: 10s
-      # Reads the secrets that were stored before encryption was enabled.
+      # Reads the secrets that were stored before encryption was enabled. Remove it when all secrets are encrypted.
       - identity: {}

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #include "pkcs11.h"
@@ -135,19 +136,31 @@ static void log_in(char *label) {
   must(found == 1 ? hsm->C_FindObjectsFinal(session) : CKR_KEY_HANDLE_INVALID, "finding the base key");
 }
 
+// Reads the counters from the ledger, so that replays are refused after a restart too. Returns 0 on success.
+static int open_ledger(const char *path) {
+  // Two acquirers with one ledger would both accept the same payment, so the second one waits.
+  if (!(ledger = fopen(path, "a+")) || flock(fileno(ledger), LOCK_EX)) return -1;
+  char *line = NULL;
+  size_t room = 0;
+  off_t complete = 0;
+  unsigned terminal;
+  unsigned long counter;
+  for (ssize_t length; (length = getline(&line, &room, ledger)) > 0 && line[length - 1] == '\n'; complete += length)
+    if (parse(line, &terminal, &counter) && counter > terminals[terminal].counter) terminals[terminal].counter = counter;
+  free(line);
+  // A crash can cut the last line. That payment was never booked, and the next one must not be appended to its line.
+  return !feof(ledger) || ftruncate(fileno(ledger), complete) || fseek(ledger, 0, SEEK_END);
+}
+
 int main(int count, char **arguments) {
   if (!(count == 3 && !strcmp(arguments[1], "sign")) && !(count == 4 && !strcmp(arguments[1], "check")))
     return fputs("usage: payments sign LABEL | payments check LABEL LEDGER\n", stderr), 2;
-  if (count == 4 && !(ledger = fopen(arguments[3], "a+"))) return perror(arguments[3]), 1;
+  if (count == 4 && open_ledger(arguments[3])) return perror(arguments[3]), 1;
   log_in(arguments[2]);
 
-  // The ledger is the memory of counters, so replays are refused after a restart too.
   char line[LONGEST_LINE + 1];
   unsigned terminal;
   unsigned long counter;
-  while (ledger && fgets(line, sizeof line, ledger))
-    if (parse(line, &terminal, &counter)) terminals[terminal].counter = counter;
-
   pthread_t threads[THREADS];
   FILE *queues[THREADS];
   for (int i = 0, ends[2]; i < THREADS; i++) {
@@ -160,7 +173,7 @@ int main(int count, char **arguments) {
   }
   for (int i = 0; i < THREADS; i++) fclose(queues[i]);
   for (int i = 0; i < THREADS; i++) pthread_join(threads[i], NULL);
-  if (ledger && (fflush(ledger) || fsync(fileno(ledger)))) return perror(arguments[3]), 1;
+  if (ledger && (fflush(ledger) || ferror(ledger) || fsync(fileno(ledger)))) return perror(arguments[3]), 1;
   if (lost_keys > 0) fprintf(stderr, "payments %s: %u keys were lost with an HSM and derived again\n", arguments[1], lost_keys);
   must(hsm->C_Finalize(NULL), "C_Finalize");
 }
