@@ -130,6 +130,7 @@ internal static class VaultCommand
         var (mount, id) = (parsed.GetValue(Mount)!, parsed.GetValue(Id)!);
         Setup(parsed).AddSecret(mount, id, parsed.GetValue(Key)!);
         Screen.Done($"programs read it at /v1/{mount}/data/{id}");
+        Screen.Warning("The first read generates the data key. Back up the KMS after that read: an earlier backup can't decrypt your data.");
         return Task.FromResult(0);
     }
 
