@@ -51,6 +51,11 @@ check "an unknown need is refused" ends_with 1 'one needs "nothing"'
 suites "one fast 1 - true"
 check "an unknown tier is refused" ends_with 1 "the row one is invalid"
 
+suites "tool build 1 - PATH=$clone/few install_from_conda_forge tool=1 tool" "one quick 1 tool true"
+mkdir few && ln -s "$(command -v mkdir)" few
+check "a program from conda-forge names the missing micromamba" eval 'ends_with 1 "0 passed, 1 failed" && grep -q "micromamba is not on PATH" output'
+rm -r few
+
 git init --quiet && printf '%s\n' artifacts output >.gitignore && git add test
 mkdir -p src/A artifacts/bin/A/release && touch src/A/A.csproj artifacts/bin/A/release/A.dll
 suites "csharp build 1 - true" "short quick 1 - true" "long quick 99 src/A test ! -e artifacts/fail"

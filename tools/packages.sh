@@ -1,6 +1,7 @@
-# Finds and installs the Debian packages of packages.txt. Sourced by build.sh.
+# Finds and installs the Debian packages of packages.txt, and programs from conda-forge. Sourced by build.sh.
 
 package_table=$(dirname "${BASH_SOURCE[0]}")/packages.txt
+conda_programs=$root/artifacts/conda/bin
 
 # Prints the entries of the groups, one on each line.
 package_entries() { # GROUP…
@@ -53,5 +54,28 @@ install_packages() { # GROUP…
         mapfile -t packages < <(missing_packages "$@")
         [ ${#packages[@]} -gt 0 ] || return 0
         apt_install "${packages[@]}"
+    done
+}
+
+# Installs a package that Debian lacks into its own folder. Only the named programs get a link in $conda_programs, so that the package's
+# Python and OpenSSL don't hide those of the machine.
+install_from_conda_forge() { # PACKAGE=VERSION PROGRAM…
+    local conda=${conda_programs%/bin} program
+    local folder=$conda/${1%%=*}
+    mkdir -p "$conda_programs" || return
+    # The installed scripts contain their own path, so a clone that was moved installs them again.
+    if [ "$(cat "$folder/installed" 2>/dev/null)" != "$1 $folder" ]; then
+        command -v micromamba >/dev/null ||
+            fail "can't install $1 from conda-forge: micromamba is not on PATH. Install micromamba, and run the command again"
+        rm -rf "$folder"
+        # All packages share one cache of downloads.
+        CONDA_PKGS_DIRS=$conda/.cache/pkgs flock "$conda/.lock" \
+            micromamba create --yes --quiet --root-prefix "$conda/.cache" --prefix "$folder" --override-channels --channel conda-forge "$1" ||
+            fail "micromamba could not install $1 from conda-forge"
+        echo "$1 $folder" >"$folder/installed"
+    fi
+    for program in "${@:2}"; do
+        [ -x "$folder/bin/$program" ] || fail "the package $1 has no program $program"
+        ln -sf "$folder/bin/$program" "$conda_programs" || return
     done
 }
