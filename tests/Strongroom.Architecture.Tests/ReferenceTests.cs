@@ -25,7 +25,7 @@ public sealed class ReferenceTests
         ("services", "Xks", "Wire Client Aws"),
         ("manage", "Volumes", "Aws"),
         ("manage", "Deployment", "KeyFiles Store Store.Etcd Wire Client Aws Kms Vault Xks"),
-        ("manage", "Migration", "KeyFiles Wire Client Aws Kms Deployment"),
+        ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kms Deployment"),
         ("manage", "Evidence", "Audit Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),
         ("services", "WebConsole", "Audit Crypto Wire Client AuditClient Aws Deployment"),

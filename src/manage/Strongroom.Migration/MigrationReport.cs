@@ -1,7 +1,9 @@
+using Strongroom.Deployment.Reporting;
+
 namespace Strongroom.Migration;
 
 /// <summary>The result for each object. The caller creates the report, so it also has the results of a migration that stops early.</summary>
-public sealed class MigrationReport(bool isDryRun)
+public sealed class MigrationReport(bool isDryRun, IProgress<ProgressReport>? progress = null)
 {
     private readonly List<(string Kind, string Name, MoveResult Result)> _lines = [];
 
@@ -14,4 +16,26 @@ public sealed class MigrationReport(bool isDryRun)
     public int ExitStatus => MigrationStatus.Of([.. _lines.Select(line => line.Result)]);
 
     public void Add(string kind, string name, MoveResult result) => _lines.Add((kind, name, result));
+
+    internal void Warn(string text) => progress?.Warning(text);
+
+    /// <summary>Returns the items, and reports how many of them the caller has finished.</summary>
+    /// <param name="doing">Null for the step that copies the items.</param>
+    internal IEnumerable<T> Track<T>(IEnumerable<T> items, string? doing = null)
+    {
+        var all = items.ToList();
+        var step = new ProgressReport(ProgressKind.Counted, doing ?? (isDryRun ? "Checking" : "Copying"), Total: all.Count);
+        try
+        {
+            foreach (var (count, item) in all.Index())
+            {
+                progress?.Report(step with { Count = count });
+                yield return item;
+            }
+        }
+        finally
+        {
+            progress?.Report(step with { Count = all.Count });
+        }
+    }
 }

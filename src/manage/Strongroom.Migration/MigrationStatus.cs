@@ -9,6 +9,6 @@ internal static class MigrationStatus
 
     public static int Of(IReadOnlyCollection<MoveResult> results) =>
         results.Any(result => result.Outcome == MoveOutcome.Failed) ? Failed
-        : results.All(result => result.IsDone) ? Done
+        : results.Count > 0 && results.All(result => result.IsDone) ? Done
         : OldKeysNeeded;
 }

@@ -1,5 +1,4 @@
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Files;
 using Strongroom.KeyFiles;
 using Strongroom.Migration.KmsKeys;
@@ -50,7 +49,6 @@ public static class Migrations
         KmsAccess to,
         KmsMigrationOptions options,
         MigrationReport report,
-        IProgress<ProgressReport> progress,
         TimeProvider time,
         CancellationToken cancel
     )
@@ -58,7 +56,7 @@ public static class Migrations
         using var alone = MigrationLock.Take($"{to.Endpoint} {to.Region}");
         using var source = new MigrationKms(from, time, cancel);
         using var target = new MigrationKms(to, time, cancel);
-        await new KmsMigration(source, target, report, options).RunAsync(progress);
+        await new KmsMigration(source, target, report, options).RunAsync();
     }
 
     /// <summary>Creates the keys and aliases of a seed file of local-kms in a KMS.</summary>

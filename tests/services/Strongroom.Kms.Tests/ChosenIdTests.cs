@@ -28,7 +28,9 @@ public sealed class ChosenIdTests : IAsyncLifetime
         _world.PassUntil(TimeSpan.FromDays(8));
         await _world.Kms.DoDueAsync(TestContext.Current.CancellationToken);
         Assert.Equal("NotFoundException", (await _world.CallAsync("DescribeKey", new JsonObject { ["KeyId"] = id }, region)).Result);
-        Assert.Equal("AlreadyExistsException", (await CreateAsync(id, region)).Result);
+        var again = await CreateAsync(id, region);
+        Assert.Equal("AlreadyExistsException", again.Result);
+        Assert.Contains("belonged to a deleted key", again.Message, StringComparison.Ordinal);
 
         var multiRegion = $"mrk-{Guid.NewGuid():N}";
         foreach (var wrong in (string[])["1", Guid.NewGuid().ToString().ToUpperInvariant(), multiRegion, "alias/name"])

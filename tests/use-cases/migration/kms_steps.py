@@ -12,6 +12,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519, padding, rsa
 from cryptography.hazmat.primitives.keywrap import aes_key_wrap_with_padding
 
 old, new = (boto3.client("kms", endpoint_url=os.environ["AWS_ENDPOINT_URL"], region_name=region) for region in ("eu-west-1", "eu-central-1"))
+strict = boto3.client("kms", endpoint_url=os.environ["AWS_ENDPOINT_URL"], region_name="us-west-1")
 CONTEXT = {"team": "red"}
 
 
@@ -147,6 +148,23 @@ def import_each_kind():
         "ML_DSA_44": lambda: bytes.fromhex("3034020100300B060960864801650304031104228020") + os.urandom(32),
     }.items():
         imported(generate(), generate(), kms, KeySpec=spec, KeyUsage="GENERATE_VERIFY_MAC" if spec.startswith("HMAC") else "SIGN_VERIFY")
+
+
+def strict_policy():
+    document = json.loads(policy(key_of(old)["AWSAccountId"], "kms:*"))
+    document["Statement"][0]["Action"] = ["kms:Describe*", "kms:Get*", "kms:List*"]
+    return {"Policy": json.dumps(document), "BypassPolicyLockoutSafetyCheck": True}
+
+
+def create_strict():
+    strict.create_key(**strict_policy())
+    strict.create_key(Description="locked later")
+    strict.create_key(Tags=[{"TagKey": f"tag{number}", "TagValue": ""} for number in range(50)])
+
+
+def lock_out():
+    [key] = (key["KeyId"] for key in all_keys(strict) if key["Description"])
+    strict.put_key_policy(KeyId=key, PolicyName="default", **strict_policy())
 
 
 def claim():

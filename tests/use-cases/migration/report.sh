@@ -15,6 +15,12 @@ incomplete() {
     [ "$status" -eq 2 ] && grep -F -- "$1" <<<"$output" || fail "Expected the status 2 and \"$1\" from: ${*:2}"$'\n'"$output"
 }
 
+# shows_progress ARGUMENT…: on a terminal, a dry run must show a progress bar, although its report goes to a file.
+shows_progress() {
+    TERM=xterm script --quiet --command "strongroom migrate ${*@Q} --dry-run --json >progress.json" /dev/null </dev/null >terminal || true
+    grep -q 'Checking \[-*\] 0/[1-9]' terminal && jq -e length progress.json >/dev/null || fail "No progress bar: $(cat -v terminal)"
+}
+
 # counts TEXT: the numbers of results in the last report, such as "moved=3 stays=1"
 counts() {
     local found

@@ -27,4 +27,7 @@ public enum ProgressKind
 
     /// <summary>The result of a step, with its duration. The text is empty if the step did not reach its purpose.</summary>
     StepEnded,
+
+    /// <summary>Work on a known number of items. It has ended when the count equals the total.</summary>
+    Counted,
 }

@@ -22,10 +22,10 @@ internal sealed class Counterparts
 
     public static bool IsEnding(JsonObject key) => key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal);
 
-    public static async Task<Counterparts> FindAsync(MigrationKms target, IProgress<ProgressReport> progress)
+    public static async Task<Counterparts> FindAsync(MigrationKms target, MigrationReport report)
     {
         var found = new Counterparts();
-        foreach (var listed in await target.ListAsync("Keys"))
+        foreach (var listed in report.Track(await target.ListAsync("Keys"), "Finding earlier copies"))
         {
             var arn = listed.Field("KeyArn");
             try
@@ -40,7 +40,7 @@ internal sealed class Counterparts
             catch (KmsClientException refused) when (refused.Message.Contains("AccessDenied", StringComparison.Ordinal))
             {
                 found._unreadable.Add(listed.Field("KeyId"));
-                progress.Warning($"You may not read the tags of {Printable.Text(arn)}. If an earlier run created this key, this run can create a second one.");
+                report.Warn($"You may not read the tags of {Printable.Text(arn)}. If an earlier run created this key, this run can create a second one.");
             }
         }
 

@@ -23,7 +23,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
     private string? WhyIncomparable =>
         SpecOf(key) == Symmetric ? "each KMS has its own ciphertexts; re-encrypt its data"
-        : key.Field("KeyState") != "Enabled" ? "the key is not enabled"
+        : key.Field("KeyState") != "Enabled" ? "the key is not enabled; to verify it, enable the key and its copy for one run"
         : null;
 
     public static string SpecOf(JsonObject key) => new[] { key.Field("KeySpec"), key.Field("CustomerMasterKeySpec"), Symmetric }.First(spec => spec.Length > 0);

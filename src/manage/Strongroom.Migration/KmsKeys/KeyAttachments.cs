@@ -3,18 +3,17 @@ using Strongroom.Aws.Clients;
 namespace Strongroom.Migration.KmsKeys;
 
 /// <summary>Copies the aliases and grants of a key. Each of them has its own line in the report.</summary>
-/// <param name="targetAliases">The target's aliases before this run.</param>
+/// <param name="targetAliases">The key id of each alias that the target had before this run.</param>
 internal sealed class KeyAttachments(
     MigrationKms source,
     MigrationKms target,
     MigrationReport report,
-    List<JsonObject> targetAliases,
+    ILookup<string, string> targetAliases,
     Counterparts counterparts
 )
 {
     /// <summary>Returns the ids of the keys that these aliases name in the target.</summary>
-    public IEnumerable<string> TargetsOf(List<string> aliases) =>
-        targetAliases.Where(alias => aliases.Contains(alias.Field("AliasName"))).Select(alias => alias.TargetKeyId());
+    public IEnumerable<string> TargetsOf(List<string> aliases) => aliases.SelectMany(alias => targetAliases[alias]);
 
     /// <param name="key">The original's metadata.</param>
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
@@ -35,7 +34,7 @@ internal sealed class KeyAttachments(
         }
         catch (KmsClientException refused)
         {
-            report.Add("grants", key.Field("Arn"), MoveResult.Failed(refused.Message));
+            report.Add("grants", key.Field("Arn"), KmsMigration.Failure(refused));
         }
     }
 
@@ -74,7 +73,7 @@ internal sealed class KeyAttachments(
 
     private async Task<MoveResult> CopyAliasAsync(string alias, string copyId, bool mayLoosen)
     {
-        var now = targetAliases.Find(other => other.Field("AliasName") == alias)?.TargetKeyId();
+        var now = targetAliases[alias].FirstOrDefault();
         var request = new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = copyId };
         return now == copyId ? new(MoveOutcome.Present, "")
             : now is not null && !counterparts.Contains(now) ? MoveResult.Failed($"in the target, it names the key {now}, which was not migrated")
@@ -91,7 +90,7 @@ internal sealed class KeyAttachments(
         }
         catch (KmsClientException refused)
         {
-            return MoveResult.Failed(refused.Message);
+            return KmsMigration.Failure(refused);
         }
     }
 }

@@ -20,7 +20,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
     /// <summary>Must run before grants and rotation are copied, because a disabled key accepts neither.</summary>
     public Task EnableAsync() => key.Field("KeyState") == "Enabled" ? ApplyAsync("state", CompareStateAsync) : Task.CompletedTask;
 
-    public async Task CopyAsync()
+    public async Task CopyAsync(bool bypassesLockoutCheck)
     {
         await ApplyAsync("description", CompareDescriptionAsync);
         await ApplyAsync("tags", CompareTagsAsync);
@@ -31,7 +31,7 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
         }
 
         // The policy comes last, because it may take the rights for the other changes away.
-        await ApplyAsync("policy", ComparePolicyAsync);
+        await ApplyAsync("policy", () => ComparePolicyAsync(bypassesLockoutCheck));
     }
 
     private async Task ApplyAsync(string name, Func<Task<Change?>> compare)
@@ -74,15 +74,22 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
             _ => null,
         };
 
-    private async Task<Change?> ComparePolicyAsync()
+    private async Task<Change?> ComparePolicyAsync(bool bypassesLockoutCheck)
     {
         var (wanted, present) = (await source.PolicyAsync(Arn), await target.PolicyAsync(copyId));
         var canLoosen = !PolicyOrder.IsWithin(wanted, present);
         return !canLoosen && PolicyOrder.IsWithin(present, wanted)
             ? null
-            : new(canLoosen ? "the original's policy may allow more than the copy's" : "the original's policy is stricter", canLoosen, () =>
-                target.CallAsync("PutKeyPolicy", copyId, new() { ["PolicyName"] = "default", ["Policy"] = wanted })
-            );
+            : new(canLoosen ? "the original's policy may allow more than the copy's" : "the original's policy is stricter", canLoosen, () => target.CallAsync(
+                    "PutKeyPolicy",
+                    copyId,
+                    new()
+                    {
+                        ["PolicyName"] = "default",
+                        ["Policy"] = wanted,
+                        [MigrationKms.Bypass] = bypassesLockoutCheck,
+                    }
+                ));
     }
 
     // Policies can allow and deny by tags, so both adding and removing a tag can give access.

@@ -7,7 +7,7 @@ internal static class KmsFields
     public static string Field(this JsonObject item, string name) => $"{item[name]}";
 
     /// <summary>Returns the id of an alias's key. LocalStack and local-kms can have the key's ARN in this member.</summary>
-    public static string TargetKeyId(this JsonObject alias) => alias.Field("TargetKeyId").Split('/')[^1];
+    public static string TargetKeyId(this JsonObject alias) => alias.Field("TargetKeyId").Split(":key/", 2)[^1];
 
     /// <summary>Copies those of the members that are not empty.</summary>
     public static JsonObject Pick(this JsonObject item, params string[] names) =>

@@ -1,18 +1,27 @@
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Migration.KmsKeys;
 
 /// <summary>Creates a counterpart for each key of one KMS in another KMS.</summary>
 internal sealed class KmsMigration(MigrationKms source, MigrationKms target, MigrationReport report, KmsMigrationOptions options)
 {
-    public async Task RunAsync(IProgress<ProgressReport> progress)
+    private const int MaxTags = 50;
+
+    // The KMS has one error code for all faults of a policy, so only the message shows the cause.
+    private static readonly (string Cause, string Remedy)[] Remedies =
+    [
+        ("will not allow you to update", "Run the command as an administrator of this key, or add --bypass-policy-lockout-safety-check."),
+        ("invalid principals", "The target needs an account with the same number, and the users and roles that the policy names."),
+        ("AccessDenied", "Run the command as a user who has this permission."),
+    ];
+
+    public async Task RunAsync()
     {
         var keys = await source.ListAsync("Keys");
         var aliases = (await source.ListAsync("Aliases")).ToLookup(alias => alias.TargetKeyId(), alias => alias.Field("AliasName"));
-        var counterparts = await Counterparts.FindAsync(target, progress);
-        var attachments = new KeyAttachments(source, target, report, await target.ListAsync("Aliases"), counterparts);
-        foreach (var arn in keys.Select(listed => listed.Field("KeyArn")))
+        var counterparts = await Counterparts.FindAsync(target, report);
+        var attachments = new KeyAttachments(source, target, report, await target.AliasesAsync(), counterparts);
+        foreach (var arn in report.Track(keys).Select(listed => listed.Field("KeyArn")))
         {
             try
             {
@@ -28,8 +37,8 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
 
     public static MoveResult Failure(KmsClientException refused) =>
         MoveResult.Failed(
-            refused.Message.Contains("MalformedPolicy", StringComparison.Ordinal)
-                ? $"{refused.Message} The target needs an account with the same number, and the users and roles that the policy names."
+            Array.Find(Remedies, row => refused.Message.Contains(row.Cause, StringComparison.Ordinal)).Remedy is { } remedy
+                ? $"{refused.Message.TrimEnd('.')}. {remedy}"
                 : refused.Message
         );
 
@@ -71,9 +80,21 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         }
 
         var copy = earlier;
+        var tags = copy is null ? await TagsOfCopyAsync(arn, material.LacksFile) : [];
+        if (tags.Count > MaxTags)
+        {
+            var surplus = tags.Count - MaxTags;
+            report.Add(
+                "key",
+                arn,
+                MoveResult.Failed($"with the migration's own tags, its copy would have more than {MaxTags} tags; remove {surplus} from the original")
+            );
+            return;
+        }
+
         if (copy is null && !report.IsDryRun)
         {
-            copy = await CreateAsync(key, material.LacksFile);
+            copy = await CreateAsync(key, tags);
             counterparts.Add(arn, copy);
         }
 
@@ -88,21 +109,27 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         var settings = copy is null ? null : new KeySettings(source, target, report, key, copy.Field("KeyId"), isNew: earlier is null, mayLoosen);
         await (settings?.EnableAsync() ?? Task.CompletedTask);
         await attachments.CopyAsync(key, copy, aliases, mayLoosen);
-        await (settings?.CopyAsync() ?? Task.CompletedTask);
+        await (settings?.CopyAsync(options.BypassesLockoutCheck) ?? Task.CompletedTask);
+    }
+
+    private async Task<JsonArray> TagsOfCopyAsync(string arn, bool awaitsMaterial)
+    {
+        string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
+        return new JsonArray([
+            .. (await source.TagsAsync(arn)).Where(KeySettings.IsCopied).Select(tag => tag.DeepClone()),
+            .. marks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn }),
+        ]);
     }
 
     // Policy and tag are part of the creation. So the key is never open to more users than its original, and an interrupted run finds it again.
-    private async Task<JsonObject> CreateAsync(JsonObject key, bool awaitsMaterial)
+    private async Task<JsonObject> CreateAsync(JsonObject key, JsonArray tags)
     {
         var arn = key.Field("Arn");
         var request = key.Pick("Description", "KeyUsage", "Origin", "MultiRegion");
         request["KeySpec"] = ImportedMaterial.SpecOf(key);
         request["Policy"] = await source.PolicyAsync(arn);
-        string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
-        request["Tags"] = new JsonArray([
-            .. (await source.TagsAsync(arn)).Where(KeySettings.IsCopied).Select(tag => tag.DeepClone()),
-            .. marks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn }),
-        ]);
-        return await target.CreateKeyAsync(request, options.KeepsIds ? key.Field("KeyId") : null);
+        request[MigrationKms.Bypass] = options.BypassesLockoutCheck;
+        request["Tags"] = tags;
+        return await target.CreateKeyAsync(request, options.KeepsIds ? key.Field("KeyId") : null, options.Loosens);
     }
 }

@@ -5,6 +5,7 @@ namespace Strongroom.Migration.KmsKeys;
 /// <summary>The source or the target of a migration. It hides the differences between AWS KMS, its emulators and Strongroom.</summary>
 internal sealed class MigrationKms(KmsAccess access, TimeProvider time, CancellationToken cancel) : IDisposable
 {
+    public const string Bypass = "BypassPolicyLockoutSafetyCheck";
     private readonly KmsConnection _connection = new(access, time, KmsRetries.Throttled);
 
     public Task<JsonObject> CallAsync(string operation, JsonObject input) => _connection.CallJsonAsync(operation, input, cancel);
@@ -19,7 +20,8 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
     /// <summary>Creates a key, and returns its metadata. A KMS of Strongroom gives it the wanted id if that is free and has the right form.</summary>
     /// <param name="request">The request of CreateKey.</param>
     /// <param name="id">Null for a KMS that chooses all ids itself.</param>
-    public async Task<JsonObject> CreateKeyAsync(JsonObject request, string? id)
+    /// <param name="replacesDeleted">Whether the key is also created if the wanted id belonged to a deleted key, which may have been an earlier copy.</param>
+    public async Task<JsonObject> CreateKeyAsync(JsonObject request, string? id, bool replacesDeleted)
     {
         try
         {
@@ -30,8 +32,13 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
                 return (await CallAsync("CreateKeyWithId", withId))["KeyMetadata"] as JsonObject ?? [];
             }
         }
+        catch (KmsClientException refused) when (!replacesDeleted && refused.Message.Contains("belonged to a deleted key", StringComparison.Ordinal))
+        {
+            throw new KmsClientException("a key with its id was deleted in the target; --loosen creates a new copy with another id");
+        }
         catch (KmsClientException refused)
-            when (refused.Message.Contains("AlreadyExistsException", StringComparison.Ordinal) || refused.Message.Contains("NewKeyId", StringComparison.Ordinal)
+            when (refused.Message.Contains("AlreadyExistsException", StringComparison.Ordinal)
+                || refused.Message.Contains("NewKeyId", StringComparison.OrdinalIgnoreCase)
             )
         {
             // The report names the new ARN.
@@ -71,6 +78,10 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
     /// <summary>Calls List<paramref name="member"/>, or <paramref name="operation"/>, until the last page.</summary>
     public Task<List<JsonObject>> ListAsync(string member, string? key = null, string? operation = null) =>
         _connection.ListAsync(operation ?? $"List{member}", member, key is null ? [] : new() { ["KeyId"] = key }, cancel);
+
+    /// <summary>Returns the key id of each alias.</summary>
+    public async Task<ILookup<string, string>> AliasesAsync() =>
+        (await ListAsync("Aliases")).ToLookup(alias => alias.Field("AliasName"), alias => alias.TargetKeyId());
 
     /// <summary>local-kms has no grants. Depending on its version, it refuses the call with one of two answers.</summary>
     public async Task<List<JsonObject>> GrantsAsync(string key)

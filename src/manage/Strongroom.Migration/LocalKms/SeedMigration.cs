@@ -3,19 +3,27 @@ using Strongroom.Migration.KmsKeys;
 
 namespace Strongroom.Migration.LocalKms;
 
-/// <summary>Creates the keys and aliases of a seed file of local-kms. The keys keep their ids, so a later run finds them.</summary>
+/// <summary>Creates the keys and aliases of a seed file of local-kms.</summary>
 internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bool loosens)
 {
+    private readonly SeedCopies _copies = new(kms, report, loosens);
+
     /// <exception cref="FormatException">The file has no keys.</exception>
     public async Task RunAsync(JsonObject seed)
     {
         HashSet<string> usable = [];
-        foreach (var entry in SeedEntry.AllOf(seed) is [_, ..] entries ? entries : throw new FormatException("it has no keys"))
+        foreach (var entry in SeedEntry.AllOf(seed) is [_, ..] entries ? report.Track(entries) : throw new FormatException("it has no keys"))
         {
             var result = await TryAsync(() => MoveKeyAsync(entry));
             if (result.Outcome is MoveOutcome.Moved or MoveOutcome.Present)
             {
                 usable.Add(entry.Id);
+                if (!SeedCopies.KeepsId(entry.Id))
+                {
+                    var change = $"its id is not a UUID in lower case, so programs must use an alias or the new id {_copies.IdOf(entry.Id)}".TrimEnd();
+                    result = result with { Detail = result.Detail is "" ? change : $"{result.Detail}; {change}" };
+                }
+
                 if (entry.Entry["NextKeyRotation"] is not null)
                 {
                     result = result with { Detail = $"{result.Detail}; imported keys do not rotate automatically" };
@@ -29,16 +37,16 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
             }
         }
 
-        var present = await kms.ListAsync("Aliases");
-        foreach (var alias in (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>())
+        var present = await kms.AliasesAsync();
+        foreach (var alias in report.Track((seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>(), "Aliases"))
         {
             var (name, id) = (alias.Field("AliasName"), alias.TargetKeyId());
             name = name.StartsWith("alias/", StringComparison.Ordinal) ? name : $"alias/{name}";
-            var other = present.Find(one => one.Field("AliasName") == name)?.TargetKeyId();
+            var other = present[name].FirstOrDefault();
             var result =
                 !usable.Contains(id) ? MoveResult.Stays("its key was not moved")
                 : other is null ? await TryAsync(() => CreateAliasAsync(name, id))
-                : other == id ? new(MoveOutcome.Present, "")
+                : other == _copies.IdOf(id) ? new(MoveOutcome.Present, "")
                 : MoveResult.Failed($"the KMS has this alias for the key {other}");
             report.Add("alias", name, result);
         }
@@ -60,7 +68,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
     {
         if (!report.IsDryRun)
         {
-            await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = id });
+            await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = _copies.IdOf(id) });
         }
 
         return new(MoveOutcome.Moved, "");
@@ -75,8 +83,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
 
         try
         {
-            var id = entry.Id is { Length: > 0 } named ? named : throw new FormatException("it has no KeyId");
-            var copy = await FindAsync(id);
+            var copy = await _copies.FindAsync(entry.Id is { Length: > 0 } named ? named : throw new FormatException("it has no KeyId"));
             if (copy is not null && (copy.Field("KeySpec"), copy.Field("KeyUsage"), copy.Field("Origin")) != (key.Spec, key.Usage, ImportedMaterial.Imported))
             {
                 return MoveResult.Failed("the KMS has another kind of key with this id");
@@ -96,12 +103,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
                 return symmetric ?? new(outcome, isMissing ? "" : "not verified in a dry run", NeedsOriginal: !isMissing);
             }
 
-            if (copy is null)
-            {
-                var request = entry.Metadata.Pick("Description");
-                (request["NewKeyId"], request["KeySpec"], request["KeyUsage"], request["Origin"]) = (id, key.Spec, key.Usage, ImportedMaterial.Imported);
-                await kms.CallAsync("CreateKeyWithId", request);
-            }
+            var id = copy?.Field("KeyId") ?? await _copies.CreateAsync(entry, key);
 
             // A KMS accepts a repeated import only of the same material. That verifies the keys whose results .NET can't compute.
             var isComparable = key.PublicKey is not null || key.Spec is "HMAC_256" or "HMAC_384" or "HMAC_512";
@@ -118,18 +120,6 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         finally
         {
             CryptographicOperations.ZeroMemory(key.Material);
-        }
-    }
-
-    private async Task<JsonObject?> FindAsync(string id)
-    {
-        try
-        {
-            return await kms.DescribeAsync(id);
-        }
-        catch (KmsClientException missing) when (missing.Message.Contains("NotFoundException", StringComparison.Ordinal))
-        {
-            return null;
         }
     }
 

@@ -105,6 +105,7 @@ internal static class Ck
         AesKeyWrapKwp = Ckm.AesKeyWrapKwp,
         CloudHsmAesGcm = Ckm.CloudhsmAesGcm,
         CloudHsmAesKeyWrapZeroPad = Ckm.CloudhsmAesKeyWrapZeroPad,
+        LunaAesKwp = 0x80000171,
     }
 
     /// <summary>The places of the functions in CK_FUNCTION_LIST.</summary>

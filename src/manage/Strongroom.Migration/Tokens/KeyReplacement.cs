@@ -5,8 +5,6 @@ namespace Strongroom.Migration.Tokens;
 /// <summary>Generates a new key with the names, size and uses of a key that can't leave its token.</summary>
 internal static class KeyReplacement
 {
-    private const int MinRsaBits = 2048;
-
     /// <summary>Returns what the owner must do before the old token can be retired.</summary>
     public static string Duties(ObjectAttributes key) =>
         string.Join(
@@ -19,7 +17,7 @@ internal static class KeyReplacement
             }.OfType<string>()
         );
 
-    public static bool IsPossible(ObjectAttributes key) => GeneratorOf(key.KeyType) is not null;
+    public static bool IsPossible(ObjectAttributes key) => GeneratorOf(key.KeyType) is not null && !KeyLimits.HasOtherCurve(key);
 
     /// <summary>Returns the handle of the secret or private key.</summary>
     public static ulong Generate(TokenObject old, Pkcs11Token target)
@@ -33,7 +31,7 @@ internal static class KeyReplacement
         var publicKey = PublicHalf.Template(key).Copy(key, EcParameters);
         if (key.KeyType == Ck.KeyType.Rsa)
         {
-            publicKey.Set(ModulusBits, (ulong)Math.Max(key[Modulus].AsSpan().TrimStart((byte)0).Length * 8, MinRsaBits)).Set(PublicExponent, [1, 0, 1]);
+            publicKey.Set(ModulusBits, (ulong)KeyLimits.SupportedBits(key)).Set(PublicExponent, [1, 0, 1]);
         }
 
         return target.GeneratePair(generator, publicKey, template).Private;

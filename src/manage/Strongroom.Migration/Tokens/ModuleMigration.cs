@@ -36,7 +36,7 @@ public sealed class ModuleMigration(string module, Func<string, byte[][]> askPin
             }
 
             var (source, target) = IsOut ? (own, other) : (other, own);
-            new TokenMigration(source, target, report, Replaces).Run(Labels);
+            new TokenMigration(source, target, report, Replaces, IsOut).Run(Labels);
             progress.Note(
                 $"""
                 When you switch, change these settings of your applications:

@@ -6,7 +6,13 @@ namespace Strongroom.Migration.Tokens;
 internal sealed class TokenChannel
 {
     // Vendors give RFC 5649 different numbers. SoftHSM uses AesKeyWrapPad, which means PKCS#7 padding in the standard.
-    private static readonly Ck.Mechanism[] Wrappings = [Ck.Mechanism.AesKeyWrapKwp, Ck.Mechanism.CloudHsmAesKeyWrapZeroPad, Ck.Mechanism.AesKeyWrapPad];
+    private static readonly Ck.Mechanism[] Wrappings =
+    [
+        Ck.Mechanism.AesKeyWrapKwp,
+        Ck.Mechanism.CloudHsmAesKeyWrapZeroPad,
+        Ck.Mechanism.AesKeyWrapPad,
+        Ck.Mechanism.LunaAesKwp,
+    ];
     private readonly ImportKeyPair _pair;
     private readonly ulong _recipient; // the public half of _pair, in the source
     private readonly Pkcs11Mechanism _oaep;

@@ -8,20 +8,21 @@ namespace Strongroom.Migration.Tokens;
 /// </summary>
 internal sealed class TokenMigration
 {
+    private const string KeyLeft = "its private key was not moved";
     private readonly Pkcs11Token _source;
     private readonly Pkcs11Token _target;
     private readonly MigrationReport _report;
     private readonly bool _replaces;
+    private readonly bool _isOut;
     private readonly Lazy<TokenChannel> _channel;
     private readonly TokenCopies _copies;
-    private readonly List<TokenObject> _privateKeysLeft = [];
-    private readonly List<TokenObject> _privateKeysAssumed = [];
+    private readonly KeyPairs _pairs = new();
 
-    public TokenMigration(Pkcs11Token source, Pkcs11Token target, MigrationReport report, bool replaces)
+    public TokenMigration(Pkcs11Token source, Pkcs11Token target, MigrationReport report, bool replaces, bool isOut)
     {
-        (_source, _target, _report, _replaces) = (source, target, report, replaces);
+        (_source, _target, _report, _replaces, _isOut) = (source, target, report, replaces, isOut);
         _channel = new(() => new TokenChannel(source, target));
-        _copies = new(target, _channel);
+        _copies = new(target, new TargetObjects(target, hasIndex: !isOut), _channel);
     }
 
     /// <param name="labels">Only objects with one of these labels are moved. Empty: all objects.</param>
@@ -30,17 +31,24 @@ internal sealed class TokenMigration
         var handles = labels is [] ? _source.Find(new ObjectAttributes().Allow(Token)) : labels.Distinct().SelectMany(WithLabel);
 
         // Secret and private keys come first, because public keys and certificates follow their private key.
-        var objects = handles.Select(handle => TokenObject.Read(_source, handle)).ToList();
+        var objects = _report.Track(handles, "Reading").Select(handle => TokenObject.Read(_source, handle)).ToList();
         var namesakes = objects.ToLookup(item => (item.Attributes.Class, item.Name));
-        var obstacles = objects.ToDictionary(item => item.Handle, item => Try(() => Compare(item)));
-        foreach (var item in objects.OrderByDescending(item => item.Attributes.Class).ThenBy(item => item.Name, StringComparer.Ordinal))
+        var obstacles = _report.Track(objects, "Finding earlier copies").ToDictionary(item => item.Handle, item => Try(() => Compare(item)));
+        foreach (var item in _report.Track(objects.OrderByDescending(item => item.Attributes.Class).ThenBy(item => item.Name, StringComparer.Ordinal)))
         {
             var hasOwnName = item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1;
-            var result = obstacles[item.Handle] ?? Try(() => Move(item, hasOwnName))!.Value;
+            TokenObject? copy = null;
+            var result = obstacles[item.Handle] ?? Try(() => Move(item, hasOwnName, out copy))!.Value;
             _report.Add(item.Kind, item.Name, result);
-            if (item.Attributes.Class == Ck.Class.PrivateKey && result.Outcome is not (MoveOutcome.Moved or MoveOutcome.Present))
+            if (item.Attributes.Class == Ck.Class.PrivateKey)
             {
-                _privateKeysLeft.Add(item);
+                var obstacle = result.Outcome switch
+                {
+                    MoveOutcome.Moved => null,
+                    MoveOutcome.Present => copy is null ? $"the private key in {_target.Label} is not verified; delete it there to copy both again" : null,
+                    _ => KeyLeft,
+                };
+                _pairs.Add(item.Attributes, copy?.Attributes, obstacle);
             }
         }
     }
@@ -74,27 +82,23 @@ internal sealed class TokenMigration
         return null;
     }
 
-    private MoveResult Move(TokenObject item, bool hasOwnName)
+    /// <param name="copy">The copy, if it was verified or this run has created it.</param>
+    private MoveResult Move(TokenObject item, bool hasOwnName, out TokenObject? copy)
     {
+        copy = null;
+
         // Next to a new key with the same id, the old public key or certificate would mislead applications.
-        if (_privateKeysLeft.Exists(item.BelongsTo))
+        var pairObstacle = _pairs.ObstacleOf(item.Attributes);
+        if (pairObstacle != KeyLeft && _copies.TakeCopy(item) is var (earlier, by))
         {
-            return MoveResult.Stays("its private key was not moved");
+            copy = by is null ? null : earlier;
+            return Describe(MoveOutcome.Present, item, earlier, by);
         }
 
-        if (_copies.TakeCopy(item) is var (copy, by))
+        var limit = _isOut ? null : KeyLimits.ObstacleOf(item.Attributes);
+        if (!item.IsSecret && (pairObstacle ?? limit) is { } reason)
         {
-            if (by is null && item.Attributes.Class == Ck.Class.PrivateKey)
-            {
-                _privateKeysAssumed.Add(item);
-            }
-
-            return Describe(MoveOutcome.Present, item, copy, by);
-        }
-
-        if (_privateKeysAssumed.Exists(item.BelongsTo))
-        {
-            return MoveResult.Stays($"the private key in {_target.Label} is not verified; delete it there to copy both again");
+            return MoveResult.Stays(reason);
         }
 
         if (item.HasTemplate)
@@ -103,7 +107,7 @@ internal sealed class TokenMigration
         }
 
         byte[] wrapped = [];
-        var obstacle = item.IsSecret ? Wrap(item, out wrapped) : null;
+        var obstacle = item.IsSecret ? limit ?? Wrap(item, out wrapped) : null;
         return obstacle is not null && _copies.TakeReplacement(item)
                 ? new(
                     MoveOutcome.Replaced,
@@ -113,7 +117,7 @@ internal sealed class TokenMigration
                 ? MoveResult.Failed($"{_target.Label} has another object with this label and id; rename one of them")
             : obstacle is not null ? Replace(item, obstacle)
             : _report.IsDryRun ? new(MoveOutcome.Moved, "")
-            : Verify(item, item.IsSecret ? _channel.Value.Unwrap(item, wrapped) : _target.Create(item.Template()));
+            : Copy(item, wrapped, out copy);
     }
 
     /// <summary>Returns why the key can't leave its token, or null.</summary>
@@ -151,13 +155,27 @@ internal sealed class TokenMigration
         return new(MoveOutcome.Replaced, $"{obstacle}; {KeyReplacement.Duties(key.Attributes)}");
     }
 
-    private MoveResult Verify(TokenObject item, ulong handle)
+    private MoveResult Copy(TokenObject item, byte[] wrapped, out TokenObject? copy)
     {
-        var copy = TokenObject.Read(_target, handle);
+        copy = null;
+        ulong handle;
+        try
+        {
+            handle = item.IsSecret ? _channel.Value.Unwrap(item, wrapped) : _target.Create(item.Template());
+        }
+        catch (Pkcs11Exception refused)
+            when (refused.Result is Ck.Result.CKR_WRAPPED_KEY_INVALID or Ck.Result.CKR_KEY_SIZE_RANGE or Ck.Result.CKR_CURVE_NOT_SUPPORTED)
+        {
+            // The channel has already carried a test key, so the cause is in this key.
+            return MoveResult.Stays($"{_target.Label} does not accept its size, parameters or encoding ({refused.Result})");
+        }
+
+        copy = TokenObject.Read(_target, handle);
         var comparison = new ObjectComparison(item, copy, _channel).Run();
         if (comparison is { IsSame: false })
         {
             _target.Destroy(handle);
+            copy = null;
             return MoveResult.Failed($"{comparison.Value.By} showed that the copy differs, so the copy was deleted");
         }
 

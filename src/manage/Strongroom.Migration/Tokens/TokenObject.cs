@@ -87,11 +87,4 @@ internal sealed record TokenObject(Pkcs11Token Owner, ulong Handle, ObjectAttrib
             );
 
     public List<Ck.Attribute> UsesMissingIn(TokenObject other) => [.. Uses.Where(use => Attributes.Is(use) && !other.Attributes.Is(use))];
-
-    /// <summary>Whether this public key or certificate belongs to the private key. Applications pair them by id, or else by label.</summary>
-    public bool BelongsTo(TokenObject privateKey) =>
-        Attributes.Class is Ck.Class.PublicKey or Ck.Class.Certificate
-        && (Attributes[Id] is [] ? Label : Id) is var name
-        && Attributes[name] is not []
-        && Attributes[name].SequenceEqual(privateKey.Attributes[name]);
 }

@@ -16,9 +16,17 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         var names = (await vault.CallAsync(HttpMethod.Get, "keys?list=true"))["keys"] as JsonArray ?? [];
         try
         {
-            foreach (var name in names.Select(name => $"{name}").Where(name => !IsRecipient(name)))
+            foreach (var name in report.Track(names.Select(name => $"{name}").Where(name => !IsRecipient(name))))
             {
-                await MoveAsync(name);
+                try
+                {
+                    await MoveAsync(name);
+                }
+                catch (RefusalException refused) when (refused.InnerException is null)
+                {
+                    // Vault's policies can allow listing a key and deny reading it.
+                    report.Add("key", name, MoveResult.Failed(refused.Message));
+                }
             }
         }
         finally

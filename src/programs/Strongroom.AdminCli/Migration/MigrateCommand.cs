@@ -39,7 +39,7 @@ internal static class MigrateCommand
             example,
             async (parsed, cancel) =>
             {
-                var report = new MigrationReport(parsed.GetValue(DryRun));
+                var report = new MigrationReport(parsed.GetValue(DryRun), Screen.Progress);
                 var isComplete = false;
                 try
                 {
@@ -79,11 +79,17 @@ internal static class MigrateCommand
         {
             Screen.Warning("Do not delete the old keys: the migration has stopped early.");
         }
+        else if (report.IsEmpty)
+        {
+            Screen.Warning(
+                "Do not delete the old keys: the migration found no objects. Check that you named the right source, and that its user can see the keys."
+            );
+        }
         else if (open > 0)
         {
             Screen.Warning($"Do not delete the old keys yet. Objects without a complete, verified copy: {open}. Their details say why.");
         }
-        else if (!report.IsDryRun && !report.IsEmpty)
+        else if (!report.IsDryRun)
         {
             Screen.Note("Each listed object has a verified copy. You can delete its original when your programs use the copy.");
         }

@@ -13,6 +13,10 @@ internal static class MigrateKmsCommand
         Description = "folder with the material of imported keys, as KEY-ID.bin: raw bytes, or PKCS#8 in DER",
         HelpName = "FOLDER",
     };
+    private static readonly Option<bool> Bypass = new("--bypass-policy-lockout-safety-check")
+    {
+        Description = "also copy key policies that do not let you change the policy afterwards",
+    };
 
     public static Command Create() =>
         MigrateCommand.Source(
@@ -21,6 +25,7 @@ internal static class MigrateKmsCommand
             "strongroom migrate kms --dry-run",
             RunAsync,
             Material,
+            Bypass,
             MigrateCommand.Loosen,
             MigrateCommand.Out
         );
@@ -42,9 +47,10 @@ internal static class MigrateKmsCommand
         var options = new KmsMigrationOptions(
             parsed.GetValue(Material),
             KeepsIds: !parsed.GetValue(MigrateCommand.Out),
-            parsed.GetValue(MigrateCommand.Loosen)
+            parsed.GetValue(MigrateCommand.Loosen),
+            parsed.GetValue(Bypass)
         );
-        await Migrations.BetweenKmsAsync(from, to, options, report, Screen.Progress, TimeProvider.System, cancel);
+        await Migrations.BetweenKmsAsync(from, to, options, report, TimeProvider.System, cancel);
     }
 
     private static KmsAccess OtherAccess()

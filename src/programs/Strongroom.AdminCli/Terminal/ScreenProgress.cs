@@ -3,10 +3,18 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Prints the reports of the libraries at once, so that they stay in order with prompts and results.</summary>
 internal sealed class ScreenProgress : IProgress<ProgressReport>
 {
+    private readonly ProgressBar _bar = new();
     private Spinner? _spinner;
 
     public void Report(ProgressReport value)
     {
+        if (value.Kind == ProgressKind.Counted)
+        {
+            _bar.Show(value.Text, value.Count, value.Total);
+            return;
+        }
+
+        _bar.Erase();
         Action<string> show = value.Kind switch
         {
             ProgressKind.Heading => Screen.Heading,

@@ -16,6 +16,9 @@ public sealed class MigrationStatusTests
     ];
 
     [Fact]
+    public void Status_is_2_when_the_source_is_empty() => Assert.Equal(2, MigrationStatus.Of([]));
+
+    [Fact]
     public void Table_has_every_outcome() => Assert.Equal(Enum.GetValues<MoveOutcome>(), Table.Select(row => row.Result.Outcome).Distinct());
 
     [Fact]

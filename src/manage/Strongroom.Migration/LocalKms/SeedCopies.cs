@@ -1,0 +1,68 @@
+using System.Text.RegularExpressions;
+using Strongroom.Aws.Clients;
+using Strongroom.Migration.KmsKeys;
+
+namespace Strongroom.Migration.LocalKms;
+
+/// <summary>
+/// Finds and creates the KMS keys for the ids of a seed file. local-kms accepts any text as an id. If the KMS does not accept an id, the key gets a new one,
+/// and a tag with the old one.
+/// </summary>
+internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport report, bool loosens)
+{
+    private readonly Lazy<Task<Counterparts>> _tagged = new(() => Counterparts.FindAsync(kms, report));
+    private readonly Dictionary<string, string> _newIds = [];
+
+    public static bool KeepsId(string id) => KmsId().IsMatch(id);
+
+    /// <summary>Returns the id of the key in the KMS. Null if the key needs a new id and has not been created.</summary>
+    public string? IdOf(string id) => KeepsId(id) ? id : _newIds.GetValueOrDefault(id);
+
+    /// <summary>Returns the key's metadata, or null.</summary>
+    public async Task<JsonObject?> FindAsync(string id)
+    {
+        if (IdOf(id) is null)
+        {
+            var tagged = await _tagged.Value;
+            if (tagged.Of(OriginOf(id)) is not { } copy)
+            {
+                return !loosens && tagged.WithdrawalOf(OriginOf(id), []) is { } withdrawal
+                    ? throw new KmsClientException($"{withdrawal}; --loosen creates a new copy")
+                    : null;
+            }
+
+            _newIds[id] = copy.Field("KeyId");
+        }
+
+        try
+        {
+            return await kms.DescribeAsync(IdOf(id)!);
+        }
+        catch (KmsClientException missing) when (missing.Message.Contains("NotFoundException", StringComparison.Ordinal))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Creates a key without material, and returns its id.</summary>
+    public async Task<string> CreateAsync(SeedEntry entry, LocalKey key)
+    {
+        var request = entry.Metadata.Pick("Description");
+        (request["KeySpec"], request["KeyUsage"], request["Origin"]) = (key.Spec, key.Usage, ImportedMaterial.Imported);
+        if (KeepsId(entry.Id))
+        {
+            (request["NewKeyId"], request["MultiRegion"]) = (entry.Id, entry.Id.StartsWith("mrk-", StringComparison.Ordinal));
+            await kms.CallAsync("CreateKeyWithId", request);
+            return entry.Id;
+        }
+
+        request["Tags"] = new JsonArray(new JsonObject { ["TagKey"] = Counterparts.OriginTag, ["TagValue"] = OriginOf(entry.Id) });
+        return _newIds[entry.Id] = (await kms.CreateKeyAsync(request, id: null, loosens)).Field("KeyId");
+    }
+
+    // examples/from-aws-kms/reencrypt reads this form too.
+    private static string OriginOf(string id) => $"local-kms:key/{id}";
+
+    [GeneratedRegex(@"\A([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|mrk-[0-9a-f]{32})\z")]
+    private static partial Regex KmsId();
+}

@@ -1,0 +1,26 @@
+using System.Numerics;
+using Strongroom.Crypto;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>The RSA sizes and the curves that Strongroom accepts. The HSM does not say why it refuses a wrapped key.</summary>
+internal static class KeyLimits
+{
+    private const byte ObjectIdentifierTag = 6;
+
+    /// <summary>Returns why Strongroom can't store the key, or null.</summary>
+    public static string? ObstacleOf(ObjectAttributes key) =>
+        key is { KeyType: Ck.KeyType.Rsa, Class: Ck.Class.PrivateKey } && BitsOf(key) is > 0 and var bits && bits != SupportedBits(key)
+            ? $"Strongroom does not support RSA keys of {bits} bits"
+        : HasOtherCurve(key) ? $"Strongroom does not support its curve, only {string.Join(", ", EcCurve.All)}"
+        : null;
+
+    public static bool HasOtherCurve(ObjectAttributes key) =>
+        key.KeyType == Ck.KeyType.Ec && key[EcParameters] is [ObjectIdentifierTag, ..] curve && EcCurve.FromOid(curve) is null;
+
+    /// <summary>Rounds the size of an RSA key up to 2048 to 4096 in steps of 256. Larger keys get 8192.</summary>
+    public static long SupportedBits(ObjectAttributes key) => BitsOf(key) is <= 4096 and var bits ? Math.Max(2048, (bits + 255) / 256 * 256) : 8192;
+
+    private static long BitsOf(ObjectAttributes key) => new BigInteger(key[Modulus], isUnsigned: true, isBigEndian: true).GetBitLength();
+}

@@ -1,0 +1,60 @@
+using System.Security.Cryptography.X509Certificates;
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>Finds the private key of a public key or certificate. Applications pair them by id, or else by label, but neither has to be unique.</summary>
+internal sealed class KeyPairs
+{
+    // Tokens put different headers before a modulus or a point, so only the last bytes are compared.
+    private const int ComparedLength = 28;
+    private readonly Dictionary<(Ck.Attribute, string), List<PrivateKey>> _byName = [];
+
+    /// <param name="copy">The key's copy, or null. Strongroom's private EC keys show their public point. Those of other tokens usually don't.</param>
+    /// <param name="obstacle">Why the key's public key and certificates must stay, or null.</param>
+    public void Add(ObjectAttributes key, ObjectAttributes? copy, string? obstacle)
+    {
+        var entry = new PrivateKey(key, PublicValueOf(key) ?? (copy is null ? null : PublicValueOf(copy)), obstacle);
+        foreach (var name in new[] { Id, Label }.Where(name => key[name] is not []).Select(name => (name, Convert.ToHexString(key[name]))))
+        {
+            _byName.TryAdd(name, []);
+            _byName[name].Add(entry);
+        }
+    }
+
+    /// <summary>Returns why an object must stay with its private key, or null.</summary>
+    public string? ObstacleOf(ObjectAttributes item)
+    {
+        var name = item[Id] is [] ? Label : Id;
+        if (item.Class is not (Ck.Class.PublicKey or Ck.Class.Certificate) || !_byName.TryGetValue((name, Convert.ToHexString(item[name])), out var keys))
+        {
+            return null;
+        }
+
+        // The strongest evidence comes first. If it leaves a doubt, the object stays.
+        var value = item.Class == Ck.Class.Certificate ? PublicValueOf(item[Value]) : PublicValueOf(item);
+        return keys.MaxBy(key =>
+            (value is not null && key.PublicValue == value, key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null)
+        )!.Obstacle;
+    }
+
+    private static string? EndOf(byte[] value) => value.Length < ComparedLength ? null : Convert.ToHexString(value.AsSpan(^ComparedLength));
+
+    private static string? PublicValueOf(ObjectAttributes key) => EndOf(key[Modulus]) ?? EndOf(key[EcPoint]);
+
+    private static string? PublicValueOf(byte[] certificate)
+    {
+        try
+        {
+            using var parsed = X509CertificateLoader.LoadCertificate(certificate);
+            using var rsa = parsed.GetRSAPublicKey();
+            return EndOf(rsa?.ExportParameters(false).Modulus ?? parsed.GetPublicKey());
+        }
+        catch (CryptographicException)
+        {
+            return null;
+        }
+    }
+
+    private sealed record PrivateKey(ObjectAttributes Attributes, string? PublicValue, string? Obstacle);
+}

@@ -1,0 +1,29 @@
+using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+
+namespace Strongroom.Migration.Tokens;
+
+/// <summary>Finds the objects that the target had before the migration. Each object is read only once.</summary>
+/// <param name="hasIndex">False for other vendors' tokens. SoftHSM reads all objects for each search, so such a token is listed once instead.</param>
+internal sealed class TargetObjects(Pkcs11Token target, bool hasIndex)
+{
+    private readonly Dictionary<string, List<TokenObject>> _found = [];
+    private readonly Lazy<ILookup<string, ulong>> _listed = new(() =>
+        target.Find(new ObjectAttributes().Allow(Token)).ToLookup(handle => NamesOf(target.Read(handle, Class, Label, Id)))
+    );
+
+    /// <summary>Returns the objects with the class, label and id of an object of the source.</summary>
+    public List<TokenObject> NamedLike(TokenObject item)
+    {
+        var names = NamesOf(item.Attributes);
+        if (!_found.TryGetValue(names, out var objects))
+        {
+            var handles = hasIndex ? target.Find(item.Names) : _listed.Value[names];
+            _found[names] = objects = [.. handles.Select(handle => TokenObject.Read(target, handle))];
+        }
+
+        return objects;
+    }
+
+    private static string NamesOf(ObjectAttributes item) =>
+        $"{item.Class} {Convert.ToHexString(item[Label])} {Convert.ToHexString(item.Class == Ck.Class.Data ? [] : item[Id])}";
+}
