@@ -16,4 +16,4 @@ for dir in "$STRONGROOM_JCE_FIRST" "$STRONGROOM_JCE_SECOND"; do
 done
 unset HSM_USER HSM_PASSWORD
 cd "$work" || exit 1
-timeout 1200 "$jdk/bin/java" -ea -Xcheck:jni -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jar:$classes:/usr/share/java/bcprov.jar" "-Dtested.jar=$jar" "-Dtested.jdk=$jdk" strongroom.jce.tests.Main "${4:-}"
+timeout 1200 "$jdk/bin/java" -ea -Xcheck:jni -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jar:$classes:/usr/share/java/bcprov.jar" "-Dstrongroom.jce.tmpdir=$work" "-Dtested.jar=$jar" "-Dtested.jdk=$jdk" strongroom.jce.tests.Main "${4:-}"

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.function.Supplier;
 import strongroom.jce.library.Bridge;
 import strongroom.jce.library.Connection;
-import strongroom.jce.library.Forgotten;
 import strongroom.jce.library.Refusal;
 
 /**
@@ -59,7 +58,7 @@ final class SessionKeys {
             entries.put(entry.handle, entry);
         }
         if (!entry.isNamed) {
-            Forgotten.then(key, () -> release(entry));
+            connection.forgotten.then(key, () -> release(entry));
         }
         return key;
     }

@@ -27,19 +27,23 @@ public final class Connection {
     /** Further threads wait for a session. */
     private static final int MAX_SESSIONS = 256;
 
+    public final Forgotten forgotten = new Forgotten();
     private final long library;
+    private final String configuration;
     private final boolean allowsExtraction;
     private final Login login;
     private final Runnable closing;
     private final Semaphore free = new Semaphore(MAX_SESSIONS);
     private final Deque<Long> idle = new ConcurrentLinkedDeque<>();
+    private volatile boolean isClosed;
 
     private Connection(long library, byte[] configuration) {
         this.library = library;
         allowsExtraction = Bridge.isEnabled(configuration, EXTRACTION_OPTION.getBytes(UTF_8));
         login = new Login(library);
-        closing = closing(library, login, new String(configuration, UTF_8));
-        Forgotten.then(this, closing);
+        this.configuration = new String(configuration, UTF_8);
+        closing = closing(library, login, this.configuration, forgotten);
+        forgotten.then(this, closing);
     }
 
     /** Connects to the first cluster of a configuration file. */
@@ -110,6 +114,15 @@ public final class Connection {
         }
     }
 
+    /** Like {@link #logIn}, for a PIN that every start of the program would try again. */
+    public void logInImplicitly(char[] pin) throws LoginException {
+        try {
+            RefusedPin.guard(configuration, pin, () -> inSession((unused, session) -> login.begin(pin, session)));
+        } catch (Refusal e) {
+            throw e.forLogin();
+        }
+    }
+
     public boolean isLoggedInWith(char[] pin) {
         return login.has(pin);
     }
@@ -122,26 +135,41 @@ public final class Connection {
         }
     }
 
-    /** For a connection that nobody has used. Others are closed when they are unreachable. */
+    /** Waits for running calls, and refuses later ones. An unreachable connection is closed automatically. */
     public void close() {
-        closing.run();
+        isClosed = true;
+        free.acquireUninterruptibly(MAX_SESSIONS);
+        try {
+            closing.run();
+        } finally {
+            free.release(MAX_SESSIONS);
+        }
     }
 
-    private static Runnable closing(long library, Login login, String configuration) {
+    private static Runnable closing(long library, Login login, String configuration, Forgotten forgotten) {
         AtomicBoolean isClosed = new AtomicBoolean();
         return () -> {
             if (!isClosed.getAndSet(true)) {
                 login.forgetPin();
                 Bridge.stop(library);
                 NativeFiles.giveBack(configuration, library);
+                forgotten.stop();
             }
         };
     }
 
+    private void requireOpen() {
+        if (isClosed) {
+            throw new Refusal(CKR_DEVICE_REMOVED, "disconnect() was called. Create a new provider");
+        }
+    }
+
     private <T> T inSession(Work<T> work) {
+        requireOpen();
         free.acquireUninterruptibly();
         Long session = idle.poll();
         try {
+            requireOpen();
             if (session == null) {
                 session = Bridge.openSession(library);
             }

@@ -8,27 +8,30 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs actions after the garbage collector has found objects unreachable. Java 8 has no Cleaner. */
 public final class Forgotten {
-    private static final ReferenceQueue<Object> QUEUE = new ReferenceQueue<>();
-    private static final Map<Reference<?>, Runnable> ACTIONS = new ConcurrentHashMap<>();
+    private final ReferenceQueue<Object> queue = new ReferenceQueue<>();
+    private final Map<Reference<?>, Runnable> actions = new ConcurrentHashMap<>();
+    private final Thread thread = new Thread(this::runActions, "CloudHSM key release");
 
-    static {
-        Thread thread = new Thread(Forgotten::runActions, "CloudHSM key release");
+    Forgotten() {
         thread.setDaemon(true);
         thread.setContextClassLoader(null);
         thread.start();
     }
 
-    private Forgotten() {}
-
     /** The action must not refer to the object. */
-    public static void then(Object object, Runnable action) {
-        ACTIONS.put(new WeakReference<>(object, QUEUE), action);
+    public void then(Object object, Runnable action) {
+        actions.put(new WeakReference<>(object, queue), action);
     }
 
-    private static void runActions() {
-        while (true) {
+    /** Ends the thread, which would keep the class loader alive. */
+    void stop() {
+        thread.interrupt();
+    }
+
+    private void runActions() {
+        while (!thread.isInterrupted()) {
             try {
-                ACTIONS.remove(QUEUE.remove()).run();
+                actions.remove(queue.remove()).run();
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) {

@@ -12,9 +12,12 @@ import java.security.Key;
 import java.security.PublicKey;
 import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.MGF1ParameterSpec;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.logging.Logger;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.BadPaddingException;
 import javax.crypto.Cipher;
@@ -30,6 +33,18 @@ import javax.crypto.spec.SecretKeySpec;
 /** Ciphers of the HSM are compared with those of the JDK. */
 final class CipherTests {
     private CipherTests() {}
+
+    // The warning appears once in a process, so this test's name sorts before the other tests of AES-GCM.
+    public static void An_ignored_iv_causes_one_warning() throws Exception {
+        Logger log = Logger.getLogger("com.amazonaws.cloudhsm.jce");
+        List<String> warnings = new ArrayList<>();
+        log.setFilter(entry -> !warnings.add(entry.getMessage()));
+        for (int i = 0; i < 3; i++) {
+            cipher("AES/GCM/NoPadding", Hsm.NAME, Cipher.ENCRYPT_MODE, Hsm.secret("AES"), i == 0 ? null : new GCMParameterSpec(128, bytes(12)));
+            same(Math.min(i, 1), warnings.size());
+        }
+        log.setFilter(null);
+    }
 
     public static void Gcm_checks_the_length_of_the_iv_at_init() throws Exception {
         SecretKey key = Hsm.imported("AES", bytes(16));

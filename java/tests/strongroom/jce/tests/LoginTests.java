@@ -13,6 +13,7 @@ import com.amazonaws.cloudhsm.jce.jni.exception.AccountLockedException;
 import com.amazonaws.cloudhsm.jce.jni.exception.AuthenticationException;
 import com.amazonaws.cloudhsm.jce.jni.exception.AuthenticationExceptionCause;
 import com.amazonaws.cloudhsm.jce.jni.exception.FailedLoginException;
+import com.amazonaws.cloudhsm.jce.jni.exception.ProviderException;
 import com.amazonaws.cloudhsm.jce.jni.exception.ProviderInitializationException;
 import com.amazonaws.cloudhsm.jce.provider.CloudHsmCluster;
 import com.amazonaws.cloudhsm.jce.provider.CloudHsmProvider;
@@ -20,15 +21,20 @@ import com.amazonaws.cloudhsm.jce.provider.CloudHsmServer;
 import com.amazonaws.cloudhsm.jce.provider.OptionalParameters;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttribute;
 import com.amazonaws.cloudhsm.jce.provider.authentication.AuthenticationStrategyCallback;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Paths;
+import java.security.AuthProvider;
 import java.security.InvalidKeyException;
 import java.security.Key;
 import java.security.KeyPairGenerator;
 import java.security.Security;
 import java.security.Signature;
+import java.util.concurrent.TimeUnit;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
@@ -41,6 +47,28 @@ import strongroom.jce.encoding.Bytes;
 /** Configuration, logins, and several clusters. */
 final class LoginTests {
     private LoginTests() {}
+
+    public static void Repeated_starts_with_an_old_password_do_not_lock_the_user() throws Exception {
+        Hsm.FIRST.shell("{ cat \"$1\"; echo ' '; } >old.cfg", Hsm.CONFIGURATION);
+        Hsm.implicit("old.cfg", Hsm.PASSWORD).disconnect();
+        for (int i = 0; i < 7; i++) {
+            refused(FailedLoginException.class, i < 2 ? "" : "refused this password before", () -> Hsm.implicit("old.cfg", "old-password"));
+        }
+        CloudHsmProvider provider = Hsm.implicit("old.cfg", Hsm.PASSWORD);
+        Hsm.secret(provider, "AES");
+        provider.disconnect();
+        provider.disconnect();
+        refused(ProviderException.class, "disconnect()", () -> Hsm.secret(provider, "AES"));
+    }
+
+    public static void Disconnect_releases_the_class_loader() throws Exception {
+        WeakReference<ClassLoader> loader = deployAndDisconnect();
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        while (loader.get() != null && System.nanoTime() < deadline) {
+            System.gc();
+        }
+        same(null, loader.get());
+    }
 
     public static void A_failed_operation_must_be_repeated_with_the_whole_message() throws Exception {
         CloudHsmProvider provider = Hsm.provider(Hsm.FIRST.cluster("repeated"));
@@ -197,6 +225,17 @@ final class LoginTests {
             same(Hsm.mac("AESCMAC", Hsm.imported("AES", key.getEncoded())), Hsm.mac("AESCMAC", key));
         } finally {
             Security.removeProvider("second");
+        }
+    }
+
+    private static WeakReference<ClassLoader> deployAndDisconnect() throws Exception {
+        System.setProperty("strongroom.jce.config", Hsm.CONFIGURATION);
+        try (URLClassLoader loader = new URLClassLoader(new URL[] {Paths.get(System.getProperty("tested.jar")).toUri().toURL()}, null)) {
+            AuthProvider provider = (AuthProvider) loader.loadClass(CloudHsmProvider.class.getName()).getConstructor().newInstance();
+            provider.login(null, Hsm.pin(Hsm.user, Hsm.PASSWORD));
+            KeyPairGenerator.getInstance("EC", provider).generateKeyPair();
+            provider.getClass().getMethod("disconnect").invoke(provider);
+            return new WeakReference<>(loader);
         }
     }
 

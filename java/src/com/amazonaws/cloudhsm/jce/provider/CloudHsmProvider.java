@@ -88,6 +88,17 @@ public final class CloudHsmProvider extends AuthProvider {
         defaultHandler = handler;
     }
 
+    /**
+     * Ends the login, the session keys and the threads, also for providers that share this implicit login. CloudHSM does not have
+     * this method. It is not named close(), because Spring would call that while other code still uses the shared login.
+     */
+    public void disconnect() {
+        synchronized (SHARED) {
+            SHARED.values().remove(keys);
+        }
+        keys.connection.close();
+    }
+
     Keys hsmKeys() {
         return keys;
     }
@@ -105,7 +116,7 @@ public final class CloudHsmProvider extends AuthProvider {
                 if (keys == null || !keys.connection.isLoggedInWith(pin)) {
                     keys = new Keys(opening.open());
                     try {
-                        keys.connection.logIn(pin);
+                        keys.connection.logInImplicitly(pin);
                     } catch (LoginException e) {
                         keys.connection.close();
                         throw e;
