@@ -24,7 +24,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileLabels labels, Migrat
             throw new RefusalException($"--label needs exactly one private key, and {ids.Count} were read.", "For several keys, use --label-prefix.");
         }
 
-        foreach (var key in contents.Keys)
+        foreach (var key in report.Track(contents.Keys))
         {
             var label = labels.Prefix + (labels.Only ?? key.Label);
             report.Add(
