@@ -116,12 +116,19 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
     }
 
     /// <summary>Returns a certificate's public key in the form of <see cref="PublicKey"/>.</summary>
-    public static byte[] PublicKeyOf(X509Certificate2 certificate) =>
-        (
-            certificate.PublicKey is { Oid.Value: Pkcs8.RsaPss } pss
-                ? new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), pss.EncodedKeyValue)
-                : certificate.PublicKey
-        ).ExportSubjectPublicKeyInfo();
+    /// <param name="keys">An EC key can be encoded in several ways, so an unusual form is compared with these keys.</param>
+    public static byte[] PublicKeyOf(X509Certificate2 certificate, IEnumerable<FileKey> keys)
+    {
+        var stated = certificate.PublicKey;
+        var point = stated.EncodedKeyValue.RawData;
+        if (stated.Oid.Value == Pkcs8.Ec && point.Length > 1 && (point[0] != 4 || stated.EncodedParameters?.RawData is not [6, ..]))
+        {
+            var x = point[0] is 2 or 3 ? point[1..] : point[1..((point.Length + 1) / 2)];
+            return keys.FirstOrDefault(key => key.Type == Ckk.Ec && key.PublicKey.AsSpan().IndexOf(x) >= 0)?.PublicKey ?? stated.ExportSubjectPublicKeyInfo();
+        }
+
+        return (stated.Oid.Value == Pkcs8.RsaPss ? new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), stated.EncodedKeyValue) : stated).ExportSubjectPublicKeyInfo();
+    }
 
     public void Dispose() => CryptographicOperations.ZeroMemory(PrivateKey);
 

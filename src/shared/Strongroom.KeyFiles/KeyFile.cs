@@ -24,7 +24,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         var text = SavedText.ToUtf8(bytes);
         Guard(WholeFile, path, () => ReadAny(bytes, text));
         CryptographicOperations.ZeroMemory(text);
-        if (!_hasReported && _before == (found.Keys.Count, found.Certificates.Count))
+        NumberEqualLabels();
+        if (!_hasReported && _others.TrueForAll(other => other.Name == path) && _before == (found.Keys.Count, found.Certificates.Count))
         {
             var content = _others is [] ? "in a known format" : $"but only: {string.Join(", ", _others.Select(other => other.What).Distinct().Take(10))}";
             skip(new(WholeFile, path, $"it contains no private key or certificate {content}"));
@@ -38,13 +39,25 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         }
     }
 
+    // No option could give different labels to the keys of one file.
+    private void NumberEqualLabels()
+    {
+        Dictionary<string, int> counts = [];
+        for (var index = _before.Keys; index < found.Keys.Count; index++)
+        {
+            var key = found.Keys[index];
+            var number = counts[key.Label] = counts.GetValueOrDefault(key.Label) + 1;
+            found.Keys[index] = number == 1 ? key : key with { Label = $"{key.Label}-{number}" };
+        }
+    }
+
     private void ReadAny(byte[] bytes, byte[] text)
     {
         if (JavaKeystore.Is(bytes))
         {
             var keystore = new JavaKeystore(bytes);
             _ = passphrase.TryText(form => keystore.HasPassphrase(form) ? keystore : null)
-                ?? throw new KeyFileException($"{KeyFileException.WrongPassphrase}, or the file was changed");
+                ?? throw KeyFileException.NotOpened();
             keystore.Entries.ForEach(entry =>
                 ReadEntry(entry, "it has its own passphrase; give it that of the keystore:", "keytool", "-keypasswd", "-keystore", path, "-alias", entry.Alias!)
             );
@@ -201,7 +214,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     }
 
     private void AddDecrypted(string label, byte[]? der) =>
-        found.Keys.Add(FilePassphrase.Wiping(der ?? throw new KeyFileException(KeyFileException.WrongPassphrase), plain => PrivateKeyDer.Read(label, plain)));
+        found.Keys.Add(FilePassphrase.Wiping(der ?? throw KeyFileException.NotOpened(), plain => PrivateKeyDer.Read(label, plain)));
 
     // The failure of one part does not stop the others.
     private void Guard(string kind, string name, Action read)

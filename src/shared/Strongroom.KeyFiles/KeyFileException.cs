@@ -11,5 +11,8 @@ public sealed class KeyFileException(string message, Exception? inner = null) : 
     internal static KeyFileException Unsupported(string protection) =>
         new($"it is protected with {protection}, which is not supported") { IsConvertible = true };
 
+    /// <summary>For a check that a damaged file fails too.</summary>
+    internal static KeyFileException NotOpened() => new($"{WrongPassphrase}, or the file was changed");
+
     internal static string NameOf(string oid) => new Oid(oid, null).FriendlyName ?? oid;
 }

@@ -30,7 +30,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         {
             IsVerified =
                 fields.HasData
-                && (HasMac(fields.ReadSequence(), safes) ? true : throw new KeyFileException($"{KeyFileException.WrongPassphrase}, or the file was changed"));
+                && (HasMac(fields.ReadSequence(), safes) ? true : throw KeyFileException.NotOpened());
             for (var list = Open(safes); list.HasData; CryptographicOperations.ZeroMemory(safe))
             {
                 for (var bags = Open(safe = ReadContent(list.ReadSequence())); bags.HasData; )

@@ -47,6 +47,11 @@ internal static class SshKeyFile
     /// <summary>The format is described in appendix C of PuTTY's manual.</summary>
     public static FileKey ReadPutty(string label, ReadOnlySpan<char> file, FilePassphrase passphrase)
     {
+        if (file.Contains('\uFFFD'))
+        {
+            throw new KeyFileException("its comment is not UTF-8; give the key a comment in ASCII with PuTTYgen");
+        }
+
         // The MAC covers spaces at the end of the comment. So lines are trimmed only if an editor has padded them.
         var lines = file.Trim().ToString().ReplaceLineEndings("\n").Split('\n');
         var text = string.Join('\n', char.IsWhiteSpace(lines[0][^1]) ? lines.Select(line => line.TrimEnd()) : lines);
@@ -84,7 +89,7 @@ internal static class SshKeyFile
             RsaKey rsa => Rsa(label, [0, rsa.Modulus, rsa.Exponent, rsa.D, rsa.P, rsa.Q, rsa.DP, rsa.DQ, rsa.InverseQ]),
             EcdsaKey { Ecdsa: { } ec } => FileKey.Of(label, ec),
             ED25519Key edwards => FilePassphrase.Wiping(edwards.PrivateKey, secret => FileKey.Of25519(label, isEdwards: true, secret.AsSpan(0, 32))),
-            _ => throw new KeyFileException(KeyFileException.WrongPassphrase),
+            _ => throw KeyFileException.NotOpened(),
         };
     }
 
@@ -100,7 +105,7 @@ internal static class SshKeyFile
         {
             return null;
         }
-        catch (SshException damaged)
+        catch (Exception damaged) when (damaged is SshException or IOException or IndexOutOfRangeException or Org.BouncyCastle.Crypto.CryptoException)
         {
             throw new CryptographicException(damaged.Message, damaged);
         }

@@ -36,7 +36,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileLabels labels, Migrat
 
         foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
         {
-            var id = IdOf(FileKey.PublicKeyOf(certificate));
+            var id = IdOf(FileKey.PublicKeyOf(certificate, contents.Keys));
             var (key, moved) = (ids[Convert.ToHexString(id)].FirstOrDefault(), _labelOf.GetValueOrDefault(Convert.ToHexString(id)));
             var label = moved ?? labels.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false));
             report.Add(
@@ -71,7 +71,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileLabels labels, Migrat
         var same = token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Id, id));
         if (same is [] && (_taken.Contains(label) || token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not []))
         {
-            return MoveResult.Failed("another private key has this label; migrate this file alone, with --label or --label-prefix");
+            return MoveResult.Failed("another private key has this label; migrate this file separately, with --label or --label-prefix");
         }
 
         if (same is [] && report.IsDryRun)

@@ -14,7 +14,7 @@ internal static class PrivateKeyChoice
         List<string> notes = [];
         string? failure = null;
         KeyFileReader? reader = null;
-        using var contents = reader = new KeyFileReader(_ => [password()], Skip);
+        using var contents = reader = new KeyFileReader(_ => reader!.Keys is [] ? [password()] : throw new KeyFileException("it is encrypted"), Skip);
         contents.Read(path, file);
         failure ??= contents.Keys switch
         {
@@ -32,6 +32,7 @@ internal static class PrivateKeyChoice
         {
             var reason = string.Join(' ', [entry.Reason.Replace("passphrase", "password", StringComparison.Ordinal), .. entry.Remedy]);
             failure ??= reader!.Keys is [] && entry.Kind is not ("certificate" or "entry") ? reason : null;
+            failure ??= mustBeOnly && entry.Kind == "private key" ? $"it also contains the private key {entry.Name}. `strongroom migrate files` reads several keys" : null;
             notes.Add($"not imported: {entry.Kind} {entry.Name}: {reason}");
         }
     }

@@ -58,6 +58,20 @@ public sealed class KeyFileReaderTests
         Assert.Contains(reason, Assert.Single(skipped).Reason, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("-conv_form compressed")]
+    [InlineData("-param_enc explicit")]
+    public void Keys_of_one_file_get_different_labels_and_their_certificates(string form)
+    {
+        var second = OpenSsl($"ec {form}", OpenSsl($"genpkey {Ec}", []));
+        using var reader = new KeyFileReader(_ => [], skipped => Assert.Fail(skipped.Reason));
+
+        reader.Read("web.pem", [.. OpenSsl($"genpkey {Ec}", []), .. second, .. OpenSsl("req -x509 -subj /CN=a -key /dev/stdin", second)]);
+
+        Assert.Equal(["web", "web-2"], reader.Keys.Select(key => key.Label));
+        Assert.Equal(reader.Keys[1].PublicKey, FileKey.PublicKeyOf(Assert.Single(reader.Certificates), reader.Keys));
+    }
+
     // The third password is how OpenSSL 1.0 has encoded the typed one.
     [Theory]
     [InlineData(null, "not asked", Pkcs12ExportPbeParameters.Pkcs12TripleDesSha1)]
