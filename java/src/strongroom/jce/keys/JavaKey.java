@@ -115,6 +115,9 @@ public abstract class JavaKey implements Key, Destroyable {
 
     @Override
     public final int hashCode() {
+        if (stored.objectClass == CKO_PUBLIC_KEY && (stored.kind == KeyKind.RSA || stored.kind == KeyKind.EC)) {
+            return publicPart().hashCode();
+        }
         // The handle changes when a key store makes the key persistent.
         return stored.objectClass == CKO_SECRET_KEY ? stored.checkValue() : Arrays.hashCode(stored.publicKeyInfo());
     }

@@ -160,7 +160,7 @@ public final class Connection {
 
     private void requireOpen() {
         if (isClosed) {
-            throw new Refusal(CKR_DEVICE_REMOVED, "disconnect() was called. Create a new provider");
+            throw new Refusal(Pkcs11.CKR_DEVICE_REMOVED, "disconnect() was called. Create a new provider");
         }
     }
 

@@ -116,6 +116,12 @@ public final class Services {
     }
 
     private void add(String type, String algorithm, Supplier<Object> creation, String... aliases) {
+        if (type.equals("Cipher") && aliases.length > 0) {
+            // Java compares the requested mode and padding with the service's own name, so an alias would not work.
+            add(type, algorithm, creation);
+            Arrays.stream(aliases).forEach(alias -> add(type, alias, creation));
+            return;
+        }
         all.add(new Provider.Service(provider, type, algorithm, Services.class.getName(), Arrays.asList(aliases), null) {
             @Override
             public Object newInstance(Object parameter) {

@@ -49,7 +49,9 @@ final class LoginTests {
     private LoginTests() {}
 
     public static void Repeated_starts_with_an_old_password_do_not_lock_the_user() throws Exception {
-        Hsm.FIRST.shell("{ cat \"$1\"; echo ' '; } >old.cfg", Hsm.CONFIGURATION);
+        // The first cluster delays logins, because other tests have tried wrong passwords there.
+        Hsm.SECOND.asAdmin("user create --role crypto-user --username " + Hsm.user + " --password " + Hsm.PASSWORD);
+        Hsm.SECOND.shell("configure-jce --config-file old.cfg -a $1 --hsm-ca-cert \"$2\"", Hsm.SECOND.address(), Hsm.SECOND.caFile());
         Hsm.implicit("old.cfg", Hsm.PASSWORD).disconnect();
         for (int i = 0; i < 7; i++) {
             refused(FailedLoginException.class, i < 2 ? "" : "refused this password before", () -> Hsm.implicit("old.cfg", "old-password"));
