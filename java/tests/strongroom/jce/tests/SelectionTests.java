@@ -42,7 +42,10 @@ final class SelectionTests {
                 }
                 roundTrip("AES", aes, aes);
                 same(codes, new byte[][] {Hsm.mac("HmacSHA256", aes), Hsm.mac("AESCMAC", aes)});
-                KeyStoreTests.A_TLS_server_uses_a_key_of_the_HSM();
+                // At the front, Debian's Bouncy Castle breaks Java's TLS, also without this provider.
+                if (position > 1) {
+                    KeyStoreTests.A_TLS_server_uses_a_key_of_the_HSM();
+                }
             } finally {
                 Security.removeProvider(castle.getName());
             }
