@@ -10,7 +10,7 @@ public sealed class ClearKey(ulong keyClass, ulong type, byte[] bytes) : IDispos
     /// <summary>The CKK_ number.</summary>
     public ulong Type { get; } = type;
 
-    /// <summary>What the user must know about the import, such as the parts of the file that are left out.</summary>
+    /// <summary>Notes for the user, such as the parts of the file that are left out.</summary>
     public string[] Notes { get; init; } = [];
 
     public ReadOnlySpan<byte> Bytes => bytes;

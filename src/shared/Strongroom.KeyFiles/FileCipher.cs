@@ -24,7 +24,7 @@ internal sealed record FileCipher(string Algorithm, int KeySize)
     public static FileCipher Find(string name) =>
         Array.Find(Named, row => row.Name == name || row.Oid == name).Cipher ?? throw KeyFileException.Unsupported(KeyFileException.NameOf(name));
 
-    /// <summary>Returns null unless the plaintext is one ASN.1 sequence. The padding alone would accept one wrong passphrase in 256.</summary>
+    /// <summary>Returns null unless the plaintext is one ASN.1 sequence. A check of only the padding would accept one wrong passphrase in 256.</summary>
     public byte[]? Decrypt(ReadOnlySpan<byte> key, ReadOnlySpan<byte> iv, byte[] data)
     {
         var isStream = Algorithm == "RC4";

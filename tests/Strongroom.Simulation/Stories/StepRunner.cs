@@ -8,7 +8,7 @@ internal sealed class StepRunner(Site site)
     // The default of the setting revocation-within.
     private static readonly TimeSpan KnownEverywhere = TimeSpan.FromSeconds(1.1);
 
-    // What the deployment says when an old copy needs keys that no longer exist, or lacks newer ones.
+    // Parts of the errors for an old copy that needs keys that no longer exist, or lacks newer ones.
     private static readonly string[] CopyIsTooOld = ["restore a backup", "the HSMs can't use", "does not have the cluster key", "epoch keys"];
 
     private readonly Model _model = site.Model;
