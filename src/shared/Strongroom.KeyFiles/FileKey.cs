@@ -127,7 +127,9 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
             return keys.FirstOrDefault(key => key.Type == Ckk.Ec && key.PublicKey.AsSpan().IndexOf(x) >= 0)?.PublicKey ?? stated.ExportSubjectPublicKeyInfo();
         }
 
-        return (stated.Oid.Value == Pkcs8.RsaPss ? new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), stated.EncodedKeyValue) : stated).ExportSubjectPublicKeyInfo();
+        return (
+            stated.Oid.Value == Pkcs8.RsaPss ? new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), stated.EncodedKeyValue) : stated
+        ).ExportSubjectPublicKeyInfo();
     }
 
     public void Dispose() => CryptographicOperations.ZeroMemory(PrivateKey);

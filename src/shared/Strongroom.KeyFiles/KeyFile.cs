@@ -56,8 +56,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         if (JavaKeystore.Is(bytes))
         {
             var keystore = new JavaKeystore(bytes);
-            _ = passphrase.TryText(form => keystore.HasPassphrase(form) ? keystore : null)
-                ?? throw KeyFileException.NotOpened();
+            _ = passphrase.TryText(form => keystore.HasPassphrase(form) ? keystore : null) ?? throw KeyFileException.NotOpened();
             keystore.Entries.ForEach(entry =>
                 ReadEntry(entry, "it has its own passphrase; give it that of the keystore:", "keytool", "-keypasswd", "-keystore", path, "-alias", entry.Alias!)
             );

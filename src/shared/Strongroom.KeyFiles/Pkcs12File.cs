@@ -28,9 +28,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         byte[]? safe = null;
         try
         {
-            IsVerified =
-                fields.HasData
-                && (HasMac(fields.ReadSequence(), safes) ? true : throw KeyFileException.NotOpened());
+            IsVerified = fields.HasData && (HasMac(fields.ReadSequence(), safes) ? true : throw KeyFileException.NotOpened());
             for (var list = Open(safes); list.HasData; CryptographicOperations.ZeroMemory(safe))
             {
                 for (var bags = Open(safe = ReadContent(list.ReadSequence())); bags.HasData; )

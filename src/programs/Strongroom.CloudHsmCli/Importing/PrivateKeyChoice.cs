@@ -32,7 +32,10 @@ internal static class PrivateKeyChoice
         {
             var reason = string.Join(' ', [entry.Reason.Replace("passphrase", "password", StringComparison.Ordinal), .. entry.Remedy]);
             failure ??= reader!.Keys is [] && entry.Kind is not ("certificate" or "entry") ? reason : null;
-            failure ??= mustBeOnly && entry.Kind == "private key" ? $"it also contains the private key {entry.Name}. `strongroom migrate files` reads several keys" : null;
+            failure ??=
+                mustBeOnly && entry.Kind == "private key"
+                    ? $"it also contains the private key {entry.Name}. `strongroom migrate files` reads several keys"
+                    : null;
             notes.Add($"not imported: {entry.Kind} {entry.Name}: {reason}");
         }
     }
