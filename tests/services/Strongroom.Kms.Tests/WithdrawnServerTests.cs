@@ -69,12 +69,12 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
             ["CiphertextBlob"] = await TextAsync(server, "Encrypt", $$"""{"KeyId":"{{names["KEY"]}}","Plaintext":"aGk="}""", "CiphertextBlob"),
         };
 
-        // The work that begins with the server writes the keys' last uses. It must not do so between here and the withdrawal.
+        // The work that begins with the server writes the keys' last uses. It must not be under way during the withdrawal.
         await server.Kms.DoDueAsync(TestContext.Current.CancellationToken);
+        await server.WithdrawAsync();
         var head = await HeadAsync();
 
         // The calls begin at once, before the server's own check finds out. A changed file of users is not passed on either.
-        await server.WithdrawAsync();
         Assert.True(Record.Exception(() => server.AddUser("late")) is null or IdentityException);
         var answers = await Task.WhenAll(
             Writes.Select(async write =>
