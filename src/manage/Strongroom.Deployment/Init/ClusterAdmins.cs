@@ -73,10 +73,10 @@ internal sealed class ClusterAdmins(
     }
 
     /// <summary>Registers a key for each admin who has not registered one. Creates the key if its file does not exist.</summary>
-    public async Task RegisterKeysAsync(CancellationToken cancel)
+    /// <param name="client">The client that has created the admins. Another one could reach an HSM that does not list them yet.</param>
+    public async Task RegisterKeysAsync(HsmClient client, CancellationToken cancel)
     {
-        await using var anyone = await clusters.ConnectAsync(cluster, cancel);
-        foreach (var user in await anyone.ListUsersAsync(cancel))
+        foreach (var user in await client.ListUsersAsync(cancel))
         {
             if (user.Role != (ulong)Role.Admin || user.Approves || !answers.Admins!.Contains(user.Name))
             {

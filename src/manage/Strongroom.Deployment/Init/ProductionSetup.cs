@@ -110,7 +110,7 @@ public sealed class ProductionSetup(
                 await CreateKmsAsync(cluster, admins, admin, cancel);
             }
 
-            await admins.RegisterKeysAsync(cancel);
+            await admins.RegisterKeysAsync(admin, cancel);
             await admins.RequireApprovalsAsync(admin, cancel);
             progress.Done($"{answers.Approvals} of {answers.Admins!.Length} admins approve what changes users or the cluster");
         }
