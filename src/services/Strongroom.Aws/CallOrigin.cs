@@ -18,4 +18,7 @@ public readonly record struct CallOrigin(string Address, bool IsSecure, string R
             UserAgent = http.Request.Headers.UserAgent,
             Referer = http.Request.Headers.Referer,
         };
+
+    /// <summary>Whether a person makes the call in the web console.</summary>
+    public bool IsConsole { get; init; }
 }

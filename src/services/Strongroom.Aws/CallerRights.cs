@@ -52,6 +52,26 @@ public sealed class CallerRights
     public Decision Decide(string action, string resource) =>
         Policy.Decide(_policies, NeedsValues ? new PolicyRequest(action, resource, Context) : PolicyRequest.WithoutValues(action, resource));
 
+    /// <summary>Returns the best decision that a call could get, whatever its unknown values are. This does not authorise a call.</summary>
+    public Decision Forecast(string action, string resource, Known known) =>
+        !NeedsValues && known.HasFlag(Known.Arn)
+            ? Decide(action, resource)
+            : Policy.Decide([Policy.Widen(_policies, known)], new PolicyRequest(action, resource, Context));
+
+    /// <summary>Throws the refusal that a call would certainly get. This does not authorise a call.</summary>
+    /// <param name="action">For example iam:CreateUser.</param>
+    /// <param name="resource">An ARN or *. Null if it is not known yet.</param>
+    public void RequirePossible(string action, string? resource)
+    {
+        var known = resource switch
+        {
+            null => Known.Origin,
+            "*" => Known.Origin | Known.Arn,
+            _ => Known.Origin | Known.Arn | Known.Resource,
+        };
+        Require(action, resource ?? "*", Forecast(action, resource ?? "*", known));
+    }
+
     /// <summary>Returns the same caller's rights without the values that an API has added, to decide about another resource.</summary>
     public CallerRights ForOtherResource() => Origin is { } origin ? new(_identities!, _caller!, origin, _now, _service!) : this;
 
@@ -75,9 +95,11 @@ public sealed class CallerRights
     public string Show(string policy, IReadOnlyDictionary<string, string>? ids) => _identities?.Record.Show(policy, ids, Origin?.Region ?? "") ?? policy;
 
     /// <exception cref="AwsException">AccessDeniedException: a policy denies the action, or no policy allows it.</exception>
-    public void Require(string action, string resource)
+    public void Require(string action, string resource) => Require(action, resource, Decide(action, resource));
+
+    private void Require(string action, string resource, Decision decision)
     {
-        var reason = Decide(action, resource) switch
+        var reason = decision switch
         {
             Decision.Allowed => null,
             Decision.Denied => "with an explicit deny in an identity-based policy",

@@ -21,6 +21,17 @@ public interface IAwsApi
     /// <param name="call">The request. It is signed and valid, but not yet authorised.</param>
     void AddConditions(AwsCall call) { }
 
+    /// <summary>Throws the refusal that a call would certainly get, whatever its other parameters are. Runs and logs nothing.</summary>
+    /// <param name="call">Its operation is the name of a permission. Its input names only the resource.</param>
+    void Forecast(AwsCall call)
+    {
+        AddConditions(call);
+        foreach (var resource in ResourcesOf(call))
+        {
+            call.Rights.RequirePossible($"{Model.SigningName}:{call.Operation}", resource);
+        }
+    }
+
     /// <summary>Executes a request that is signed, valid and authorised.</summary>
     /// <returns>The operation's output, or an empty object if it has none.</returns>
     /// <exception cref="AwsException">The request is refused.</exception>

@@ -1,3 +1,4 @@
+using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
@@ -31,6 +32,10 @@ internal sealed class KmsApi
 
     /// <summary>Why the newest call could not be logged; null if it was logged.</summary>
     public string? Trouble => _trouble;
+
+    public required KmsForecast Forecast { get; init; }
+
+    public KmsState State => _store.State;
 
     /// <summary>Advice for the operator; null if there is nothing to do.</summary>
     public string? Advice => LoggedSecrets.Advise(_store.State.Stores);

@@ -103,6 +103,13 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
         _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.AnswerAsync(call, cancel) : WaitAndAnswerAsync(call, cancel);
 
+    public void Forecast(AwsCall call) =>
+        (_serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}")).Forecast.Check(call);
+
+    /// <summary>Returns the regions in which an account has keys. Empty while the KMS does not serve.</summary>
+    public IEnumerable<string> RegionsOf(string account) =>
+        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.State.RegionsOf(account) : [];
+
     /// <summary>Serves until it is told to stop. After a failure of the KMS, it starts the KMS again.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -244,7 +251,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                     new CallQuotas(known.Quotas, time),
                     new Recipients(known.AttestationAuthorities, time),
                     trail
-                ),
+                ) { Forecast = new KmsForecast(state, access) },
                 work,
                 new KmsHealth(records, state, fleet, connections, known.Trail)
             )

@@ -47,7 +47,7 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
     public IEnumerable<DoctorFinding> Findings(IEnumerable<DatedCertificate> certificates, DateTimeOffset now) =>
         from one in certificates
         where one.NeedsAttention(now)
-        select new DoctorFinding(one.Describe(now), one.Renewal(layout, now), one.IsInvalid(now));
+        select new DoctorFinding(one.Describe(now), one.Renewal(layout, now), one.IsInvalid(now)) { Summary = one.Summarize(now) };
 
     /// <summary>Reads the certificates, and returns their <see cref="Findings"/>.</summary>
     public async Task<IEnumerable<DoctorFinding>> FindingsAsync(IReadOnlyList<HsmStatus> hsms, DateTimeOffset now, CancellationToken cancel) =>

@@ -32,5 +32,9 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
         : end < now ? $"{Of}: the {Kind.Name} certificate expired on {Day(end)}, so {Kind.Stops}"
         : $"{Of}: the {Kind.Name} certificate expires on {Day(end)}. After that, {Kind.Stops}";
 
+    /// <summary>Says in one short sentence what is wrong with it.</summary>
+    public string Summarize(DateTimeOffset now) =>
+        $"The {Kind.Name} certificate of {Of} " + (Expires is not { } end ? "can't be read." : Begins > now ? "is not valid yet." : $"{(end < now ? "expired" : "expires")} on {Day(end)}.");
+
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }

@@ -19,7 +19,7 @@ public static class BackupFindings
                         )
                     ),
                 ]
-                : status.Problems.Select(problem => new DoctorFinding(problem.Text, Remedy(new Layout(directory), status, problem.Kind), problem.IsFault))
+                : status.Problems.Select(problem => new DoctorFinding(problem.Text, Remedy(new Layout(directory), status, problem.Kind), problem.IsFault) { Summary = Summary(status.Cluster, problem.Kind), Cluster = status.Cluster })
         );
 
     /// <summary>Reports a warning for each problem.</summary>
@@ -48,6 +48,17 @@ public static class BackupFindings
     /// <param name="retry">The command that tries again.</param>
     public static string ToReachStore(string retry) =>
         $"Repair the store, or choose another with `strongroom region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
+
+    private static string Summary(string cluster, BackupProblemKind kind) =>
+        kind switch
+        {
+            BackupProblemKind.Unreadable => $"The state of the backups of {cluster} can't be read.",
+            BackupProblemKind.Overdue => $"{cluster} has no recent backup.",
+            BackupProblemKind.NotStored => $"The backups of {cluster} do not reach their store.",
+            BackupProblemKind.Missing => $"Backups of {cluster} have disappeared from their store.",
+            BackupProblemKind.KmsNotRestored => $"The restored KMS of {cluster} is not in use yet.",
+            _ => $"The newest backup of {cluster} lacks the KMS.",
+        };
 
     private static string Remedy(Layout layout, BackupStatus status, BackupProblemKind kind)
     {

@@ -10,14 +10,20 @@ public static class LaggingKmsServers
     // A server that runs confirms a new epoch within minutes.
     private const ulong MaxLagSeconds = 3600;
 
-    public static IEnumerable<DoctorFinding> Find(DeploymentStatus status) =>
+    /// <summary>Returns all KMS servers that are enrolled in the deployment's clusters.</summary>
+    public static IEnumerable<(string Cluster, string Name, ulong LagSeconds, bool IsLagging)> Enrolled(DeploymentStatus status) =>
         from hsm in status.Hsms
         from counter in hsm.Counters
-        where counter.Key.StartsWith(Lag, StringComparison.Ordinal) && counter.Value > MaxLagSeconds
+        where counter.Key.StartsWith(Lag, StringComparison.Ordinal)
         group counter.Value by (hsm.Cluster, Name: counter.Key[Lag.Length..^2]) into server
-        select new DoctorFinding(
-            $"the KMS server {server.Key.Name} has not confirmed a new epoch for {server.Max() / 3600} h, so the HSMs can't destroy deleted KMS keys and old metadata keys",
+        select (server.Key.Cluster, server.Key.Name, server.Max(), server.Max() > MaxLagSeconds);
+
+    public static IEnumerable<DoctorFinding> Find(DeploymentStatus status) =>
+        from server in Enrolled(status)
+ where server.IsLagging
+select new DoctorFinding(
+            $"the KMS server {server.Name} has not confirmed a new epoch for {server.LagSeconds / 3600} h, so the HSMs can't destroy deleted KMS keys and old metadata keys",
             "Check `strongroom status` on its machine. If the server is lost, withdraw it:\n    "
-                + OwnCommand.Of("kms withdraw", "--dir", status.Directory, "--cluster", server.Key.Cluster, "--name", server.Key.Name)
-        );
+                + OwnCommand.Of("kms withdraw", "--dir", status.Directory, "--cluster", server.Cluster, "--name", server.Name)
+        ) { Summary = $"The KMS server {server.Name} delays the destruction of deleted keys." };
 }

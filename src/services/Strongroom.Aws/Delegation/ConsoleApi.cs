@@ -42,4 +42,13 @@ public sealed class ConsoleApi : IAwsApi
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => _operations[call.Operation].Resource is { } resource ? [resource(call)] : [];
 
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) => _operations[call.Operation].Answer(call, cancel);
+
+    public void Forecast(AwsCall call)
+    {
+        if (_operations[call.Operation].Resource is { } resource)
+        {
+            var isNamed = call.Input.Count > 0 || _model[call.Operation].Input is { Required.Count: 0 };
+            call.Rights.RequirePossible($"{Model.SigningName}:{call.Operation}", isNamed ? resource(call) : null);
+        }
+    }
 }

@@ -41,6 +41,9 @@ public enum DelegatedKind
 
     /// <summary>The server checks a permission, lets the console do something itself, and logs the outcome.</summary>
     Act,
+
+    /// <summary>The server says whether a call would certainly be refused. So the console can disable its button.</summary>
+    Forecast,
 }
 
 /// <summary>How an act of the console has ended.</summary>

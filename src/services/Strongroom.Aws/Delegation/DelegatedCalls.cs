@@ -33,7 +33,14 @@ public static class DelegatedCalls
         var request = RequestId.Next();
         try
         {
-            var origin = new CallOrigin(call.Address, call.IsSecure, call.Region) { UserAgent = call.UserAgent };
+            var origin = new CallOrigin(call.Address, call.IsSecure, call.Region) { UserAgent = call.UserAgent, IsConsole = true };
+            if (call.Kind == DelegatedKind.Forecast && RegionName.IsValid(call.Region))
+            {
+                var rights = new CallerRights(who.Identities, who.Caller, origin, now, api.Model.SigningName);
+                api.Forecast(new AwsCall(call.Operation, call.Input, who.Caller, call.Region, request) { Rights = rights });
+                return new DelegatedAnswer([]);
+            }
+
             if (call.Kind != DelegatedKind.Call && RegionName.IsValid(call.Region))
             {
                 if (call.Permission is { } permission)

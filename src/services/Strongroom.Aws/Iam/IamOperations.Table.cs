@@ -26,7 +26,7 @@ public sealed class IamOperations(IdentityStore identities, Action changed, Time
             .With("GetGroup", "GroupName", GroupArn, call => Refusing(() => IdentityDocuments.Of(call, GroupOf(Record, call), GroupArn(call))))
             .With("GetRole", "RoleName", RoleArn, call => Refusing(() => shown.Of(call, RoleOf(Record, call))))
             .With("CreateAccessKey", "UserName", UserArn, CreateAccessKey)
-            .With("SimulatePrincipalPolicy", "KeyArn Current Proposed", _ => "*", call => KeyPolicyPreview.Of(call, identities.Read(), time.GetUtcNow()));
+            .With("SimulatePrincipalPolicy", "KeyArn Current Proposed?", _ => "*", call => KeyPolicyPreview.Of(call, identities.Read(), time.GetUtcNow()));
 
         Add("CreateUser", "UserName", UserArn, (all, call) => all.WithUser(call.Caller.AccountId, call.Input.Text("UserName"), time.GetUtcNow()));
         Add("DeleteUser", "UserName", UserArn, (all, call) => all.WithoutUser(UserOf(all, call)));

@@ -7,8 +7,8 @@ using Strongroom.Aws.Sts;
 namespace Strongroom.Aws.Iam;
 
 /// <summary>
-/// Compares two key policies: which users and roles gain or lose which permissions. It asks the engine that decides real calls, but without grants,
-/// and without the values of the key's and the request's own condition keys.
+/// Lists the users and roles that a key policy admits, or those that gain or lose permissions by a proposed policy. It asks the engine that decides
+/// real calls, without grants. It asks twice: once without values for the conditions on the key and the request, and once as if they were met.
 /// </summary>
 internal static class KeyPolicyPreview
 {
@@ -43,26 +43,44 @@ internal static class KeyPolicyPreview
     {
         var (record, account, arn) = (known.Record, call.Caller.AccountId, call.Input.Text("KeyArn"));
         var (current, proposed) = Parse(call);
+        var callers = record
+            .Users.Select(user => new Caller(user.Account, user.Arn, user.Id))
+            .Concat(record.AllRoles().Select(role => RoleSessions.CallerOf(role, "preview")))
+            .Where(caller => caller.AccountId == account)
+            .OrderBy(caller => caller.PrincipalArn, StringComparer.Ordinal);
+        if (proposed is null)
+        {
+            var access =
+                from caller in callers
+                let possible = Possible(caller, current)
+                where possible.Length > 0
+                select new JsonObject
+                {
+                    ["Principal"] = caller.PrincipalArn,
+                    ["Actions"] = Names(possible),
+                    ["Conditional"] = Names(possible.Except(Allowed(caller, current))),
+                };
+            return new JsonObject { ["Access"] = Members.Array(access), ["OtherAccounts"] = Members.Array(OtherAccounts(current, account)) };
+        }
+
         if (proposed.Principals.Where(principal => !record.HasPrincipal(principal)).ToArray() is [_, ..] unknown)
         {
             throw new AwsException("MalformedPolicyDocumentException", $"These principals do not exist: {string.Join(", ", unknown)}");
         }
 
         var changes =
-            from caller in record
-                .Users.Select(user => new Caller(user.Account, user.Arn, user.Id))
-                .Concat(record.AllRoles().Select(role => RoleSessions.CallerOf(role, "preview")))
-            where caller.AccountId == account
-            let before = Allowed(caller, current)
-            let after = Allowed(caller, proposed)
-            where !before.SequenceEqual(after)
+            from caller in callers
+            let before = (Plain: Allowed(caller, current), Possible: Possible(caller, current))
+            let after = (Plain: Allowed(caller, proposed), Possible: Possible(caller, proposed))
+            let gains = after.Plain.Except(before.Plain).Union(after.Possible.Except(before.Possible)).ToArray()
+            let loses = before.Plain.Except(after.Plain).Union(before.Possible.Except(after.Possible)).ToArray()
+            where gains.Length + loses.Length > 0
             select new JsonObject
             {
                 ["Principal"] = caller.PrincipalArn,
-                ["Gains"] = Names(after.Except(before)),
-                ["Loses"] = Names(before.Except(after)),
+                ["Gains"] = Names(gains),
+                ["Loses"] = Names(loses),
             };
-
         var stranger = new Caller("000000000000", "arn:aws:iam::000000000000:user/stranger", "AIDASTRANGER");
         return new JsonObject
         {
@@ -72,7 +90,10 @@ internal static class KeyPolicyPreview
             ["LocksOut"] = !Allowed(call.Caller, proposed).Contains("PutKeyPolicy"),
         };
 
-        string[] Allowed(Caller caller, ResourcePolicy policy, Decision? own = null)
+        string[] Possible(Caller caller, ResourcePolicy policy) =>
+            Allowed(caller, policy.Widen(Known.Arn), policies: [Policy.Widen(known.PoliciesOf(caller), Known.Arn)]);
+
+        string[] Allowed(Caller caller, ResourcePolicy policy, Decision? own = null, Policy[]? policies = null)
         {
             var context = ConditionKeys.Of(caller, call.Region, "", isSecure: true, now);
             (context["kms:CallerAccount"], context["aws:ResourceAccount"]) = ([caller.AccountId], [account]);
@@ -80,7 +101,7 @@ internal static class KeyPolicyPreview
             return Array.FindAll(Actions, action =>
             {
                 var request = any with { Action = $"kms:{action}" };
-                return policy.Decide(caller, request).Allows(own ?? Policy.Decide(known.PoliciesOf(caller), request), caller.AccountId == account);
+                return policy.Decide(caller, request).Allows(own ?? Policy.Decide(policies ?? known.PoliciesOf(caller), request), caller.AccountId == account);
             });
         }
     }
@@ -102,13 +123,13 @@ internal static class KeyPolicyPreview
         group action by principal into allowed
         select new JsonObject { ["Principal"] = allowed.Key, ["Actions"] = Names(allowed.Distinct()) };
 
-    private static (ResourcePolicy Current, ResourcePolicy Proposed) Parse(AwsCall call)
+    private static (ResourcePolicy Current, ResourcePolicy? Proposed) Parse(AwsCall call)
     {
         try
         {
             return (
                 ResourcePolicy.Parse(call.Input.Text("Current"), ResourcePolicy.MaxKeyPolicyLength),
-                ResourcePolicy.Parse(call.Input.Text("Proposed"), ResourcePolicy.MaxKeyPolicyLength).RequireNew()
+                call.Input.OptionalText("Proposed") is { } text ? ResourcePolicy.Parse(text, ResourcePolicy.MaxKeyPolicyLength).RequireNew() : null
             );
         }
         catch (PolicyException malformed)

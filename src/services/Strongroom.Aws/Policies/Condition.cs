@@ -70,6 +70,9 @@ internal sealed class Condition
     /// <summary>Whether a value in the policy contains a variable.</summary>
     public bool HasVariables => Array.Exists(_wanted, Wildcards.HasVariables);
 
+    /// <summary>The condition's key, and the keys in its variables.</summary>
+    public IEnumerable<string> Keys => _wanted.SelectMany(Wildcards.VariablesOf).Prepend(_key);
+
     /// <summary>Whether the condition is certainly false for the callers of all other accounts.</summary>
     public bool AdmitsOnly(string account) =>
         _needsMatch

@@ -134,6 +134,9 @@ public static class ConditionKeys
     /// </summary>
     internal static bool IsNamedByClient(string key) => Array.Exists(Families, family => key.StartsWith(family, StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>Whether no request to this server has a value for the key.</summary>
+    internal static bool IsAlwaysAbsent(string key) => Absent.Contains(key);
+
     /// <summary>All keys in alphabetical order, for messages.</summary>
     public static string All => string.Join(", ", Given.Concat(Absent).Concat(Families.Select(family => family + "…")).Order(StringComparer.OrdinalIgnoreCase));
 

@@ -35,7 +35,9 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
         }
         catch (Exception malformed) when (malformed is JsonException or InvalidOperationException) // the second one: half a surrogate pair
         {
-            throw new PolicyException($"It is not valid JSON: {malformed.Message}", malformed);
+            // .NET counts from 0, and editors from 1.
+            var place = malformed is JsonException { LineNumber: { } line } ? $"line {line + 1}: " : "";
+            throw new PolicyException($"It is not valid JSON: {place}{malformed.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal)}", malformed);
         }
     }
 

@@ -79,6 +79,9 @@ public sealed class ResourcePolicy
             : AboutItself(statements);
     }
 
+    /// <summary>Returns a policy that allows all that this one could allow. Only for forecasts.</summary>
+    public ResourcePolicy Widen(Known known) => NeedsValues ? new(UnknownValues.Widen(_statements, known)) : this;
+
     public ResourceDecision Decide(Caller caller, PolicyRequest request)
     {
         var (allowsCaller, allowsAccount) = (false, false);

@@ -61,9 +61,24 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     }
 
     /// <summary>Whether <see cref="Authorise"/> would succeed. For lists, which are not logged as a call about each of their keys.</summary>
-    public bool Allows(AwsCall call, string operation, KnownKey key) => Refuse(call, operation, key, null, null) is null;
+    public bool Allows(AwsCall call, string operation, KnownKey key) =>
+        (call.Rights.NeedsValues || key.Policy.NeedsValues
+            ? Refuse(call, operation, key, null, null)
+            : Combine(call, operation, key, null, Decide(call, OperationRule.Of(operation).Action, key))) is null;
 
-    // Returns the end of AWS's message, or null if the caller has permission.
+    /// <summary>Returns why every such call would be refused, whatever its unknown values are, or else null. This does not authorise a call.</summary>
+    public string? Forecast(AwsCall call, string operation, KnownKey key, Known known)
+    {
+        var request = PolicyRequest.WithoutValues(OperationRule.Of(operation).Action, key.Arn);
+        if (call.Rights.NeedsValues || key.Policy.NeedsValues)
+        {
+            SetConditions(call, operation, key.Record, null, null);
+            request = new PolicyRequest(request.Action, key.Arn, call.Rights.Context);
+        }
+
+        return Combine(call, operation, key, null, (call.Rights.Forecast(request.Action, key.Arn, known), key.Policy.Widen(known).Decide(call.Caller, request)));
+    }
+
     private string? Refuse(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
     {
         // Cryptographic operations ask only these two policies. Other operations can ask more, such as a key's new policy.
@@ -73,13 +88,18 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             SetConditions(call, operation, key.Record, context, alias);
         }
 
-        var action = rule.Action;
-        var (own, byKey) = Decide(call, action, key);
+        return Combine(call, operation, key, context, Decide(call, rule.Action, key));
+    }
+
+    // Returns the end of AWS's message, or null if the caller has permission.
+    private string? Combine(AwsCall call, string operation, KnownKey key, EncryptionContext? context, (Decision Own, ResourceDecision ByKey) decisions)
+    {
+        var (own, byKey) = decisions;
         return own == Decision.Denied ? "with an explicit deny in an identity-based policy"
             : byKey.IsDenied ? "with an explicit deny in a resource-based policy"
             : IsAllowed(call, key, own, byKey) || GrantRules.Allow(state.GrantsOf(key.Record.Name), call, operation, context, own) ? null
-            : byKey.AllowsAccount ? $"because no identity-based policy allows the {action} action"
-            : $"because no resource-based policy allows the {action} action";
+            : byKey.AllowsAccount ? $"because no identity-based policy allows the kms:{operation} action"
+            : $"because no resource-based policy allows the kms:{operation} action";
     }
 
     /// <summary>Whether policies allow an operation without any grant. The values of the request's condition keys must already be set.</summary>

@@ -6,8 +6,7 @@ namespace Strongroom.Kms.Keys;
 
 /// <summary>
 /// ListKeyDetails, which AWS does not have: a page of the account's keys with their details, filtered on the server. Keys with an alias come first.
-/// It needs kms:ListKeys, and shows and searches only what the caller could also get with ListAliases, DescribeKey, GetKeyLastUsage,
-/// ListKeyRotations and ListResourceTags.
+/// Without SortBy, it reads only the keys of the page. With SortBy, it reads all keys, counts the matches, and begins the page at Offset.
 /// </summary>
 internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUses uses)
 {
@@ -18,34 +17,40 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        call.Rights.Require("kms:ListKeys", "*");
-        var seesAliases = call.Rights.Decide("kms:ListAliases", "*") == Decision.Allowed;
-        var (text, state) = (call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
-        var limit = call.Input.Number("Limit") ?? DefaultLimit;
-        var marker = MarkerOf(call);
-        var search = new KeyDetailsFilter(kmsState, text, state);
-        var keys = search.FewMatches(call.Region, call.Caller.AccountId) is { } few
-            ? Sort(few, marker, seesAliases)
-            : InOrder(call, marker, seesAliases, cancel);
-        var found = keys.Where(one => Matches(one.Key)).Take(limit + 1).ToArray();
+        // People in the console may find the keys that they can use. A program's stolen access key must not be enough for that.
+        var visible = new VisibleKeyDetails(call, kmsState, access, uses);
+        if (!visible.OnlyUsable || call.Rights.Origin is not { IsConsole: true } || call.Rights.Decide("kms:ListKeys", "*") == Decision.Denied)
+        {
+            call.Rights.Require("kms:ListKeys", "*");
+        }
+
+        var (column, limit) = (call.Input.OptionalText("SortBy"), call.Input.Number("Limit") ?? DefaultLimit);
+        if (column is null ? call.Input.ContainsKey("Offset") || call.Input.ContainsKey("Descending") : call.Input.ContainsKey("NextToken"))
+        {
+            throw KmsErrors.Invalid("Offset and Descending need SortBy. NextToken can't be combined with SortBy.");
+        }
+
+        var search = new KeyDetailsFilter(kmsState, call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
+        var few = search.FewMatches(call.Region, call.Caller.AccountId);
+        if (column is not null)
+        {
+            var all = few ?? kmsState.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(kmsState.Now);
+            var matches = all.Where(key => visible.Matches(search, key)).ToArray();
+            var page = visible.Sort(matches, column, (bool?)call.Input["Descending"] == true).Skip(call.Input.Number("Offset") ?? 0).Take(limit);
+            return Task.FromResult(new JsonObject { ["Keys"] = Members.Array(page.Select(visible.Show)), ["Count"] = matches.Length });
+        }
+
+        var keys = few is null ? InOrder(call, MarkerOf(call), visible.SeesAliases, cancel) : Sort(few, MarkerOf(call), visible);
+        var found = keys.Where(one => visible.Matches(search, one.Key)).Take(limit + 1).ToArray();
         return Task.FromResult(
             Members.Compact(
                 new JsonObject
                 {
-                    ["Keys"] = Members.Array(found.Take(limit).Select(one => Show(call, one.Key, seesAliases))),
+                    ["Keys"] = Members.Array(found.Take(limit).Select(one => visible.Show(one.Key))),
                     ["NextToken"] = found.Length > limit ? found[limit - 1].Marker : null,
                 }
             )
         );
-
-        bool Matches(KnownKey key) =>
-            (state is null || (search.HasState(key.Record) && May(call, "DescribeKey", key)))
-            && (
-                search.IsIn(key.Record.Id)
-                || (seesAliases && kmsState.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(search.IsIn))
-                || (search.IsIn(key.Record.Description) && May(call, "DescribeKey", key))
-                || (search.IsInTags(key.Record) && May(call, "ListResourceTags", key))
-            );
     }
 
     private static string MarkerOf(AwsCall call) =>
@@ -67,8 +72,8 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
     }
 
     // The order is that of InOrder, because "alias/" sorts before "key/".
-    private IEnumerable<(string Marker, KnownKey Key)> Sort(KnownKey[] keys, string after, bool seesAliases) =>
-        keys.Select(key => (Marker: (seesAliases ? kmsState.AliasesOf(key.Record.Name).Min : null) ?? IdPrefix + key.Record.Id, Key: key))
+    private static IEnumerable<(string Marker, KnownKey Key)> Sort(KnownKey[] keys, string after, VisibleKeyDetails visible) =>
+        keys.Select(key => (Marker: visible.NameOf(key), Key: key))
             .Where(one => string.CompareOrdinal(one.Marker, after) > 0)
             .OrderBy(one => one.Marker, StringComparer.Ordinal);
 
@@ -96,23 +101,4 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
             }
         }
     }
-
-    private JsonObject Show(AwsCall call, KnownKey key, bool seesAliases) =>
-        Members.Compact(
-            new JsonObject
-            {
-                ["KeyId"] = key.Record.Id,
-                ["Aliases"] = seesAliases ? Members.Array(kmsState.AliasesOf(key.Record.Name).Select(name => (JsonNode)name)) : null,
-                ["KeyMetadata"] = May(call, "DescribeKey", key) ? KeyDocument.Of(key.Record, kmsState) : null,
-                ["LastRotationDate"] =
-                    key.Record.Materials.Max(material => material.Rotated) is { } rotated && May(call, "ListKeyRotations", key)
-                        ? Members.Seconds(rotated)
-                        : null,
-                ["KeyLastUsage"] = May(call, "GetKeyLastUsage", key)
-                    ? Members.Compact(new JsonObject { ["Timestamp"] = uses.Of(kmsState, key.Record.Name) is { } use ? Members.Seconds(use.Time) : null })
-                    : null,
-            }
-        );
-
-    private bool May(AwsCall call, string operation, KnownKey key) => access.Allows(call, operation, key);
 }

@@ -54,6 +54,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public AccountIndex IndexOf(string region, string account) => _accounts.GetOrAdd((region, account), _ => new AccountIndex());
 
+    public IEnumerable<string> RegionsOf(string account) => _regions.Keys.Where(region => KeysOf(region, account).Next("", 1).Length > 0);
+
     /// <summary>Returns the ids of an account's keys in a region.</summary>
     public OrderedNames KeysOf(string region, string account) => IndexOf(region, account).KeyIds;
 

@@ -1,3 +1,4 @@
+using Strongroom.Kms;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
@@ -98,6 +99,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
             new ConsoleApi("cloudtrail").With("LookupEvents", "Limit User? Key? Action? Show? From? Until?", _ => "*", activity.LookUpAsync),
             new ConsoleApi("strongroom")
                 .With("DescribeDeployment", "", _ => "*", new DeploymentReport(layout, _load, time).WriteAsync)
+                .With("ListRegions", "", null, call => KnownRegions.Write(layout, served().OfType<KmsServer>(), call.Caller.AccountId))
                 .With("VerifyTrail", "", _ => "*", _ => activity.Verify())
                 // Sessions are in the console's memory, so only these permissions are checked here.
                 .With("ListSessions", "", _ => "*", _ => [])
@@ -128,7 +130,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
                 return new DelegatedAnswer(null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
             }
 
-            if (call.Kind == DelegatedKind.Check || (call.Kind == DelegatedKind.Call && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation))))
+            if (call.Kind is DelegatedKind.Check or DelegatedKind.Forecast || (call.Kind == DelegatedKind.Call && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation))))
             {
                 // The KMS logs no call that is cancelled, so only the other APIs' searches end when the browser leaves.
                 return await DelegatedCalls.RunAsync(call, api, (caller, known), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel);

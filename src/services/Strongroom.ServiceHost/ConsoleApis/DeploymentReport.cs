@@ -19,17 +19,20 @@ internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProv
             .Check(status)
             .Where(finding => finding.Remedy is not null)
             .Concat(await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).FindingsAsync(status.Hsms, now, cancel))
-            .Concat(ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text)] : []);
+            .Concat(ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text) { Summary = "Deletions will happen later than their dates say." }] : []);
         return new JsonObject
         {
             ["Findings"] = Members.Array(
                 findings.Select(one => new JsonObject
                 {
                     ["Text"] = one.Text,
-                    ["Remedy"] = one.Remedy,
+                    ["Summary"] = one.Summary ?? one.Text,
+["Cluster"] = one.Cluster,
+["Remedy"] = one.Remedy,
                     ["IsFault"] = one.IsFault,
                 })
             ),
+            ["Parts"] = Members.Array(DeploymentParts.Of(status)),
             ["Hsms"] = Members.Array(status.Hsms.Select(Write)),
             ["Kms"] = status.Kms is { } kms ? new JsonObject { ["IsServing"] = kms.IsServing, ["Text"] = kms.Text } : null,
             ["Load"] = load.Write(status.Hsms),

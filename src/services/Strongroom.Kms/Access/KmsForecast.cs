@@ -1,0 +1,33 @@
+using Strongroom.Aws.Policies;
+
+namespace Strongroom.Kms.Access;
+
+/// <summary>Tells the console which calls would certainly be refused. See <see cref="IAwsApi.Forecast"/>.</summary>
+internal sealed class KmsForecast(KmsState state, KeyAccess access)
+{
+    public void Check(AwsCall call)
+    {
+        var action = call.Operation == "ListKeyDetails" ? "kms:ListKeys" : $"kms:{call.Operation}";
+        var (name, alias) = (call.Input.OptionalText("KeyId"), call.Input.OptionalText("AliasName"));
+        if (call.Operation is "CreateAlias" or "DeleteAlias")
+        {
+            call.Rights.RequirePossible(action, alias is null ? null : AliasRecord.ArnOf(call.Region, call.Caller.AccountId, alias));
+        }
+        else if (name is null || call.Operation == "ListAliases")
+        {
+            call.Rights.RequirePossible(action, "*");
+            return;
+        }
+
+        if (call.Operation == "CreateAlias" && alias is not null && state.Alias(call.Region, call.Caller.AccountId, alias) is not null)
+        {
+            throw new AwsException("AlreadyExistsException", $"Another key already has {alias}.");
+        }
+
+        if (name is not null && access.RequireWithoutPolicy(call) is var key
+            && access.Forecast(call, call.Operation, key, Known.Origin | Known.Arn | Known.Resource) is { } reason)
+        {
+            throw call.Rights.Denied(action, key.Arn, reason);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+using Strongroom.Aws.Policies;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Work;
+
+namespace Strongroom.Kms.Keys;
+
+/// <summary>
+/// Searches, sorts and shows keys for one caller of ListKeyDetails. It uses only what the caller could also read with AWS's operations, so
+/// neither a filter nor an order reveals more.
+/// </summary>
+internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess access, LastUses uses)
+{
+    private static readonly ILookup<string?, string> UsesByUsage = (
+        (string[])["Encrypt", "GenerateDataKey", "Decrypt", "Sign", "Verify", "GenerateMac", "VerifyMac", "DeriveSharedSecret", "Encapsulate", "Decapsulate"]
+    ).ToLookup(operation => OperationRule.Of(operation).Usage);
+
+    public bool SeesAliases { get; } = call.Rights.Decide("kms:ListAliases", "*") == Decision.Allowed;
+
+    public bool OnlyUsable { get; } = (bool?)call.Input["OnlyUsable"] == true;
+
+    public bool Matches(KeyDetailsFilter search, KnownKey key) =>
+        (!call.Input.ContainsKey("KeyState") || (search.HasState(key.Record) && May("DescribeKey", key)))
+        && (
+            search.IsIn(key.Record.Id)
+            || (SeesAliases && state.AliasesOf(key.Record.Name) is { Count: > 0 } aliases && aliases.Any(search.IsIn))
+            || (search.IsIn(key.Record.Description) && May("DescribeKey", key))
+            || (search.IsInTags(key.Record) && May("ListResourceTags", key))
+        )
+        && (!OnlyUsable || (StateOf(key) == KeyState.Enabled && UsesOf(key).Any()));
+
+    /// <summary>Returns the first alias, or else key/ID. So keys with an alias are sorted first.</summary>
+    public string NameOf(KnownKey key) => (SeesAliases ? state.AliasesOf(key.Record.Name).Min : null) ?? "key/" + key.Record.Id;
+
+    public IEnumerable<KnownKey> Sort(IEnumerable<KnownKey> keys, string column, bool isDescending)
+    {
+        return column switch
+        {
+            "State" => By(key => May("DescribeKey", key) ? StateOf(key).ToString() : null, StringComparer.Ordinal),
+            "Type" => By(key => May("DescribeKey", key) ? key.Record.Usage + key.Record.Spec : null, StringComparer.Ordinal),
+            "Created" => By(key => May("DescribeKey", key) ? key.Record.Created : default),
+            "LastUsed" => By(key => uses.Of(state, key.Record.Name) is { } use && May("GetKeyLastUsage", key) ? use.Time : default),
+            "Rotation" => By(key => key.Record.RotationDays is { } days && May("GetKeyRotationStatus", key) ? days : 0),
+            _ => By(NameOf, StringComparer.OrdinalIgnoreCase),
+        };
+
+        IEnumerable<KnownKey> By<T>(Func<KnownKey, T> value, IComparer<T>? order = null) =>
+            (isDescending ? keys.OrderByDescending(value, order) : keys.OrderBy(value, order)).ThenBy(NameOf, StringComparer.Ordinal);
+    }
+
+    public JsonObject Show(KnownKey key) =>
+        Members.Compact(
+            new JsonObject
+            {
+                ["KeyId"] = key.Record.Id,
+                ["Aliases"] = SeesAliases ? Members.Array(state.AliasesOf(key.Record.Name).Select(name => (JsonNode)name)) : null,
+                ["KeyMetadata"] = May("DescribeKey", key) ? KeyDocument.Of(key.Record, state) : null,
+                ["Tags"] = May("ListResourceTags", key)
+                    ? Members.Array(key.Record.Tags.Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value }))
+                    : null,
+                ["RotationDays"] = May("GetKeyRotationStatus", key) ? key.Record.RotationDays ?? 0 : null,
+                ["LastRotationDate"] =
+                    key.Record.Materials.Max(material => material.Rotated) is { } rotated && May("ListKeyRotations", key) ? Members.Seconds(rotated) : null,
+                ["KeyLastUsage"] = May("GetKeyLastUsage", key)
+                    ? Members.Compact(new JsonObject { ["Timestamp"] = uses.Of(state, key.Record.Name) is { } use ? Members.Seconds(use.Time) : null })
+                    : null,
+
+                // The answers to these operations would reveal the spec too.
+                ["Operations"] = OnlyUsable ? Members.Array(UsesOf(key).Select(name => (JsonNode)name)) : null,
+                ["KeySpec"] = OnlyUsable ? key.Record.Spec : null,
+            }
+        );
+
+    private KeyState StateOf(KnownKey key) => KeyStates.Of(key.Record, state.IsAvailable(key.Record));
+
+    // The caller's programs may run at another address than the browser.
+    private IEnumerable<string> UsesOf(KnownKey key) =>
+        UsesByUsage[key.Record.Usage]
+            .Where(operation => operation != "GenerateDataKey" || key.Record.Spec == KeyKinds.Symmetric)
+            .Where(operation => access.Forecast(call, operation, key, Known.Arn | Known.Resource) is null);
+
+    private bool May(string operation, KnownKey key) => access.Allows(call, operation, key);
+}

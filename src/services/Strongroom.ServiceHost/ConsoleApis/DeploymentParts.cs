@@ -1,0 +1,72 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.ServiceHost.ConsoleApis;
+
+/// <summary>The parts of a deployment, each with its state, for the console's picture.</summary>
+internal static class DeploymentParts
+{
+    public static IEnumerable<JsonObject> Of(DeploymentStatus status) =>
+        [
+            .. Servers(status),
+            .. status.Hsms.Select(hsm =>
+                Part("hsm", hsm.Hsm, hsm is { State: HsmRunState.Active, IsServing: false } ? "Degraded" : hsm.State.ToString(), hsm.Address, hsm.Cluster)
+            ),
+            .. status.Elsewhere.Select(hsm => Part("hsm", hsm.Hsm, hsm.Cause.Length == 0 ? "Active" : "Down", $"{hsm.Address}, on another machine")),
+            .. status.Hsms.GroupBy(hsm => hsm.Cluster).Select(Store),
+            .. status.Etcd.Select(member => Part("member", member.Name, member.State.ToString(), member.Address)),
+            .. status.Backups.Select(backups =>
+                Part(
+                    "backups",
+                    backups.Region,
+                    backups.IsFailing ? "Failed" : backups.Last is null ? "No backup" : backups.Problems.Length > 0 ? "Warning" : "Backed up",
+                    backups.Store ?? "on this machine",
+                    backups.Cluster
+                )
+            ),
+        ];
+
+    private static IEnumerable<JsonObject> Servers(DeploymentStatus status)
+    {
+        if (status.Endpoint is { } endpoint)
+        {
+            yield return Server("Endpoint", endpoint.IsServing, endpoint.Url);
+        }
+
+        if (status.Kms is { } kms)
+        {
+            yield return Server("KMS", kms.IsServing, kms.Text);
+        }
+
+        // Only the HSMs know the KMS servers of other machines, and they don't know whether these serve.
+        var enrolled = LaggingKmsServers.Enrolled(status).ToArray();
+        foreach (var server in enrolled.Length > (status.Kms is null ? 0 : 1) ? enrolled : [])
+        {
+            yield return Part("server", $"KMS server {server.Name}", server.IsLagging ? "Behind" : "Enrolled", "", server.Cluster);
+        }
+
+        foreach (var server in status.Servers)
+        {
+            yield return Server(server.Name, server.IsServing, server.Text);
+        }
+
+        static JsonObject Server(string name, bool isServing, string detail) => Part("server", name, isServing ? "Serving" : "Down", detail);
+    }
+
+    // An HSM serves only while it can read its store.
+    private static JsonObject Store(IGrouping<string, HsmStatus> hsms)
+    {
+        var members = hsms.SelectMany(hsm => HsmMetrics.StoreMembers(hsm.Counters)).GroupBy(member => member.Address).ToArray();
+        var answering = members.Count(member => member.Any(seen => seen.IsUp));
+        var state =
+            !hsms.Any(hsm => hsm.IsServing) ? hsms.Any(hsm => hsm.State == HsmRunState.Active) ? "Down" : "Unknown"
+            : answering < members.Length || hsms.Any(hsm => HsmMetrics.FullDisks(hsm.Counters).Contains("store")) ? "Degraded"
+            : "Healthy";
+        var kind = members.Length > 0 ? $"etcd, {answering} of {members.Length} members answer" : state == "Unknown" ? "" : "SQLite";
+        return Part("store", "Store", state, kind, hsms.Key);
+    }
+
+    private static JsonObject Part(string kind, string name, string state, string detail, string? cluster = null) =>
+        Members.Compact(new JsonObject { ["Kind"] = kind, ["Name"] = name, ["State"] = state, ["Detail"] = detail, ["Cluster"] = cluster });
+}
