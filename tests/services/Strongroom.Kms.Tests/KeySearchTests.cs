@@ -42,6 +42,39 @@ public sealed class KeySearchTests(KmsWorld world)
         Assert.Empty(await FindAsync(Region, "moving"));
     }
 
+    [Theory]
+    [InlineData("Name", 1)]
+    [InlineData("State", 2)]
+    [InlineData("Type", 3)]
+    [InlineData("LastUsed", 4)]
+    [InlineData("Rotation", 5)]
+    public async Task Order_uses_only_what_the_caller_may_read(string column, int number)
+    {
+        var (region, lister) = ($"zz-sorted-{number}", world.AddUser($"sorter{number}", """{"Statement":{"Effect":"Allow","Action":"kms:ListKeys","Resource":"*"}}"""));
+        var low = await CreateAsync(region, "");
+        var input = column == "Type" ? new JsonObject { ["KeySpec"] = "HMAC_256", ["KeyUsage"] = "GENERATE_VERIFY_MAC" } : [];
+        var high = (await CallAsync(region, "CreateKey", input))["KeyMetadata"]!["KeyId"]!.ToString();
+        await (column switch
+        {
+            "Name" => AliasAsync(region, "alias/z", low),
+            "State" => CallAsync(region, "DisableKey", new() { ["KeyId"] = low }),
+            "LastUsed" => CallAsync(region, "Encrypt", new() { ["KeyId"] = high, ["Plaintext"] = "aGk=" }),
+            "Rotation" => CallAsync(region, "EnableKeyRotation", new() { ["KeyId"] = high }),
+            _ => Task.CompletedTask,
+        });
+
+        var byId = new[] { low, high }.Order(StringComparer.Ordinal).ToArray();
+        Assert.Equal((high, low), (await SecondAsync(world.Admin, false), await SecondAsync(world.Admin, true)));
+        Assert.Equal((byId[1], byId[column == "Name" ? 0 : 1]), (await SecondAsync(lister, false), await SecondAsync(lister, true)));
+
+        async Task<string> SecondAsync(Aws.Identities.AccessKey who, bool isDescending)
+        {
+            var page = (await world.CallAsync(who, "ListKeyDetails", new() { ["SortBy"] = column, ["Descending"] = isDescending, ["Offset"] = 1 }, region)).Ok;
+            Assert.Equal(2, (int)page["Count"]!);
+            return Assert.Single(page["Keys"]!.AsArray())!["KeyId"]!.ToString();
+        }
+    }
+
     // Reads pages of one key each.
     private async Task<List<string>> FindAsync(string region, string? text, string? state = null)
     {

@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using Strongroom.Aws.Policies;
 
 namespace Strongroom.Kms.Access;
 
 /// <summary>Tells the console which calls would certainly be refused. See <see cref="IAwsApi.Forecast"/>.</summary>
-internal sealed class KmsForecast(KmsState state, KeyAccess access)
+internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
 {
     public void Check(AwsCall call)
     {
@@ -19,6 +20,11 @@ internal sealed class KmsForecast(KmsState state, KeyAccess access)
             return;
         }
 
+        if (call.Operation == "CreateAlias" && alias is not null && !NewAlias().IsMatch(alias))
+        {
+            throw KmsErrors.Invalid("An alias has 1 to 250 letters, digits, slashes, underscores and hyphens. It can't begin with aws/.");
+        }
+
         if (call.Operation == "CreateAlias" && alias is not null && state.Alias(call.Region, call.Caller.AccountId, alias) is not null)
         {
             throw new AwsException("AlreadyExistsException", $"Another key already has {alias}.");
@@ -30,4 +36,7 @@ internal sealed class KmsForecast(KmsState state, KeyAccess access)
             throw call.Rights.Denied(action, key.Arn, reason);
         }
     }
+
+    [GeneratedRegex(@"^alias/(?!aws/)[a-zA-Z0-9/_-]{1,250}\z")]
+    private static partial Regex NewAlias();
 }

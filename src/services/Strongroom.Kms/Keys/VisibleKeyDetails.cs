@@ -37,7 +37,6 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
         {
             "State" => By(key => May("DescribeKey", key) ? StateOf(key).ToString() : null, StringComparer.Ordinal),
             "Type" => By(key => May("DescribeKey", key) ? key.Record.Usage + key.Record.Spec : null, StringComparer.Ordinal),
-            "Created" => By(key => May("DescribeKey", key) ? key.Record.Created : default),
             "LastUsed" => By(key => uses.Of(state, key.Record.Name) is { } use && May("GetKeyLastUsage", key) ? use.Time : default),
             "Rotation" => By(key => key.Record.RotationDays is { } days && May("GetKeyRotationStatus", key) ? days : 0),
             _ => By(NameOf, StringComparer.OrdinalIgnoreCase),

@@ -77,6 +77,7 @@ document.addEventListener("click", ({ target }) => {
   if (target.matches(".opens")) target.nextElementSibling.showModal();
   if (target.matches(".closes")) target.closest("dialog").close();
   if (target.matches(".copy")) copy(target);
+  if (!target.closest(".regions")) document.querySelector(".regions")?.removeAttribute("open");
   if (target.id === "stay") stay();
 });
 
@@ -89,6 +90,18 @@ document.addEventListener("input", ({ target }) => {
 });
 
 addEventListener("beforeunload", (event) => edited.size > 0 && event.preventDefault());
+
+// The policy editor's line numbers
+for (const area of document.querySelectorAll(".editor textarea")) {
+  const numbers = area.previousElementSibling;
+  const follow = () => {
+    numbers.dataset.lines = area.value.split("\n").map((_, index) => index + 1).join("\n");
+    numbers.scrollTop = area.scrollTop;
+  };
+  area.addEventListener("input", follow);
+  area.addEventListener("scroll", follow);
+  follow();
+}
 
 // The session
 

@@ -1,5 +1,3 @@
-using Strongroom.Aws.Signatures;
-
 namespace Strongroom.WebConsole.Clusters;
 
 /// <summary>The backups of the person's account, by region.</summary>
@@ -7,11 +5,9 @@ internal static class BackupsPage
 {
     public static async Task<Reply> ShowAsync(Visit visit)
     {
-        var folder = visit.Site.Layout.Regions;
-        var known = Directory.Exists(folder) ? Directory.GetDirectories(folder).Select(Path.GetFileName).OfType<string>().Where(RegionName.IsValid) : [];
         List<Html> cards = [ClusterListPage.Menu("Backups")];
         List<string> states = [];
-        foreach (var region in known.Order(StringComparer.Ordinal).Prepend(visit.Region).Distinct())
+        foreach (var region in (await RegionMenu.ListAsync(visit)).Prepend(visit.Region).Distinct())
         {
             cards.Add(await CardAsync("Backups in " + region, async () =>
                 {
@@ -53,9 +49,9 @@ internal static class BackupsPage
                 ? Form.Dialog(
                     "Restore",
                     $"Create a cluster from {id}",
-                    "clusters/new",
+                    To("clusters/new", ("backup", id)),
                     Hint("The new cluster has the id of the backup's cluster, so that one must be deleted first."),
-                    Field.Hidden("backup", id),
+                    
                     Field.Number("Availability zones", "zones", 3, 1, 6)
                 )
                 : null;

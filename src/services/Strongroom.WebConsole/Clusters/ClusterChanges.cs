@@ -14,7 +14,8 @@ internal static class ClusterChanges
             new()
             {
                 ["HsmType"] = "hsm2m.medium",
-                ["Mode"] = visit["mode"].OrNull(),
+                ["TagList"] = visit.IsSet("name") ? NameTag(visit) : null,
+["Mode"] = visit["mode"].OrNull(),
                 ["SourceBackupId"] = visit["backup"].OrNull(),
                 ["SubnetIds"] = Enumerable.Range(0, zones).Select(zone => $"subnet-0000000{(char)('a' + zone)}").ToJson(),
                 ["BackupRetentionPolicy"] = visit.IsSet("days") ? Retention(visit) : null,
@@ -36,6 +37,7 @@ internal static class ClusterChanges
                 "The cluster is initialized."
             ),
             "ModifyCluster" => (new() { ["BackupRetentionPolicy"] = Retention(visit) }, "The retention was changed."),
+            "TagResource" => (new() { ["TagList"] = NameTag(visit) }, "The name was changed."),
             "DeleteCluster" => ([], "The cluster is being deleted."),
             _ => throw new RefusedException($"The console can't call '{operation}'."),
         };
@@ -44,10 +46,12 @@ internal static class ClusterChanges
             visit.RequireConfirmation(visit.Id);
         }
 
-        change.Input["ClusterId"] = visit.Id;
+        change.Input[operation == "TagResource" ? "ResourceId" : "ClusterId"] = visit.Id;
         await visit.CloudHsmAsync(operation, change.Input);
         return new Done(operation == "DeleteCluster" ? "clusters" : ShownCluster.AddressOf(visit.Id), change.Message);
     }
 
     private static JsonObject Retention(Visit visit) => new() { ["Type"] = "DAYS", ["Value"] = visit["days"] };
+
+    private static JsonArray NameTag(Visit visit) => new(new JsonObject { ["Key"] = "Name", ["Value"] = visit["name"] });
 }

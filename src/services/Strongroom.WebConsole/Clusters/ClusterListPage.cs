@@ -14,6 +14,7 @@ internal static class ClusterListPage
             "Create cluster",
             "Create a cluster",
             "clusters/new",
+Field.Optional("Name", "name"),
             Field.Choice(
                 "Mode",
                 "mode",
@@ -36,13 +37,13 @@ internal static class ClusterListPage
         };
     }
 
-    public static Html TableOf(ShownCluster[] clusters) =>
+    private static Html TableOf(ShownCluster[] clusters) =>
         Table(
             ["Cluster", "State", "HSMs by zone", "Mode", "Created"],
             clusters.Select(cluster =>
                 new Html?[]
                 {
-                    Link(cluster.Address(), cluster.Id),
+                    Below(Link(cluster.Address(), cluster.Name), cluster.Name == cluster.Id ? "" : cluster.Id),
                     Badge(cluster.State),
                     cluster.Hsms.Length == 0
                         ? Quiet("None")
@@ -55,5 +56,5 @@ internal static class ClusterListPage
         );
 
     private static Html Zone(JsonNode hsm) =>
-        hsm.Text("State") == "ACTIVE" ? Badge(hsm.Text("AvailabilityZone"), "quiet") : Badge($"{hsm.Text("AvailabilityZone")}: {hsm.Text("State")}", "warn");
+        hsm.Text("State") == "ACTIVE" ? Badge(hsm.Text("AvailabilityZone"), "quiet") : Badge($"{hsm.Text("AvailabilityZone")}: {Words(hsm.Text("State"))}", "warn");
 }

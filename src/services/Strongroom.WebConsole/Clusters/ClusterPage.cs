@@ -44,7 +44,7 @@ internal static class ClusterPage
         var trouble = cluster.Details.Text("StateMessage");
         return new Page(
             ClusterListPage.Section,
-            cluster.Id,
+            cluster.Name,
             Join(When(trouble.Length > 0, Notice("bad", trouble)), cluster.IsNew ? ClusterSetup.Show(cluster) : menu, body)
         )
         {
@@ -86,6 +86,7 @@ internal static class ClusterPage
                 ("Created", Time(details.Moment("CreateTimestamp"))),
                 ("Backups", Link("backups", $"Kept for {days} days"))
             ),
+            Form.Dialog("Rename", "Name the cluster", cluster.Change("change", "TagResource"), Field.Text("Name", "name", cluster.Name)),
             Form.Dialog(
                 "Change retention",
                 "Change how long backups are kept",
@@ -150,8 +151,10 @@ internal static class ClusterPage
             version,
             load?["Sessions"] is null
                 ? null
-                : Below($"{Count(load.Number("Sessions"))} sessions", $"{Count(load.Number("Operations"))} operations since its start"),
-            Form.Danger("Remove", $"Remove {id}?", cluster.Change("change", "DeleteHsm", id), Hint(effect)),
+                : Below(Count(load.Number("Sessions"), "session"), Count(load.Number("Operations"), "operation")),
+            Form.Danger("Remove", $"Remove {id}?", cluster.Change("change", "DeleteHsm", id), Hint(effect),
+Hint("Activity will no longer show this HSM's events. Its audit log stays on its machine, in DIR/audit-of-lost-hsms. To export it first, run:"),
+Code("cloudhsm-cli audit export --path audit-logs")),
         ];
     }
 

@@ -5,6 +5,9 @@ internal sealed record ShownCluster(JsonNode Details)
 {
     public string Id => Details.Text("ClusterId");
 
+    /// <summary>The tag Name, which AWS's consoles also use as a name. The id if there is no such tag.</summary>
+    public string Name => Array.Find(Details.Items("TagList"), tag => tag.Text("Key") == "Name").Text("Value").OrNull() ?? Id;
+
     public string State => Details.Text("State");
 
     public JsonNode[] Hsms => Details.Items("Hsms");

@@ -30,6 +30,12 @@ internal static class KeyChanges
             await KeyPolicyTab.RequireUnchangedAsync(visit);
         }
 
+        if (operation == "ScheduleKeyDeletion")
+        {
+            var key = new ShownKey(visit.Id, new JsonObject());
+            visit.RequireConfirmation(key.TitleOf(await key.AliasesAsync(visit)));
+        }
+
         if (operation == "DeleteAlias")
         {
             await RequireAliasOfKeyAsync(visit, item);
@@ -57,7 +63,12 @@ internal static class KeyChanges
     private static JsonObject Grant(Visit visit) =>
         new()
         {
-            ["GranteePrincipal"] = visit["grantee"],
+            ["GranteePrincipal"] = (visit["principal"], visit["grantee"]) switch
+{
+("", { Length: > 0 } typed) => typed,
+({ Length: > 0 } chosen, "") => chosen,
+_ => throw new RefusedException("Either choose a grantee, or type its ARN."),
+},
             ["Operations"] = visit.All("operation").ToJson(),
             ["Name"] = visit["name"].OrNull(),
             ["Constraints"] = KeyTrialTab.ContextOf(visit) is { } context ? new JsonObject { ["EncryptionContextSubset"] = context } : null,

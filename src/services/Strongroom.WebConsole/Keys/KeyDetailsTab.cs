@@ -1,28 +1,23 @@
+using System.Security.Cryptography;
+
 namespace Strongroom.WebConsole.Keys;
 
 /// <summary>A key's configuration, aliases, tags and rotation.</summary>
 internal static class KeyDetailsTab
 {
-    public static async Task<Html> ShowAsync(Visit visit, ShownKey key, string[] aliases)
+    public static async Task<Html> ShowAsync(Visit visit, ShownKey key, string[] aliases, Html? lastUse)
     {
         var details = key.Details;
-        var usage = await visit.TryAsync("kms", "GetKeyLastUsage", new() { ["KeyId"] = key.Name });
-        var last = usage?["KeyLastUsage"];
         var facts = Facts(
             ("Key id", Id(details.Text("KeyId"))),
             ("Description", details.Text("Description")),
             ("Purpose and type", KmsKeyKind.NameOf(details.Text("KeySpec"), details.Text("KeyUsage"))),
             ("Created", Time(details.Moment("CreationDate"))),
-            (
-                "Last used",
-                usage is null ? null
-                : last?["Timestamp"] is null ? "Never"
-                : Below(Time(last.Moment("Timestamp")), last.Text("Operation"))
-            ),
+            ("Last used", lastUse),
             ("Origin", details.Text("Origin")),
             ("Key store", Id(details.Text("CustomKeyStoreId"))),
             ("Key material expires", Time(details.Moment("ValidTo"))),
-            ("Multi-Region", details["MultiRegionConfiguration"].Text("MultiRegionKeyType")),
+            ("Multi-Region", Words(details["MultiRegionConfiguration"].Text("MultiRegionKeyType"))),
             ("ARN", Id(details.Text("Arn")))
         );
         var describe = Form.Dialog(
@@ -65,10 +60,17 @@ internal static class KeyDetailsTab
         );
         var rotates = details.Text("KeySpec") == KmsKeyKind.Symmetric && details.Text("Origin") is "AWS_KMS" or "EXTERNAL";
         return Join(
-            Card("Configuration", facts, describe),
+            Card("Configuration", facts, When(KmsKeyKind.HasPublicKey(details.Text("KeySpec")), Form.Download("Download public key", To("key/public", key.Name))), describe),
             Columns(names, tags),
             rotates ? await CardAsync("Rotation", () => RotationAsync(visit, key)) : null
         );
+    }
+
+    public static async Task<Reply> DownloadPublicKeyAsync(Visit visit)
+    {
+        var answer = await visit.KmsAsync("GetPublicKey", new() { ["KeyId"] = visit.Id });
+        var pem = PemEncoding.WriteUtf8("PUBLIC KEY"u8, Convert.FromBase64String(answer.Text("PublicKey")));
+        return new Download($"{answer.Text("KeyId").ShortName()}.pem", "application/x-pem-file", [.. pem, (byte)'\n']);
     }
 
     private static async Task<Html> RotationAsync(Visit visit, ShownKey key)

@@ -3,8 +3,7 @@ namespace Strongroom.WebConsole.Keys;
 /// <summary>A key's grants. A key can have 50,000, so the tab shows one page.</summary>
 internal static class KeyGrantsTab
 {
-    public static Task<Html> ShowAsync(Visit visit, ShownKey key) =>
-        CardAsync(
+    public static async Task<Html> ShowAsync(Visit visit, ShownKey key) => await CardAsync(
             "Grants",
             async () =>
             {
@@ -22,7 +21,7 @@ internal static class KeyGrantsTab
                 "Create grant",
                 "Create a grant",
                 key.Change("CreateGrant"),
-                Field.Text("Grantee", "grantee", hint: "The ARN of a user or role."),
+                GranteeFields(await NewKeyPage.PrincipalsAsync(visit)),
                 Field.Checks("Operations", "operation", OperationsOf(key).Select(name => (name, name))),
                 Field.Optional("Name", "name"),
                 When(
@@ -31,6 +30,11 @@ internal static class KeyGrantsTab
                 )
             )
         );
+
+    private static Html GranteeFields((string Arn, string Name)[] principals) =>
+        principals.Length == 0
+            ? Field.Text("Grantee", "grantee", hint: "The ARN of a user or role.")
+            : Join(Field.Choice("Grantee", "principal", [("", "Choose a user or role"), .. principals]), Field.Optional("Or the ARN of another grantee", "grantee"));
 
     private static string Address(ShownKey key, string? after) => To("key", ("id", key.Name), ("tab", "grants"), ("after", after));
 

@@ -13,39 +13,46 @@ internal static class KeyListPage
     private static readonly (string, string)[] States =
     [
         ("", "Any"),
-        .. new[] { "Enabled", "Disabled", "PendingDeletion", "PendingImport", "PendingReplicaDeletion", "Unavailable" }.Select(state => (state, state)),
+        .. new[] { "Enabled", "Disabled", "PendingDeletion", "PendingImport", "PendingReplicaDeletion", "Unavailable" }.Select(state => (state, Words(state))),
     ];
 
     public static async Task<Reply> ShowAsync(Visit visit)
     {
+        var (page, sort, text) = (ListPage.Of(visit, PageSize), visit["sort"].OrNull() ?? "Name", visit["text"]);
         var filter = Form.Filter(
             "keys",
-            Field.Optional("Alias, id, description or tag", "text", visit["text"]),
-            Field.Choice("State", "state", States, visit["state"])
+            Field.Optional("Alias, id, ARN, description or tag", "text", text),
+            Field.Choice("State", "state", States, visit["state"]),
+            Field.Hidden("sort", sort)
         );
-        var list = await CardAsync(
-            "Keys in " + visit.Region,
-            async () =>
-            {
-                var found = await FindAsync(visit, visit["after"], PageSize);
-                var empty = visit.IsSet("text") || visit.IsSet("state") ? "No key matches." : "There are no keys yet.";
-                return Join(
-                    filter,
-                    Table(["Key", "Key id", "State", "Type", "Last used"], found.Items("Keys").Select(Row), empty),
-                    Pager(
-                        visit.IsSet("after") ? Address(visit, "keys") : null,
-                        found["NextToken"] is null ? null : Address(visit, "keys", found.Text("NextToken"))
-                    )
-                );
-            },
-            LinkButton(Address(visit, "keys/export"), "Export CSV")
-        );
-
-        // People who can't list keys may still be allowed to use one.
-        var open = Card("Open a key by its name", Form.Filter("key", Field.Text("Key id, ARN or alias/name", "id")));
-        return new Page(Section, Section, Join(list, open))
+        var (input, mayList) = (FilterOf(visit, PageSize), await visit.MayAsync("kms:ListKeys"));
+        (input["SortBy"], input["Descending"], input["Offset"], input["OnlyUsable"]) = (sort.TrimStart('-'), sort[0] == '-', page.Offset, !mayList);
+        var (count, list) = (0, (Html?)null);
+        try
         {
-            Actions = [LinkButton("keys/new", "Create key", "primary")],
+            var found = await visit.KmsAsync("ListKeyDetails", input);
+            count = (int)found.Number("Count");
+            var empty = count > 0 ? "This page has no keys." : text.Length > 0 || visit.IsSet("state") ? "No key matches." : mayList ? "There are no keys yet." : UseKeyPage.NoKeys;
+            list = Join(
+                KeyTable.Of(found.Items("Keys"), visit.Site.Time.GetUtcNow(), sort, order => Address(visit, "keys", order), empty),
+                page.Links(count, "key", number => Address(visit, "keys", sort, number))
+            );
+        }
+        catch (RefusedException refusal)
+        {
+            list = Refusal(refusal, refusal.IsDenial ? "quiet" : "bad");
+        }
+
+        // A person may be allowed to read a key that is not in the list, such as a key of another account.
+        if (count == 0 && text.Length > 0 && !visit.IsSet("state") && await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = text }) is not null)
+        {
+            return new Done(To("key", ("id", text), ("region", visit.Region)));
+        }
+
+        var title = $"Keys {(mayList ? "" : "that you can use ")}in {visit.Region}";
+        return new Page(Section, Section, Card(title, Join(filter, list), When(mayList, LinkButton(Address(visit, "keys/export"), "Export CSV"))))
+        {
+            Actions = [Form.OnPage("Create key", "keys/new")],
             Commands = ["aws kms list-keys", "aws kms list-aliases"],
         };
     }
@@ -56,7 +63,9 @@ internal static class KeyListPage
         var marker = "";
         do
         {
-            var found = await FindAsync(visit, marker, ExportPageSize);
+            var input = FilterOf(visit, ExportPageSize);
+input["NextToken"] = marker.OrNull();
+var found = await visit.KmsAsync("ListKeyDetails", input);
             rows.AddRange(
                 from key in found.Items("Keys")
                 let details = key["KeyMetadata"]
@@ -80,32 +89,9 @@ internal static class KeyListPage
         static string Utc(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture) ?? "";
     }
 
-    private static string Address(Visit visit, string path, string? after = null) =>
-        To(path, ("text", visit["text"]), ("state", visit["state"]), ("after", after));
+    private static string Address(Visit visit, string path, string? sort = null, string? page = null) =>
+        To(path, ("text", visit["text"]), ("state", visit["state"]), ("sort", sort), ("page", page));
 
-    private static Task<JsonObject> FindAsync(Visit visit, string marker, int limit) =>
-        visit.KmsAsync(
-            "ListKeyDetails",
-            new()
-            {
-                ["Text"] = visit["text"].Split(":key/")[^1].OrNull(),
-                ["KeyState"] = visit["state"].OrNull(),
-                ["NextToken"] = marker.OrNull(),
-                ["Limit"] = limit,
-            }
-        );
-
-    private static Html?[] Row(JsonNode key)
-    {
-        var (id, details, use) = (key.Text("KeyId"), key["KeyMetadata"], key["KeyLastUsage"]);
-        var name = string.Join(", ", key.Texts("Aliases").Select(alias => alias.ShortName()).DefaultIfEmpty("No alias"));
-        return
-        [
-            Below(Link(To("key", id), name), details.Text("Description") is { Length: > 120 } text ? text[..120] + "…" : details.Text("Description")),
-            Id(id),
-            details is null ? Quiet("Needs kms:DescribeKey") : Badge(details.Text("KeyState")),
-            details is null ? null : KmsKeyKind.NameOf(details.Text("KeySpec"), details.Text("KeyUsage")),
-            use is null ? null : Time(use.Moment("Timestamp")) ?? Quiet("Never"),
-        ];
-    }
+    private static JsonObject FilterOf(Visit visit, int limit) =>
+        new() { ["Text"] = visit["text"].Split(":key/")[^1].OrNull(), ["KeyState"] = visit["state"].OrNull(), ["Limit"] = limit };
 }

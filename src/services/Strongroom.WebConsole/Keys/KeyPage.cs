@@ -8,11 +8,8 @@ internal static class KeyPage
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var key = await ShownKey.ReadAsync(visit);
-        var aliases = (await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = key.Name, ["Limit"] = 100 }))
-            .Items("Aliases")
-            .Select(alias => alias.Text("AliasName"))
-            .ToArray();
-        var title = aliases.FirstOrDefault()?.ShortName() ?? key.Details.Text("KeyId");
+        var aliases = await key.AliasesAsync(visit);
+        var (title, lastUse) = (key.TitleOf(aliases), await key.LastUseAsync(visit));
         var encrypts = key.Details.Text("KeyUsage") == KmsKeyKind.Encryption;
         var (tab, body, command) = visit["tab"] switch
         {
@@ -20,7 +17,7 @@ internal static class KeyPage
             "grants" => ("Grants", await KeyGrantsTab.ShowAsync(visit, key), "list-grants"),
             "use" => ("Who used it", await ActivityPage.OfKeyAsync(visit, key.Details.Text("KeyId")), "get-key-last-usage"),
             "try" when encrypts => ("Encrypt and decrypt", KeyTrialTab.Show(key), "encrypt --plaintext fileb://text.txt"),
-            _ => ("Details", await KeyDetailsTab.ShowAsync(visit, key, aliases), "describe-key"),
+            _ => ("Details", await KeyDetailsTab.ShowAsync(visit, key, aliases, lastUse), "describe-key"),
         };
         (string Name, string Tab)[] tabs =
         [
@@ -38,12 +35,12 @@ internal static class KeyPage
         {
             Parent = (KeyListPage.Section, "keys"),
             State = Badge(key.State),
-            Actions = ActionsOf(key, title),
+            Actions = ActionsOf(key, title, key.Identity(lastUse)),
             Commands = [$"aws kms {command} --key-id {key.Name}"],
         };
     }
 
-    private static Html?[] ActionsOf(ShownKey key, string title) =>
+    private static Html?[] ActionsOf(ShownKey key, string title, Html identity) =>
         key.State.EndsWith("Deletion", StringComparison.Ordinal)
             ? [Form.Button("Cancel deletion", key.Change("CancelKeyDeletion"))]
             :
@@ -55,7 +52,7 @@ internal static class KeyPage
                         "Disable",
                         $"Disable {title}?",
                         key.Change("DisableKey"),
-                        key.Identity,
+                        identity,
                         Hint("Programs can't use the key until you enable it again.")
                     )
                 ),
@@ -63,11 +60,12 @@ internal static class KeyPage
                     "Schedule deletion",
                     $"Delete {title}?",
                     key.Change("ScheduleKeyDeletion"),
-                    key.Identity,
+                    identity,
                     Hint(
                         "Programs can't use the key from now on. You can cancel the deletion during the waiting period. After it, data encrypted under the key is lost."
                     ),
-                    Field.Number("Waiting period in days", "days", 30, 7, 30)
+                    Field.Number("Waiting period in days", "days", 30, 7, 30),
+Field.Confirmation(title)
                 ),
             ];
 }

@@ -3,20 +3,21 @@ namespace Strongroom.WebConsole.Keys;
 /// <summary>The editor for a key's policy, with a preview of who gains and who loses access.</summary>
 internal static class KeyPolicyTab
 {
-    private const int MaxShown = 12;
-
-    private static readonly string[] Important = ["Decrypt", "Encrypt", "Sign", "PutKeyPolicy", "ScheduleKeyDeletion", "CreateGrant"];
-
-    public static Task<Html> ShowAsync(Visit visit, ShownKey key) => CardAsync("Key policy", async () =>
+    public static async Task<Html> ShowAsync(Visit visit, ShownKey key)
+    {
+        string? policy = null;
+        var editor = await CardAsync("Key policy", async () =>
         {
-            var policy = await ReadAsync(visit, key.Name);
+            policy = await ReadAsync(visit, key.Name);
             return Form.Of(
                 key.Change("PutKeyPolicy"),
                 Join(Form.Submit("Preview changes", "", To("key/preview", key.Name)), Form.Submit("Save policy")),
                 Field.Hidden("shown", Logins.Secrets.Hash(policy)),
-                Field.Area("Policy in JSON", "policy", policy.Contains('\n', StringComparison.Ordinal) ? policy : JsonNode.Parse(policy)!.Indented(), rows: 22)
+                Field.Editor("Policy in JSON", "policy", InLines(policy), rows: 22)
             );
         });
+        return Join(policy is null ? null : await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key, policy)), editor);
+    }
 
     /// <summary>Refuses to overwrite a change that somebody made while the editor was open.</summary>
     public static async Task RequireUnchangedAsync(Visit visit)
@@ -30,13 +31,14 @@ internal static class KeyPolicyTab
     public static async Task<Reply> PreviewAsync(Visit visit)
     {
         var key = await ShownKey.ReadAsync(visit);
+        var current = await ReadAsync(visit, key.Name);
         var preview = await visit.IamAsync(
             "SimulatePrincipalPolicy",
             new()
             {
                 ["KeyArn"] = key.Details.Text("Arn"),
-                ["Current"] = await ReadAsync(visit, key.Name),
-                ["Proposed"] = visit["policy"],
+                ["Current"] = current,
+                ["Proposed"] = visit.Exact("policy"),
             }
         );
         var others = preview.Items("OtherAccounts");
@@ -44,18 +46,19 @@ internal static class KeyPolicyTab
             Join(
                 When(preview.Flag("LocksOut"), Notice("bad", "With this policy, you could not change the policy again. The KMS will refuse it.")),
                 When(preview.Flag("IsPublic"), Notice("bad", "This policy gives access to every account.")),
-                When(others.Length > 0, Notice("warn", $"<p>This policy can give access to other accounts:</p>{others.Select(OtherAccount)}")),
+                KeyAccessTable.OtherAccounts(others),
                 When(!preview.Flag("LocksOut") && others.Length == 0, Notice("good", "The policy is valid, and admits no other account.")),
+                TextDiff.Of(InLines(current), visit.Exact("policy")),
                 Table(
                     ["User or role", "Gains", "Loses"],
                     preview
                         .Items("Changes")
                         .Select(change =>
-                            new[] { change.Text("Principal").Split(':')[^1], Permissions(change.Texts("Gains")), Permissions(change.Texts("Loses")) }
+                            new[] { change.Text("Principal").Split(':')[^1], KeyAccessTable.Permissions(change.Texts("Gains")), KeyAccessTable.Permissions(change.Texts("Loses")) }
                         ),
                     "No user or role of this account gains or loses a permission."
                 ),
-                Hint("The preview does not include grants. Conditions on tags, aliases, addresses or the encryption context are evaluated without a value.")
+                Hint("The preview does not include grants. It includes permissions that depend on a condition, such as a tag or an encryption context.")
             )
         );
     }
@@ -63,18 +66,5 @@ internal static class KeyPolicyTab
     private static async Task<string> ReadAsync(Visit visit, string key) =>
         (await visit.KmsAsync("GetKeyPolicy", new() { ["KeyId"] = key, ["PolicyName"] = "default" })).Text("Policy");
 
-    private static Html OtherAccount(JsonNode other) =>
-        $"""<div>{(other.Text("Principal") == "*" ? "Each caller who meets the conditions" : other.Text("Principal"))}: {Permissions(other.Texts("Actions"))}</div>""";
-
-    private static Html Permissions(string[] names)
-    {
-        string[] ordered = [.. names.OrderByDescending(Important.Contains)];
-        return Join(
-            string.Join(", ", ordered.Take(MaxShown)),
-            When(
-                ordered.Length > MaxShown,
-                $"<details><summary>{ordered.Length - MaxShown} more</summary>{string.Join(", ", ordered.Skip(MaxShown))}</details>"
-            )
-        );
-    }
+    private static string InLines(string policy) => policy.Trim().Contains('\n', StringComparison.Ordinal) ? policy : JsonNode.Parse(policy)!.Indented();
 }

@@ -27,7 +27,7 @@ internal static class KeyStoresPage
             "The KMS does not trust the proxy's certificate. Check its name, and check proxy_authorities in DIR/kms/kms.json.",
     };
 
-    public static string CureOf(JsonNode store) =>
+    private static string CureOf(JsonNode store) =>
         Cures.GetValueOrDefault(
             store.Text("ConnectionErrorCode"),
             "Disconnect the store and connect it again. To see the cause, run: strongroom logs --hsm servers"

@@ -26,4 +26,6 @@ internal static class KmsKeyKind
 
     public static string NameOf(string spec, string usage) =>
         $"{Array.Find(Usages, one => one.Usage == usage).Purpose ?? usage} · {(spec == Symmetric ? "symmetric" : spec)}";
+
+    public static bool HasPublicKey(string spec) => KmsKeySpec.Find(spec) is { SecretLength: null };
 }

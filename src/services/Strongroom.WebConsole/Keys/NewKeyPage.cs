@@ -31,13 +31,16 @@ internal static class NewKeyPage
         ["ENCAPSULATE_DECAPSULATE"] = ["kms:Encapsulate", "kms:Decapsulate"],
     };
 
-    public static async Task<Reply> ShowAsync(Visit visit)
-    {
-        (string, string)[] principals =
+    /// <summary>Returns the users and roles that the person may list.</summary>
+    public static async Task<(string Arn, string Name)[]> PrincipalsAsync(Visit visit) =>
         [
             .. (await visit.TryAsync("iam", "ListUsers", [])).Items("Items").Select(user => (user.Text("Arn"), user.Text("Name"))),
             .. (await visit.TryAsync("iam", "ListRoles", [])).Items("Items").Select(role => (role.Text("Arn"), role.Text("Name") + " (role)")),
         ];
+
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        var principals = await PrincipalsAsync(visit);
         (string, string)[] stores =
         [
             .. from store in (await visit.TryAsync("kms", "DescribeCustomKeyStores", [])).Items("CustomKeyStores")
@@ -79,6 +82,12 @@ internal static class NewKeyPage
     public static async Task<Reply> CreateAsync(Visit visit)
     {
         var (spec, usage) = KindOf(visit);
+        var alias = new JsonObject { ["AliasName"] = KeyChanges.Alias(visit) };
+        if (visit.IsSet("alias") && await visit.Calls.ForecastAsync("kms:CreateAlias", alias, visit.Region, visit.Cancel) is { } hopeless)
+        {
+            throw new RefusedException($"No key was created. {hopeless.Message}");
+        }
+
         var made = await visit.KmsAsync(
             "CreateKey",
             new()
@@ -121,7 +130,7 @@ internal static class NewKeyPage
         var (person, (spec, usage)) = (visit.Session.Person, KindOf(visit));
         var more = visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         string[] reading =
-            spec == KmsKeyKind.Symmetric || spec.StartsWith("HMAC", StringComparison.Ordinal) ? ["kms:DescribeKey"] : ["kms:DescribeKey", "kms:GetPublicKey"];
+            !KmsKeyKind.HasPublicKey(spec) ? ["kms:DescribeKey"] : ["kms:DescribeKey", "kms:GetPublicKey"];
         (string Sid, string[] Principals, string[] Actions)[] statements =
         [
             ("Enable IAM User Permissions", visit.IsSet("account") ? [$"arn:{person.Arn.Split(':')[1]}:iam::{person.Account}:root"] : [], ["kms:*"]),

@@ -1,8 +1,6 @@
-using Strongroom.Aws.Signatures;
-
 namespace Strongroom.WebConsole.Logins;
 
-/// <summary>The person's own login and region.</summary>
+/// <summary>The person's own login.</summary>
 internal static class AccountPage
 {
     public static Task<Reply> ShowAsync(Visit visit)
@@ -15,7 +13,7 @@ internal static class AccountPage
             ("Region", visit.Region)
         );
         var body = Join(
-            Card("This session", facts, Form.Dialog("Change region", "Change the region", "account/region", Field.Text("Region", "region", visit.Region))),
+            Card("This session", facts),
             person.SessionName is null ? Card("Password and authenticator app", LoginForm(visit)) : null
         );
         return Task.FromResult<Reply>(new Page("Account", person.Name, body) { Commands = ["aws sts get-caller-identity"] });
@@ -38,15 +36,6 @@ internal static class AccountPage
         session.NewTotpKey = Totp.NewKey();
         await visit.Site.Sessions.EndAsync(other => other.Person == session.Person && other != session);
         return new Done("account", "Your password and authenticator app are set. Your other sessions have ended.");
-    }
-
-    public static Task<Reply> SetRegionAsync(Visit visit)
-    {
-        var region = visit.Exact("region").Trim();
-        visit.Session.ChangeRegion(
-            RegionName.IsValid(region) ? region : throw new RefusedException($"'{region}' is not the name of a region, such as {visit.Site.Region}.")
-        );
-        return Task.FromResult<Reply>(new Done(To("account", ("region", region)), $"This tab and new tabs now show {region}."));
     }
 
     // A one-time address is also the way to replace a forgotten password.

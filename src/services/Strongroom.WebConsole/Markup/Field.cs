@@ -22,6 +22,10 @@ internal static class Field
     public static Html Area(string label, string name, string value = "", int rows = 4, string hint = "") =>
         Labelled(label, hint, $"<textarea name=\"{name}\" rows=\"{rows}\" spellcheck=\"false\">\n{value}</textarea>");
 
+    /// <summary>A text area for a policy. The script adds line numbers.</summary>
+    public static Html Editor(string label, string name, string value, int rows, string hint = "") =>
+        Labelled(label, hint, $"<span class=\"editor\"><span aria-hidden=\"true\"></span><textarea name=\"{name}\" rows=\"{rows}\" spellcheck=\"false\">\n{value}</textarea></span>");
+
     /// <summary>A small text file. The script sends its content as the field's value.</summary>
     public static Html File(string label, string name, string hint = "") => Labelled(label, hint, $"""<input type="file" name="{name}" required>""");
 

@@ -1,6 +1,7 @@
 namespace Strongroom.WebConsole.Markup;
 
 /// <summary>Forms. The script sends those that change something, and shows a refusal below the form. So typed text is never lost.</summary>
+/// <remarks>The attribute data-needs names a button's action for <see cref="ForbiddenActions"/>. If it is empty, the form names the action.</remarks>
 internal static class Form
 {
     /// <param name="action">The address that receives the form.</param>
@@ -11,10 +12,15 @@ internal static class Form
     /// <param name="style">primary, danger or empty.</param>
     /// <param name="action">Another address than the form's. Null for the form's own.</param>
     public static Html Submit(string text, string style = "primary", string? action = null) =>
-        $"""<button class="{style}"{When(action is not null, $" formaction=\"{action}\"")}>{text}</button>""";
+        $"""<button data-needs="{action}" class="{style}"{When(action is not null, $" formaction=\"{action}\"")}>{text}</button>""";
 
     /// <summary>A button that acts at once. For acts that are easy to undo.</summary>
-    public static Html Button(string text, string action) => $"""<form method="post" action="{action}" class="single"><button>{text}</button></form>""";
+    public static Html Button(string text, string action) => $"""<form method="post" action="{action}" class="single"><button data-needs="">{text}</button></form>""";
+
+    /// <summary>A link to a page whose form is sent to the page's own address.</summary>
+    public static Html OnPage(string text, string address) => $"""<a data-needs="{address}" class="button primary" href="{address}">{text}</a>""";
+
+    public static Html Download(string text, string address) => $"""<a data-needs="{address}" class="button" href="{address}">{text}</a>""";
 
     /// <summary>A button that opens a form in a dialog.</summary>
     public static Html Dialog(string text, string title, string action, params Html?[] fields) => Dialog(text, "", title, action, fields);
@@ -28,7 +34,7 @@ internal static class Form
 
     private static Html Dialog(string text, string style, string title, string action, Html?[] fields) =>
         $"""
-            <button type="button" class="opens {style}" aria-haspopup="dialog">{text}</button><dialog aria-label="{title}"><h2>{title}</h2>
-            {Of(action, $"{Submit(text, "primary " + style)}<button type=\"button\" class=\"closes\">Close</button>", fields)}</dialog>
+            <button data-needs="{action}" type="button" class="opens {style}" aria-haspopup="dialog">{text}</button><dialog aria-label="{title}"><h2>{title}</h2>
+            {Of(action, $"{Submit(text, "primary " + style)}<button type=\"button\" class=\"closes\">Cancel</button>", fields)}</dialog>
             """;
 }

@@ -1,5 +1,3 @@
-using Strongroom.WebConsole.Logins;
-
 namespace Strongroom.WebConsole.Markup;
 
 /// <summary>The markup around every page. The base element makes all links relative to the console's public address.</summary>
@@ -10,21 +8,30 @@ internal static class Frame
         ("Overview", "./"),
         ("Clusters", "clusters"),
         ("KMS keys", "keys"),
+        ("Use a key", "use"),
         ("Key stores", "stores"),
         ("Key rules", "rules"),
         ("People and programs", "people"),
         ("Activity", "activity"),
     ];
 
-    public static Html Of(Page page, Visit visit) =>
+    public static async Task<Html> OfAsync(Page page, Visit visit)
+    {
+        var section = Array.Find(Sections, one => one.Name == page.Section).Address;
+        return Around(visit.IsLoggedIn && page.Section.Length > 0 ? Inside(page, visit, await RegionMenu.OfAsync(visit, section)) : Outside(page), page, visit);
+    }
+
+    public static bool IsSection(string address) => Array.Exists(Sections, section => section.Address == address);
+
+    private static Html Around(Html body, Page page, Visit visit) =>
         $"""
             <!doctype html>
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
             <title>{page.Title} · Strongroom</title><base href="{visit.Site.Settings.PublicAddress.AbsolutePath}">
             {When(page.Continues is not null, $"<meta http-equiv=\"refresh\" content=\"0; url={page.Continues}\">")}
-            <link rel="icon" href="{Assets.AddressOf("icon.svg")}"><link rel="stylesheet" href="{Assets.AddressOf("console.css")}">
+            <link rel="icon" href="{Assets.AddressOf("icon.svg")}">{Assets.StyleSheets.Select(sheet => H($"<link rel=\"stylesheet\" href=\"{sheet}\">"))}
             <script src="{Assets.AddressOf("console.js")}" defer></script></head>
-            {(visit.IsLoggedIn && page.Section.Length > 0 ? Inside(page, visit, visit.Session) : Outside(page))}</html>
+            {body}</html>
             """;
 
     private static Html Brand => $"""<span class="brand"><img src="{Assets.AddressOf("icon.svg")}" alt="" width="26" height="26">Strongroom</span>""";
@@ -34,12 +41,12 @@ internal static class Frame
 
     private static Html NoScript => $"<noscript>{Notice("warn", "The console's forms need JavaScript.")}</noscript>";
 
-    private static Html Inside(Page page, Visit visit, BrowserSession session) =>
+    private static Html Inside(Page page, Visit visit, Html regions) =>
         $"""
             <body class="inside" data-idle="{visit.Site.Settings.IdleMinutes * 60}"><a class="skip" href="{visit.Address}#main">Skip to the content</a>
-            <header class="side">{Brand}
+            <header class="side">{Brand}{regions}
             <nav aria-label="Sections">{Sections.Select(section => NavigationLink(section.Address, section.Name, section.Name == page.Section))}</nav>
-            <div class="person"><div>{Below(Link("account", session.Person.Name), visit.Region)}</div>{Form.Button("Log out", "logout")}</div></header>
+            <div class="person">{Link("account", visit.Session.Person.Name)}{Form.Button("Log out", "logout")}</div></header>
             <main id="main" data-watch="{page.Watch}">{NoScript}
             <div id="idle" role="alert" hidden>{Notice(
                 "warn",
@@ -47,7 +54,7 @@ internal static class Frame
             )}</div>
             <header class="title"><div>{(page.Parent is var (name, address) ? H($"<div class=\"parent\">{Link(address, name)}</div>") : null)}
             <h1>{page.Title}</h1>{page.State}</div>{Actions(page.Actions)}</header>
-            <div id="messages" role="status">{session.TakeMessage()}</div>
+            <div id="messages" role="status">{visit.Session.TakeMessage()}</div>
             {page.Body}
             {When(
                 page.Commands.Length > 0,

@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using System.Globalization;
 
 namespace Strongroom.WebConsole.Markup;
 
 /// <summary>The parts from which all pages are built.</summary>
-internal static class Parts
+internal static partial class Parts
 {
     /// <summary>Makes an interpolated string markup in places where the compiler would make it a string.</summary>
     public static Html H(Html html) => html;
@@ -32,17 +33,19 @@ internal static class Parts
 
     /// <summary>Names with values. Facts without a value are left out.</summary>
     public static Html Facts(params IEnumerable<(string Name, Html? Value)> facts) =>
-        $"""<dl class="facts">{facts.Where(fact => fact.Value?.ToString().Length > 0).Select(fact => H($"<div><dt>{fact.Name}</dt><dd>{fact.Value}</dd></div>"))}</dl>""";
+        $"""<dl class="facts">{facts.Where(fact => fact.Value?.ToString().Length > 0).Select(fact => H($"<div data-label=\"{fact.Name}\"><dt>{fact.Name}</dt><dd>{fact.Value}</dd></div>"))}</dl>""";
 
-    public static Html Table(string[] headings, IEnumerable<Html?[]> rows, string empty)
+    public static Html Table(string[] headings, IEnumerable<Html?[]> rows, string empty, Func<string, Html>? header = null)
     {
         var lines = rows.Select(row => H($"<tr>{row.Zip(headings, Cell)}</tr>")).ToList();
         return lines.Count == 0
             ? H($"""<p class="empty">{empty}</p>""")
-            : H($"""<table><thead><tr>{headings.Select(heading => H($"<th scope=\"col\">{heading}</th>"))}</tr></thead><tbody>{lines}</tbody></table>""");
+            : H($"""<table><thead><tr>{headings.Select(header ?? Header)}</tr></thead><tbody>{lines}</tbody></table>""");
 
         static Html Cell(Html? cell, string heading) => $"""<td data-label="{heading}"><div>{cell}</div></td>""";
     }
+
+    public static Html Header(string heading) => $"""<th scope="col">{heading}</th>""";
 
     public static Html Actions(params Html?[] actions) => $"""<div class="actions">{actions}</div>""";
 
@@ -63,6 +66,9 @@ internal static class Parts
     public static Html? Id(string text) =>
         When(text.Length > 0, $"""<span class="id"><code>{text}</code><button type="button" class="copy" aria-label="Copy {text}"></button></span>""");
 
+    /// <summary>The beginning of a long id. The button copies all of it.</summary>
+    public static Html ShortId(string text) => $"""<span class="short" title="{text}">{Id(text)}</span>""";
+
     public static Html Code(string text) =>
         $"""<div class="id block"><pre><code>{text}</code></pre><button type="button" class="copy" aria-label="Copy this text"></button></div>""";
 
@@ -74,6 +80,15 @@ internal static class Parts
             )
             : null;
 
+    public static string Ago(DateTimeOffset time, DateTimeOffset now) =>
+        (now - time) switch
+        {
+            { TotalMinutes: < 1 } => "Just now",
+            { TotalHours: < 1 } passed => Count(passed.Minutes, "minute") + " ago",
+            { TotalDays: < 1 } passed => Count(passed.Hours, "hour") + " ago",
+            var passed => Count(passed.Days, "day") + " ago",
+        };
+
     public static Html Quiet(string text) => $"""<span class="muted">{text}</span>""";
 
     public static Html Below(Html? main, string detail) => $"""{main}{When(detail.Length > 0, $"<div class=\"muted\">{detail}</div>")}""";
@@ -82,15 +97,20 @@ internal static class Parts
 
     public static string Count(double number) => number.ToString("#,0.##", CultureInfo.InvariantCulture);
 
-    /// <summary>A state as the API spells it, with a colour.</summary>
+    public static string Count(double number, string thing) => $"{Count(number)} {thing}{(number == 1 ? "" : "s")}";
+
+    /// <summary>Spells the APIs' states in one way: both PendingDeletion and PENDING_DELETION become "Pending deletion".</summary>
+    public static string Words(string state) => state.Length <= 2 ? state : state[0] + WordBreak().Replace(state[1..], " ").ToLowerInvariant();
+
+    /// <summary>A state with its colour.</summary>
     public static Html Badge(string state) =>
         Badge(
-            state,
+            Words(state),
             state.ToUpperInvariant() switch
             {
-                "ENABLED" or "ACTIVE" or "READY" or "CONNECTED" or "OK" or "SERVING" => "good",
+                "ENABLED" or "ACTIVE" or "READY" or "CONNECTED" or "OK" or "SERVING" or "HEALTHY" or "BACKED UP" => "good",
                 "DEGRADED" or "FAILED" or "DOWN" or "LOCKED" or "UNAVAILABLE" or "SEALED" => "bad",
-                "DISABLED" or "DISCONNECTED" or "DELETED" or "INACTIVE" => "quiet",
+                "DISABLED" or "DISCONNECTED" or "DELETED" or "INACTIVE" or "ENROLLED" or "UNKNOWN" => "quiet",
                 _ => "warn",
             }
         );
@@ -100,11 +120,13 @@ internal static class Parts
     /// <param name="tone">good, warn, bad or quiet.</param>
     public static Html Notice(string tone, Html body) => $"""<div class="notice {tone}">{body}</div>""";
 
-    public static Html Refusal(RefusedException refusal, string tone = "bad") =>
-        Notice(
-            tone,
-            $"""<p>{refusal.Message}</p>{When(refusal.Code.Length > 0, $"<p class=\"muted\">{refusal.Code}{When(refusal.Request.Length > 0, $" · request {Id(refusal.Request)}")}</p>")}"""
-        );
+    /// <summary>A refusal with its code. The numbers of PKCS#11 are only logged.</summary>
+    public static Html Refusal(RefusedException refusal, string tone = "bad")
+    {
+        var request = When(refusal.Request.Length > 0, $" · request {Id(refusal.Request)}");
+        var hasCode = refusal.Code.Length > 0 && !refusal.Code.StartsWith("CKR ", StringComparison.Ordinal);
+        return Notice(tone, $"""<p>{refusal.Message}</p>{When(hasCode, $"<p class=\"muted\">{refusal.Code}{request}</p>")}""");
+    }
 
     public static Html Tabs(string current, params (string Name, string Address)[] tabs) =>
         $"""<nav class="tabs" aria-label="Parts of this page">{tabs.Select(tab => NavigationLink(tab.Address, tab.Name, tab.Name == current))}</nav>""";
@@ -119,4 +141,7 @@ internal static class Parts
         var nextLink = next is null ? null : LinkButton(next, "Next page");
         return When(first is not null || next is not null, $"""<div class="actions pager">{firstLink}{nextLink}</div>""");
     }
+
+    [GeneratedRegex("_|(?<=[a-z])(?=[A-Z])")]
+    private static partial Regex WordBreak();
 }

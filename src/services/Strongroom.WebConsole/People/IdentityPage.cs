@@ -35,7 +35,7 @@ internal static class IdentityPage
                     "Change trust policy",
                     "Change the trust policy",
                     PeoplePage.Change(kind, "UpdateAssumeRolePolicy", name),
-                    Field.Area("Trust policy", "document", shown.Text("Trust"), rows: 14)
+                    Field.Editor("Trust policy", "document", shown.Text("Trust"), rows: 14)
                 )
             ),
         };
@@ -74,7 +74,7 @@ internal static class IdentityPage
                         $"Change {title}",
                         put,
                         Field.Hidden("item", title),
-                        Field.Area("Policy in JSON", "document", policy.Text("Document"), rows: 16)
+                        Field.Editor("Policy in JSON", "document", policy.Text("Document"), rows: 16)
                     ),
                     Form.Danger(
                         "Delete policy",
@@ -92,7 +92,7 @@ internal static class IdentityPage
                 "Add a policy",
                 put,
                 Field.Text("Name", "item", hint: "A policy with the same name is replaced."),
-                Field.Area("Policy in JSON", "document", FirstPolicy, rows: 16)
+                Field.Editor("Policy in JSON", "document", FirstPolicy, rows: 16)
             )
         );
     }

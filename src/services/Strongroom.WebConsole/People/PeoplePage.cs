@@ -40,7 +40,7 @@ internal static class PeoplePage
                 Pager(skip > 0 ? Address(0) : null, all.Length - skip > PageSize ? Address(skip + PageSize) : null)
             );
         });
-        var trust = When(kind == "Role", Field.Area("Trust policy", "document", DefaultTrust(visit), rows: 12, "It names who may assume the role."));
+        var trust = When(kind == "Role", Field.Editor("Trust policy", "document", DefaultTrust(visit), rows: 12, "It names who may assume the role."));
         return new Page(Section, Section, Join(Menu(kind + "s"), list))
         {
             Actions = [Form.Dialog($"Create {word}", $"Create a {word}", Change(kind, "Create" + kind), Field.Text("Name", "id"), trust)],

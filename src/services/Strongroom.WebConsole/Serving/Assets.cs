@@ -2,15 +2,19 @@ using System.Security.Cryptography;
 
 namespace Strongroom.WebConsole.Serving;
 
-/// <summary>The style sheet, the script and the icon. Their addresses contain a hash, so browsers can cache them for ever.</summary>
+/// <summary>The style sheets, the script and the icon. Their addresses contain a hash, so browsers can cache them for ever.</summary>
 internal static class Assets
 {
     private static readonly Dictionary<string, (string Address, Download File)> All = new[]
     {
         Read("console.css", "text/css; charset=utf-8"),
+        Read("keys.css", "text/css; charset=utf-8"),
+        Read("overview.css", "text/css; charset=utf-8"),
         Read("console.js", "text/javascript; charset=utf-8"),
         Read("icon.svg", "image/svg+xml"),
     }.ToDictionary(asset => asset.File.Name);
+
+    public static IEnumerable<string> StyleSheets => All.Keys.Where(name => name.EndsWith(".css", StringComparison.Ordinal)).Select(AddressOf);
 
     public static string AddressOf(string name) => All[name].Address;
 

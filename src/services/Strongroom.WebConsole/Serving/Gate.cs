@@ -74,8 +74,13 @@ internal sealed class Gate(Site site)
         return http.Response.Body.WriteAsync(content, http.RequestAborted).AsTask();
     }
 
-    private static Task WriteHtmlAsync(Visit visit, Html html) =>
-        WriteAsync(visit.Http, "text/html; charset=utf-8", Encoding.UTF8.GetBytes(visit.IsInRegion ? RegionLinks.Add(html, visit.Region) : html.ToString()));
+    private static async Task WritePageAsync(Visit visit, Page page) => await WriteHtmlAsync(visit, await Frame.OfAsync(page, visit));
+
+    private static async Task WriteHtmlAsync(Visit visit, Html html)
+    {
+        var text = await ForbiddenActions.DisableAsync(visit.IsInRegion ? RegionLinks.Add(html, visit.Region) : html.ToString(), visit);
+        await WriteAsync(visit.Http, "text/html; charset=utf-8", Encoding.UTF8.GetBytes(text));
+    }
 
     // RequestBody limits the memory for all unfinished forms together. The script sends no multipart forms.
     private static async Task<IFormCollection> ReadFormAsync(HttpRequest request, bool isOpen)
@@ -144,7 +149,7 @@ internal sealed class Gate(Site site)
             case Page page:
                 return IsWatching(http)
                     ? WriteAsync(http, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(page.Watch))
-                    : WriteHtmlAsync(visit, Frame.Of(page, visit));
+                    : WritePageAsync(visit, page);
             case Fragment fragment:
                 headers["Console-Fragment"] = "1";
                 return WriteHtmlAsync(visit, fragment.Body);

@@ -18,6 +18,13 @@ internal sealed class PersonCalls(Site site, BrowserSession session, string addr
     public Task RequireAsync(string permission, JsonObject input, string region, CancellationToken cancel) =>
         AskAsync(CallOf(permission, input, region) with { Kind = DelegatedKind.Check, Permission = permission }, null, cancel);
 
+    /// <summary>Returns the refusal that a call would certainly get, or else null. Nothing is logged.</summary>
+    /// <param name="resource">Only the member that names the resource.</param>
+    public async Task<RefusedException?> ForecastAsync(string permission, JsonObject resource, string region, CancellationToken cancel) =>
+        await DelegationSocket.AskAsync(site.Files.Socket, CallOf(permission, resource, region) with { Kind = DelegatedKind.Forecast }, null, cancel) is { Output: null } answer
+            ? new RefusedException(answer.Message, answer.Code)
+            : null;
+
     /// <summary>Runs an act if the person has its permission, and logs its outcome or the refusal. This continues if the browser leaves.</summary>
     /// <exception cref="RefusedException">The act was refused, or the server did not confirm its event.</exception>
     public Task ActAsync(string logged, string? permission, JsonObject input, string region, Func<Task<ActOutcome>> act) =>

@@ -9,4 +9,7 @@ internal sealed class RefusedException(string message, string code = "", string 
     public string Code { get; } = code;
 
     public string Request { get; } = request;
+
+    /// <summary>True if the person lacks a permission. False for an outage or wrong input.</summary>
+    public bool IsDenial => Code == "AccessDeniedException";
 }

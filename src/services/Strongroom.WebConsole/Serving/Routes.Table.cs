@@ -1,3 +1,4 @@
+using Strongroom.WebConsole.Overview;
 using Strongroom.WebConsole.Activity;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.WebConsole.Keys;
@@ -34,7 +35,7 @@ internal static class Routes
         Post("stay", _ => Task.FromResult<Reply>(new Fragment("")), Session(Own)),
         Get("account", AccountPage.ShowAsync, Session(Own)),
         Post("account/login", AccountPage.SetLoginAsync, Session(Own, "signin:ChangePassword")),
-        Post("account/region", AccountPage.SetRegionAsync, Session(Own)),
+        Post("account/region", RegionMenu.ChangeAsync, Session(Own)),
         // KMS keys
         Get("keys", KeyListPage.ShowAsync, Api("kms:ListKeys")),
         Get("keys/export", KeyListPage.ExportAsync, Api("kms:ListKeys")),
@@ -48,6 +49,9 @@ internal static class Routes
         Post("key/preview", KeyPolicyTab.PreviewAsync, Api("iam:SimulatePrincipalPolicy", "kms:GetKeyPolicy")),
         Post("key/encrypt", KeyTrialTab.EncryptAsync, Api("kms:Encrypt")),
         Post("key/decrypt", KeyTrialTab.DecryptAsync, Api("kms:Decrypt")),
+        Get("key/public", KeyDetailsTab.DownloadPublicKeyAsync, Api("kms:GetPublicKey")),
+        Get("use", UseKeyPage.ShowAsync, Session(Parts)),
+        Get("use/ca", UseKeyPage.DownloadAuthorityAsync, Session("The certificate of the endpoint's CA is public.")),
         // Key stores
         Get("stores", KeyStoresPage.ShowAsync, Api("kms:DescribeCustomKeyStores")),
         Post("stores/change", KeyStoreChanges.RunAsync, Api("kms:CreateCustomKeyStore"), "create-cluster"),
@@ -58,12 +62,12 @@ internal static class Routes
         Post("stores/change", KeyStoreChanges.RunAsync, Api("kms:DeleteCustomKeyStore"), "delete"),
         // Clusters, through the CloudHSM API
         Get("clusters", ClusterListPage.ShowAsync, Api("cloudhsm:DescribeClusters")),
-        Post("clusters/new", ClusterChanges.CreateAsync, Api("cloudhsm:CreateCluster")),
+        Post("clusters/new", ClusterChanges.CreateAsync, Api("cloudhsm:CreateCluster", "cloudhsm:TagResource")),
         Get("backups", BackupsPage.ShowAsync, Api("cloudhsm:DescribeBackups")),
         .. Calls("backups/change", BackupsPage.ChangeAsync, "cloudhsm", "CopyBackupToRegion DeleteBackup RestoreBackup"),
         Get("cluster", ClusterPage.ShowAsync, Api("cloudhsm:DescribeClusters")),
         Get("cluster/certificate", ClusterSetup.DownloadAsync, Api("cloudhsm:DescribeClusters")),
-        .. Calls("cluster/change", ClusterChanges.RunAsync, "cloudhsm", "CreateHsm DeleteHsm InitializeCluster ModifyCluster DeleteCluster"),
+        .. Calls("cluster/change", ClusterChanges.RunAsync, "cloudhsm", "CreateHsm DeleteHsm InitializeCluster ModifyCluster TagResource DeleteCluster"),
         // Clusters, at their HSMs
         Post(
             "cluster/activate",
@@ -95,6 +99,7 @@ internal static class Routes
         Get("sessions", SessionsPage.ShowAsync, Console("strongroom:ListSessions", null)),
         Post("sessions/end", SessionsPage.EndAsync, Console("strongroom:EndSession", "strongroom:EndSession")),
         // Oversight
+        Get("health", HealthPage.ShowAsync, Api("strongroom:DescribeDeployment")),
         Get("rules", RulesPage.ShowAsync, Session(Parts)),
         Get("activity", ActivityPage.ShowAsync, Api("cloudtrail:LookupEvents")),
         Get("activity/export", ActivityPage.ExportAsync, Api("cloudtrail:LookupEvents")),

@@ -24,8 +24,8 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
 
     public BrowserSession Session => session ?? throw new InvalidOperationException($"The route {path} is open to everybody, so it has no session.");
 
-    /// <summary>The request's address, relative to the console's public address.</summary>
-    public string Address => (path.Length == 0 ? "./" : path) + http.Request.QueryString;
+    /// <summary>The request's address, relative to the console's public address. The path of an unknown route could look like another site.</summary>
+    public string Address => (access is null || path.Length == 0 ? "./" : "") + path + http.Request.QueryString;
 
     /// <summary>The region in the request's address, which may be invalid. Null if there is none.</summary>
     public string? NamedRegion => http.Request.Query["region"].FirstOrDefault();
@@ -118,12 +118,17 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
             ? Calls.CallAsync($"{api}:{operation}", input, region ?? Region, Cancel)
             : throw new InvalidOperationException($"The route {path} does not name the permission {api}:{operation}.");
 
+    /// <summary>Returns false only if the person certainly lacks a permission. This does not authorise anything.</summary>
+    public async Task<bool> MayAsync(string permission) => await Calls.ForecastAsync(permission, [], Region, Cancel) is not { IsDenial: true };
+
     /// <summary>Returns null if the call is refused. For data that only makes a form easier to fill in.</summary>
-    public async Task<JsonObject?> TryAsync(string api, string operation, JsonObject input)
+    public async Task<JsonObject?> TryAsync(string api, string operation, JsonObject input, string? region = null)
     {
         try
         {
-            return await CallAsync(api, operation, input);
+            // The KMS logs refusals, and the person has not asked for this call. A KMS that does not serve would also let it wait for seconds.
+            var isHopeless = api == "kms" && await Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = input.Text("KeyId").OrNull() }, region ?? Region, Cancel) is not null;
+            return isHopeless ? null : await CallAsync(api, operation, input, region);
         }
         catch (RefusedException)
         {

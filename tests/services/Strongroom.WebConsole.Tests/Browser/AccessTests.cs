@@ -54,7 +54,7 @@ public sealed class AccessTests(ServedConsole console)
                 ("keys", _) => "kind=SYMMETRIC_DEFAULT+ENCRYPT_DECRYPT&account=yes",
                 ("key", "RevokeGrant") => $"id={key}&item={new string('a', 64)}",
                 ("key", _) =>
-                    $"id={key}&item=alias/walked&alias=other&days={(route.Act == "EnableKeyRotation" ? 90 : 7)}&tags=a%3Db&shown={Secrets.Hash(policy)}"
+                    $"id={key}&item=alias/walked&confirmation=walked&alias=other&days={(route.Act == "EnableKeyRotation" ? 90 : 7)}&tags=a%3Db&shown={Secrets.Hash(policy)}"
                         + $"&policy={Uri.EscapeDataString(policy)}&grantee=arn:aws:iam::{console.Account}:user/admin",
                 ("stores", "create-cluster" or "create-external") => "name=walked",
                 ("stores", _) => "id=cks-1234567890abcdef0",
@@ -122,6 +122,16 @@ public sealed class AccessTests(ServedConsole console)
         Assert.Equal("", Programs.Run("grep", ["-r", "-l", "-D", "skip", Typed, console.Deployment.Dir]).Output);
     }
 
+    [Theory]
+    [InlineData("./https://other.invalid/x")]
+    [InlineData("./javascript:alert(1)")]
+    [InlineData("./%5Cother.invalid")]
+    public async Task Unknown_path_does_not_become_a_link_to_another_site(string path)
+    {
+        using var admin = await HttpPerson.LogInAsync(console);
+        Assert.Contains("class=\"skip\" href=\"./", await admin.GetAsync(path), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Forms_and_their_events_are_bounded()
     {
@@ -163,10 +173,10 @@ public sealed class AccessTests(ServedConsole console)
         // Another tab returns to the first region.
         await admin.PostAsync("account/region", "region=xx-central-1");
         var form = WebUtility.HtmlDecode(Regex.Match(replica, "key/change[^\"]*ScheduleKeyDeletion[^\"]*").Value);
-        Assert.EndsWith($"region={West}", (await admin.PostAsync(form, "days=7")).Next, StringComparison.Ordinal);
+        Assert.EndsWith($"region={West}", (await admin.PostAsync(form, $"days=7&confirmation={key}")).Next, StringComparison.Ordinal);
         Assert.Contains("does not name its region", (await admin.PostAsync($"key/change?id={key}&do=DisableKey")).Next, StringComparison.Ordinal);
         Assert.Equal("Enabled", (await console.KmsAsync("admin", "DescribeKey", new() { ["KeyId"] = key }))!["KeyMetadata"].Text("KeyState"));
-        Assert.Contains("PendingDeletion", await admin.GetAsync($"key?id={key}&region={West}"), StringComparison.Ordinal);
+        Assert.Contains("Pending deletion", await admin.GetAsync($"key?id={key}&region={West}"), StringComparison.Ordinal);
 
         await console.KmsAsync("admin", "CreateAlias", new() { ["AliasName"] = "alias/moved", ["TargetKeyId"] = await CreateKeyAsync() });
         var stale = await admin.PostAsync($"key/change?id={key}&do=DeleteAlias&item=alias/moved&region=xx-central-1");

@@ -122,7 +122,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await tab.SubmitAsync("Upload and initialize");
         await tab.FillAsync(NewPassword);
         await tab.SubmitAsync("Activate");
-        Assert.Equal("ACTIVE", await tab.TextAsync(".title .badge"));
+        Assert.Equal("Active", await tab.TextAsync(".title .badge"));
         return cluster;
     }
 
@@ -202,7 +202,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await tab.DoAsync("Disconnect");
         await tab.DoAsync("Change", null, ("Password", Password));
         await tab.SubmitAsync("Connect");
-        await tab.Page.Locator(".badge.good:text-is('CONNECTED')").WaitForAsync();
+        await tab.Page.Locator(".badge.good:text-is('Connected')").WaitForAsync();
         await tab.FollowAsync("KMS keys");
         await tab.FollowAsync("Create key");
         await tab.FillAsync(("Key store", "own"));

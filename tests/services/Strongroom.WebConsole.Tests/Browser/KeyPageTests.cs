@@ -26,16 +26,15 @@ public sealed class KeyPageTests(ServedConsole console)
         await EncryptAsync("alice", "alias/payments");
         await Assert.ThrowsAsync<KmsClientException>(() => EncryptAsync("bob", "alias/payments"));
 
-        // The administrator may not use the key. The refusal is the KMS's, and the typed text stays.
+        // The administrator may not use the key.
         await tab.FollowAsync("Encrypt and decrypt");
-        await tab.FillAsync(("Text", "typed text"));
-        await tab.PressAsync("Encrypt");
-        await tab.SeeAsync("user/admin is not authorized to perform: kms:Encrypt");
-        Assert.Equal("typed text", await tab.Page.Locator("textarea").First.InputValueAsync());
+        await tab.Page.Locator(".forbidden").First.HoverAsync();
+        await tab.SeeAsync("The key's policy does not give you kms:Encrypt.");
 
         await tab.FollowAsync("Policy");
         var policy = await tab.Page.GetByLabel("Policy in JSON").InputValueAsync();
         await PreviewAsync(tab, "{", "MalformedPolicyDocumentException");
+        Assert.Equal("{", await tab.Page.Locator("textarea").First.InputValueAsync());
         await PreviewAsync(tab, policy.Replace(alice, alice + "x", StringComparison.Ordinal), $"do not exist: {alice}x");
         await PreviewAsync(tab, policy.Replace("kms:Put*", "kms:Get*", StringComparison.Ordinal), "you could not change the policy again");
         await PreviewAsync(tab, policy.Replace(alice, "*", StringComparison.Ordinal), "gives access to every account");
@@ -102,7 +101,7 @@ public sealed class KeyPageTests(ServedConsole console)
 
         await tab.DoAsync("Disable");
         Assert.Equal("Disabled", (await DescribeAsync("alias/invoices"))["KeyState"]!.ToString());
-        await tab.DoAsync("Schedule deletion", null, ("Waiting period", "7"));
+        await tab.DoAsync("Schedule deletion", null, ("Waiting period", "7"), ("Type invoices", "invoices"));
         await tab.SeeAsync("This key will be deleted on");
         await tab.SubmitAsync("Cancel deletion");
         await tab.SubmitAsync("Enable");

@@ -41,7 +41,7 @@ public sealed class ProxyStoreTests(ServedConsole console) : IDisposable
                 ("Secret access key", (string)credential["RawSecretAccessKey"]!)
             );
             await tab.SubmitAsync("Connect");
-            await tab.Page.Locator("main[data-watch=''] .badge.good:text-is('CONNECTED')").WaitForAsync();
+            await tab.Page.Locator("main[data-watch=''] .badge.good:text-is('Connected')").WaitForAsync();
             await tab.DoAsync("Disconnect");
             await tab.DoAsync("Delete");
             await tab.SeeAsync("No key stores yet");

@@ -9,7 +9,7 @@ using Strongroom.WebConsole.Logins;
 namespace Strongroom.WebConsole.Tests.Browser;
 
 /// <summary>One deployment of quickstart and one Chromium for all tests in a browser. Each test uses names of its own.</summary>
-public sealed class ServedConsole : IAsyncLifetime
+public class ServedConsole : IAsyncLifetime
 {
     private IPlaywright? _playwright;
     private IBrowser? _browser;
@@ -27,10 +27,14 @@ public sealed class ServedConsole : IAsyncLifetime
 
     public string Account => Identities(record => record.Accounts[0]);
 
-    public async ValueTask InitializeAsync()
+    protected virtual int Hsms => 1;
+
+    protected virtual string TimeZone => "Asia/Kolkata";
+
+    public virtual async ValueTask InitializeAsync()
     {
-        Quickstart = Deployment.Strongroom("quickstart").MustSucceed().Output;
-        Cluster = Deployment.OnlyHsm().GetProperty("cluster").GetString()!;
+        Quickstart = Deployment.Strongroom("quickstart", "--hsms", $"{Hsms}").MustSucceed().Output;
+        Cluster = Deployment.Status().GetProperty("hsms")[0].GetProperty("cluster").GetString()!;
         Deployment.Strongroom("console").MustSucceed(); // waits until the console serves
         _playwright = await Playwright.CreateAsync();
         _browser = await _playwright.Chromium.LaunchAsync(
@@ -50,9 +54,9 @@ public sealed class ServedConsole : IAsyncLifetime
             new()
             {
                 BaseURL = Settings.PublicAddress.AbsoluteUri,
-                TimezoneId = "Asia/Kolkata",
+                TimezoneId = TimeZone,
                 IgnoreHTTPSErrors = true,
-                ViewportSize = new() { Width = 1600, Height = 900 },
+                ViewportSize = new() { Width = 1440, Height = 900 },
             }
         );
         context.SetDefaultTimeout(Tab.MaxWait);
@@ -117,6 +121,7 @@ public sealed class ServedConsole : IAsyncLifetime
         finally
         {
             Deployment.Dispose();
+GC.SuppressFinalize(this);
         }
     }
 }

@@ -97,27 +97,35 @@ public sealed class Tab : IAsyncDisposable
 
     /// <summary>
     /// Checks the page with axe-core, and checks that it fits a phone. If STRONGROOM_SCREENSHOTS names a folder, this also stores pictures of the
-    /// page there, and checks both themes.
+    /// page there, in both widths and themes.
     /// </summary>
     public async Task CheckAsync(string name, bool alsoDark = false)
     {
         var folder = Environment.GetEnvironmentVariable("STRONGROOM_SCREENSHOTS");
         await Page.EvaluateAsync($"() => {{ {Axe} }}");
-        await LookAsync("light", withAxe: true);
-        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
-        await Page.SetViewportSizeAsync(375, 800);
-        await LookAsync("dark", alsoDark);
-        Assert.Equal((name, 375), (name, await Page.EvaluateAsync<int>("Math.max(375, document.documentElement.scrollWidth)")));
-        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
-        await Page.SetViewportSizeAsync(1600, 900);
-
-        async Task LookAsync(string theme, bool withAxe)
+        await LookAsync(1440, ColorScheme.Light, withAxe: true);
+        await LookAsync(375, ColorScheme.Dark, alsoDark);
+        if (folder is not null)
         {
+            await LookAsync(1440, ColorScheme.Dark, withAxe: false);
+            await LookAsync(375, ColorScheme.Light, withAxe: false);
+        }
+
+        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
+        await Page.SetViewportSizeAsync(1440, 900);
+
+        async Task LookAsync(int width, ColorScheme theme, bool withAxe)
+        {
+            await Page.EmulateMediaAsync(new() { ColorScheme = theme });
+            await Page.SetViewportSizeAsync(width, 900);
             if (folder is not null)
             {
-                await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}-{theme}.png"), FullPage = true });
+                var isWhole = await Page.Locator("dialog[open]").CountAsync() == 0;
+                await Page.EvaluateAsync("scrollTo(0, 0)");
+                await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}-{width}-{theme}.png"), FullPage = isWhole });
             }
 
+            Assert.Equal((name, width), (name, Math.Max(width, await Page.EvaluateAsync<int>("document.documentElement.scrollWidth"))));
             const string Run = """
                 async () => (await axe.run({ resultTypes: ["violations"], preload: false })).violations
                     .filter(one => ["serious", "critical"].includes(one.impact)).map(one => `${one.id}: ${one.nodes[0].html}`).join("\n")

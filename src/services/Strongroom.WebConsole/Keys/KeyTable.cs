@@ -1,0 +1,44 @@
+namespace Strongroom.WebConsole.Keys;
+
+/// <summary>Keys from ListKeyDetails, one line each. A column is left out if the person may read it for none of them.</summary>
+internal static class KeyTable
+{
+    /// <param name="sort">A value of SortBy. A minus before it reverses the order.</param>
+    /// <param name="addressOf">Returns the address of the list in another order.</param>
+    public static Html Of(JsonNode[] keys, DateTimeOffset now, string sort, Func<string, string> addressOf, string empty)
+    {
+        (string Heading, string? Sort, string Member, Func<JsonNode, Html?> Cell)[] all =
+        [
+            ("Key", "Name", "KeyId", Name),
+            ("Key id", null, "KeyId", key => ShortId(key.Text("KeyId"))),
+            ("State", "State", "KeyMetadata", key => Badge(key["KeyMetadata"].Text("KeyState"))),
+            ("Type", "Type", "KeyMetadata", key => Cut(KmsKeyKind.NameOf(key["KeyMetadata"].Text("KeySpec"), key["KeyMetadata"].Text("KeyUsage")))),
+            ("Tags", null, "Tags", key => Cut(string.Join(", ", key.Items("Tags").Select(tag => $"{tag.Text("TagKey")}={tag.Text("TagValue")}")))),
+            ("Rotation", "Rotation", "RotationDays", key => key.Number("RotationDays") is > 0 and var days ? Count(days, "day") : Quiet("Off")),
+            ("Last used", "LastUsed", "KeyLastUsage", key => key["KeyLastUsage"].Moment("Timestamp") is { } time ? Ago(time, now) : Quiet("Never")),
+        ];
+        var columns = Array.FindAll(all, column => keys.Any(key => key[column.Member] is not null));
+        var rows = keys.Select(key => Array.ConvertAll(columns, column => key[column.Member] is null ? null : column.Cell(key)));
+        var hidden = When(keys.Any(key => key["KeyMetadata"] is null), Hint("To see a key's state and type, you need kms:DescribeKey for it."));
+        return $"""<div class="keys">{Table([.. columns.Select(column => column.Heading)], rows, empty, Sortable)}</div>{hidden}""";
+
+        Html Sortable(string heading)
+        {
+            var order = Array.Find(columns, column => column.Heading == heading).Sort;
+            var direction = sort == order ? "ascending" : sort == "-" + order ? "descending" : "none";
+            return order is null
+                ? Header(heading)
+                : H($"""<th scope="col" aria-sort="{direction}">{Link(addressOf(sort == order ? "-" + order : order), heading)}</th>""");
+        }
+    }
+
+    private static Html Name(JsonNode key)
+    {
+        var (id, description) = (key.Text("KeyId"), key["KeyMetadata"].Text("Description"));
+        var name = string.Join(", ", key.Texts("Aliases").Select(alias => alias.ShortName()).DefaultIfEmpty(key["Aliases"] is null ? id : "No alias"));
+        var address = key["KeyMetadata"] is null ? To("use", ("text", id)) : To("key", id);
+        return $"""<span title="{name} {description}">{Link(address, name)} {Quiet(description)}</span>""";
+    }
+
+    private static Html Cut(string text) => $"""<span title="{text}">{text}</span>""";
+}

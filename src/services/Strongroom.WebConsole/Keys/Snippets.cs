@@ -1,0 +1,96 @@
+using System.Text.Json;
+
+namespace Strongroom.WebConsole.Keys;
+
+/// <summary>A whole program for one call, in each language. Aliases, ids and regions have no characters that need escaping.</summary>
+internal sealed class Snippets(string url, string region, SampleCall call)
+{
+    public const string AuthorityFile = "endpoint-ca.crt";
+
+    public static IReadOnlyList<string> Languages { get; } = ["AWS CLI", "Python", "Java", ".NET"];
+
+    public string In(string language) =>
+        language switch
+        {
+            "Python" => Python(),
+            "Java" => Java(),
+            ".NET" => DotNet(),
+            _ => Cli(),
+        };
+
+    private static string Camel(string name) => JsonNamingPolicy.CamelCase.ConvertName(name);
+
+    private static string Kebab(string name) => JsonNamingPolicy.KebabCaseLower.ConvertName(name);
+
+    private IEnumerable<(string Name, string Value)> Arguments(Func<string?, string> blob) =>
+        call.Texts.Select(text => (text.Name, $"\"{text.Value}\"")).Concat(call.Blobs.Select(one => (one.Name, blob(one.File))));
+
+    private string Cli()
+    {
+        var options = string.Join(' ', Arguments(file => $"fileb://{file ?? "/dev/stdin"}").Select(one => $"--{Kebab(one.Name)} {one.Value}"));
+        var input = call.Blobs.Any(one => one.File is null) ? "printf hello | " : "";
+        return $"""
+            {input}aws kms {Kebab(call.Operation)} {options} \
+              --endpoint-url {Shell.Word(url)} --region {region} --ca-bundle {AuthorityFile} \
+              --query {call.Result} --output text
+            """;
+    }
+
+    private string Python()
+    {
+        var arguments = string.Join(", ", Arguments(file => file is null ? "b\"hello\"" : $"open(\"{file}\", \"rb\").read()").Select(one => $"{one.Name}={one.Value}"));
+        var result = call.HasBinaryResult ? $"base64.b64encode(answer[\"{call.Result}\"]).decode()" : $"answer[\"{call.Result}\"]";
+        return $"""
+            import base64
+            import boto3
+
+            kms = boto3.client("kms", endpoint_url="{url}", region_name="{region}", verify="{AuthorityFile}")
+            answer = kms.{Kebab(call.Operation).Replace('-', '_')}({arguments})
+            print({result})
+            """;
+    }
+
+    private string Java()
+    {
+        var arguments = Arguments(file => file is null ? "SdkBytes.fromUtf8String(\"hello\")" : $"SdkBytes.fromInputStream(new java.io.FileInputStream(\"{file}\"))");
+        var setters = string.Concat(arguments.Select(one => $".{Camel(one.Name)}({one.Value})"));
+        var result = call.HasBinaryResult ? $"Base64.getEncoder().encodeToString(answer.{Camel(call.Result)}().asByteArray())" : $"answer.{Camel(call.Result)}()";
+        return $$"""
+            // Needs software.amazon.awssdk:kms. To trust the endpoint, run:
+            //   keytool -importcert -noprompt -file {{AuthorityFile}} -keystore trust.p12 -storepass changeit
+            // Then start Java with -Djavax.net.ssl.trustStore=trust.p12 -Djavax.net.ssl.trustStorePassword=changeit
+            import java.net.URI;
+            import java.util.Base64;
+            import software.amazon.awssdk.core.SdkBytes;
+            import software.amazon.awssdk.regions.Region;
+            import software.amazon.awssdk.services.kms.KmsClient;
+            import software.amazon.awssdk.services.kms.model.{{call.Operation}}Request;
+
+            public class Sample {
+              public static void main(String[] args) throws Exception {
+                var kms = KmsClient.builder().endpointOverride(URI.create("{{url}}")).region(Region.of("{{region}}")).build();
+                var answer = kms.{{Camel(call.Operation)}}({{call.Operation}}Request.builder(){{setters}}.build());
+                System.out.println({{result}});
+              }
+            }
+            """;
+    }
+
+    private string DotNet()
+    {
+        var arguments = Arguments(file => file is null ? "new MemoryStream(\"hello\"u8.ToArray())" : $"new MemoryStream(File.ReadAllBytes(\"{file}\"))");
+        var members = string.Join(", ", arguments.Select(one => $"{one.Name} = {one.Value}"));
+        var result = call.HasBinaryResult ? $"Convert.ToBase64String(answer.{call.Result}.ToArray())" : $"answer.{call.Result}";
+        return $$"""
+            // On Linux: SSL_CERT_FILE={{AuthorityFile}} dotnet run sample.cs
+            // On Windows and macOS, add the CA to the system's trusted certificates.
+            #:package AWSSDK.KeyManagementService@4.*
+            using Amazon.KeyManagementService;
+
+            var config = new AmazonKeyManagementServiceConfig { ServiceURL = "{{url}}", AuthenticationRegion = "{{region}}" };
+            using var kms = new AmazonKeyManagementServiceClient(config);
+            var answer = await kms.{{call.Operation}}Async(new() { {{members}} });
+            Console.WriteLine({{result}});
+            """;
+    }
+}

@@ -1,0 +1,32 @@
+using Strongroom.Aws.Signatures;
+
+namespace Strongroom.WebConsole.Markup;
+
+/// <summary>The selector of the region, in the frame of every page.</summary>
+internal static class RegionMenu
+{
+    /// <param name="section">The address to show in the other region. Null for the overview.</param>
+    public static async Task<Html> OfAsync(Visit visit, string? section)
+    {
+        var others = (await ListAsync(visit)).Where(region => region != visit.Region);
+        var buttons = others.Select(region => Form.Button(region, To("account/region", ("to", region), ("next", section))));
+        var typed = Form.Of(To("account/region", ("next", section)), Form.Submit("Change region", ""), Field.Text("Another region", "region"));
+        return $"""<details class="regions"><summary>{Quiet("Region")} {visit.Region}</summary><div>{buttons}{typed}</div></details>""";
+    }
+
+    /// <summary>Returns the regions that are in use, and that of the page.</summary>
+    public static async Task<string[]> ListAsync(Visit visit)
+    {
+        var used = visit.IsInRegion && visit.Access is not null ? await visit.TryAsync("strongroom", "ListRegions", []) : null;
+        return [.. used.Texts("Regions").Union([visit.Site.Region, visit.Region]).Order(StringComparer.Ordinal)];
+    }
+
+    public static Task<Reply> ChangeAsync(Visit visit)
+    {
+        var region = visit["to"].OrNull() ?? visit.Exact("region").Trim();
+        visit.Session.ChangeRegion(
+            RegionName.IsValid(region) ? region : throw new RefusedException($"'{region}' is not the name of a region, such as {visit.Site.Region}.")
+        );
+        return Task.FromResult<Reply>(new Done(To(Frame.IsSection(visit["next"]) ? visit["next"] : "./", ("region", region))));
+    }
+}

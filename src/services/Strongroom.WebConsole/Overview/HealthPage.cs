@@ -1,0 +1,27 @@
+namespace Strongroom.WebConsole.Overview;
+
+/// <summary>The details behind the overview: the cause and remedy of each problem, and all parts of the deployment.</summary>
+internal static class HealthPage
+{
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        var report = await visit.CallAsync("strongroom", "DescribeDeployment", []);
+        var problems = report.Items("Findings").OrderByDescending(one => one.Flag("IsFault")).Select(Problem);
+        var rows = report.Items("Parts").Select(part => new[] { NameOf(part), Badge(part.Text("State")), Id(part.Text("Cluster")), part.Text("Detail") });
+        var parts = Card("Parts", Table(["Part", "State", "Cluster", "Details"], rows, "The deployment has no parts."));
+        return new Page(OverviewPage.Section, "Health of the deployment", Join(problems.Append(parts)))
+        {
+            Parent = (OverviewPage.Section, "./"),
+            Commands = ["strongroom status", "strongroom doctor"],
+        };
+    }
+
+    private static string NameOf(JsonNode part) => (part.Text("Kind") == "backups" ? "Backups in " : "") + part.Text("Name");
+
+    private static Html Problem(JsonNode finding) =>
+        Card(
+            finding.Text("Summary"),
+            Join(H($"<p>{finding.Text("Text")}</p>"), When(finding["Remedy"] is not null, Join(Hint("On the deployment's machine:"), Code(finding.Text("Remedy"))))),
+            finding.Flag("IsFault") ? Badge("Fault", "bad") : Badge("Warning")
+        );
+}

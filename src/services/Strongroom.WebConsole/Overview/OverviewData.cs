@@ -1,0 +1,42 @@
+using Strongroom.WebConsole.Clusters;
+
+namespace Strongroom.WebConsole.Overview;
+
+/// <summary>The data of the overview. Each part is null if the person may not read it, or if its server does not answer.</summary>
+/// <param name="Report">The answer of DescribeDeployment.</param>
+/// <param name="EndingKeys">The number of keys that are pending deletion.</param>
+/// <param name="Outage">A failure that is not a missing permission.</param>
+internal sealed record OverviewData(JsonNode? Report, ShownCluster[]? Clusters, JsonNode[]? Stores, int? Keys, int? EndingKeys, RefusedException? Outage)
+{
+    public static async Task<OverviewData> ReadAsync(Visit visit)
+    {
+        RefusedException? outage = null;
+        var (report, clusters) = (OrNullAsync(visit.CallAsync("strongroom", "DescribeDeployment", [])), OrNullAsync(ShownCluster.ListAsync(visit)));
+        var stores = (await visit.TryAsync("kms", "DescribeCustomKeyStores", []))?.Items("CustomKeyStores");
+        return new(await report, await clusters, stores, await CountKeysAsync(visit, visit.Region), await CountKeysAsync(visit, visit.Region, "PendingDeletion"), outage);
+
+        async Task<T?> OrNullAsync<T>(Task<T> reading)
+            where T : class
+        {
+            try
+            {
+                return await reading;
+            }
+            catch (RefusedException refusal)
+            {
+                if (!refusal.IsDenial)
+                {
+                    outage = refusal;
+                }
+
+                return null;
+            }
+        }
+    }
+
+    public static async Task<int?> CountKeysAsync(Visit visit, string region, string? state = null) =>
+        (int?)(await visit.TryAsync("kms", "ListKeyDetails", new() { ["KeyState"] = state, ["SortBy"] = "Name", ["Offset"] = int.MaxValue }, region))?.Number("Count");
+
+    /// <param name="kind">server, hsm, store, member or backups.</param>
+    public IEnumerable<JsonNode> PartsOf(string kind) => Report.Items("Parts").Where(part => part.Text("Kind") == kind);
+}

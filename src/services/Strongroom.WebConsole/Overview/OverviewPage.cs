@@ -1,0 +1,54 @@
+using Strongroom.WebConsole.Activity;
+using Strongroom.WebConsole.Keys;
+
+namespace Strongroom.WebConsole.Overview;
+
+/// <summary>The first page. Operators see the deployment's state. Everybody else sees the keys that they can use.</summary>
+internal static class OverviewPage
+{
+    public const string Section = "Overview";
+
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        var seen = await OverviewData.ReadAsync(visit);
+        var body = Join(
+            await Attention.OfAsync(visit, seen),
+            When(seen.Report is not null || seen.Clusters is not null, Join(Tiles(seen), Card("Deployment", await DeploymentPicture.OfAsync(visit, seen)))),
+            seen.Report is { } report ? Join(Card("The last hour", LoadCharts.Of(report.Items("Load"))), Card("This month", Usage(report.Items("Usage"))))
+            : seen.Outage is null ? await UseKeyPage.CardsAsync(visit) : null
+        );
+        return new Page(Section, Section, body) { Commands = seen.Report is null ? [] : ["strongroom status", "strongroom doctor", "strongroom usage"] };
+    }
+
+    private static Html Tiles(OverviewData seen)
+    {
+        var (clusters, stores, hsms) = (seen.Clusters, seen.Stores, seen.Clusters?.SelectMany(cluster => cluster.Hsms).ToArray());
+        Html?[] tiles =
+        [
+            Tile("Clusters", "clusters", clusters?.Length, $"{clusters?.Count(cluster => cluster.State == "ACTIVE")} active"),
+            Tile("HSMs", clusters is [var only] ? only.Address() : "clusters", hsms?.Length, "in " + Count(hsms?.DistinctBy(hsm => hsm.Text("AvailabilityZone")).Count() ?? 0, "zone")),
+            Tile("KMS keys", "keys", seen.Keys, $"{Count(seen.EndingKeys ?? 0)} pending deletion"),
+            Tile("Key stores", "stores", stores?.Length, $"{stores?.Count(store => store.Text("ConnectionState") == "CONNECTED")} connected"),
+        ];
+        return $"""<div class="tiles">{tiles}</div>""";
+
+        static Html? Tile(string name, string address, int? count, string detail) =>
+            When(count is not null, $"""<a class="card" href="{address}">{Quiet(name)}<strong>{Count(count ?? 0)}</strong>{Quiet(detail)}</a>""");
+    }
+
+    private static Html Usage(JsonNode[] clusters) =>
+        Table(
+            ["Cluster", "HSM-hours", "Operations", "Backup GiB-hours", "Cost"],
+            clusters.Select(used =>
+                new Html?[]
+                {
+                    Id(used.Text("Cluster")),
+                    Count(used.Number("HsmHours")),
+                    Count(used.Number("Operations")),
+                    Count(used.Number("BackupGibHours")),
+                    used["Cost"] is null ? Quiet("No price list") : used.Text("Cost"),
+                }
+            ),
+            "Nothing has been measured this month."
+        );
+}

@@ -1,0 +1,70 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Strongroom.WebConsole.Serving;
+
+/// <summary>
+/// Disables each button whose route would certainly refuse the person, and adds the reason. The permissions come from <see cref="Routes"/>, so
+/// no page lists them again. <see cref="Authorizer"/> still checks every request.
+/// </summary>
+internal static partial class ForbiddenActions
+{
+    /// <summary>The pattern finds only markup, because <see cref="Html"/> escapes quotes and angle brackets in all other text.</summary>
+    public static async Task<string> DisableAsync(string page, Visit visit)
+    {
+        Dictionary<string, string?> known = [];
+        Queue<string> replacements = [];
+        var form = "";
+        foreach (Match found in FormOrButton().Matches(page))
+        {
+            var (needs, text) = (found.Groups["needs"], found.Groups["text"].Value);
+            form = needs.Success ? form : found.Groups["form"].Value;
+            replacements.Enqueue(
+                needs.Success && visit.IsInRegion && await ReasonAsync(visit, WebUtility.HtmlDecode(needs.Value.OrNull() ?? form), known) is { } reason
+                    ? H($"""<span class="forbidden" tabindex="0"><button disabled>{WebUtility.HtmlDecode(text)}</button><span role="note">{reason}</span></span>""").ToString()
+                    : found.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal)
+            );
+        }
+
+        return FormOrButton().Replace(page, _ => replacements.Dequeue());
+    }
+
+    private static async Task<string?> ReasonAsync(Visit visit, string address, Dictionary<string, string?> known)
+    {
+        var path = address.Split('?')[0];
+        var query = QueryHelpers.ParseQuery(address[path.Length..]);
+        if ((Routes.Find("POST", path, Value("do") ?? "") ?? Routes.Find("GET", path, ""))?.Access.Permissions is not [var permission, ..])
+        {
+            return null;
+        }
+
+        var (member, name) = path.Split('/')[0] switch
+        {
+            "key" => ("KeyId", Value("id")),
+            "cluster" => ("ClusterId", Value("id")),
+            "clusters" => ("SourceBackupId", Value("backup")),
+            "backups" => ("BackupId", Value("id")),
+            "people" => (Value("kind") + "Name", Value("id")),
+            _ => ("", null),
+        };
+        var region = Value("in") ?? visit.Region;
+        var question = $"{permission} {region} {name}";
+        if (!known.TryGetValue(question, out var reason))
+        {
+            var refusal = await visit.Calls.ForecastAsync(permission, new() { [member] = name }, region, visit.Cancel);
+            known[question] = reason =
+                refusal is not { IsDenial: true } ? null
+                : refusal.Message.Contains("resource-based", StringComparison.Ordinal) ? $"The key's policy does not give you {permission}."
+                : refusal.Message.Contains("explicit deny", StringComparison.Ordinal) ? $"One of your policies denies {permission}."
+                : $"You need the permission {permission}.";
+        }
+
+        return reason;
+
+        string? Value(string parameter) => query.GetValueOrDefault(parameter).FirstOrDefault();
+    }
+
+    [GeneratedRegex("<form method=\"post\" action=\"(?<form>[^\"]*)\"|<(?:button|a) data-needs=\"(?<needs>[^\"]*)\"[^>]*>(?<text>[^<]*)</(?:button|a)>")]
+    private static partial Regex FormOrButton();
+}
