@@ -74,3 +74,9 @@ check_packages() {
     for unit in packaging/*.service; do systemd-analyze security --offline=true --threshold=25 "$unit" | tail -n 1 || return; done
     tests/debian/tar-file.sh && tests/debian/run.sh trixie packages.sh
 }
+
+# Copies a folder of tests/ to artifacts/, and installs the packages of its package.json there.
+install_from_npm() { # FOLDER
+    cp -r "tests/$1" artifacts/ &&
+        (cd "artifacts/$1" && npm install --no-audit --no-fund --no-package-lock --ignore-scripts --fetch-retries=5)
+}

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
@@ -21,7 +20,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
     private readonly EndpointFiles _endpoint = new(layout);
     private readonly ILogger _log = loggers.CreateLogger("console");
 
-    /// <summary>Serves until it is stopped. Starts again when the settings or the certificate change.</summary>
+    /// <summary>Serves until it is stopped. Starts again when the settings change.</summary>
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the console", ServeAsync, _log, stop);
 
     private async Task<bool> ServeAsync(CancellationToken stop)
@@ -31,15 +30,14 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
             return false;
         }
 
-        var mark = MarkOf(settings);
-        using var certificate = settings.UsesTls
-            ? X509Certificate2.CreateFromPemFile(CertificateFile(settings), settings.Key ?? Path.Combine(_endpoint.Folder, "server.key"))
-            : null;
+        var mark = ConsoleFiles.MarkOf(settings);
+        var certificate = settings.UsesTls ? new ServedCertificate(settings.Certificate ?? _endpoint.Certificate, settings.Key ?? _endpoint.Key) : null;
+        _ = certificate?.Current;
         using var identities = new IdentityStore(_endpoint.Folder);
         var site = new Site(layout, settings, identities, endpoint.Region, time, _log);
         try
         {
-            await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), certificate, new Gate(site).AnswerAsync, loggers);
+            await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), new Gate(site).AnswerAsync, loggers, certificate is null ? null : certificate.Secure);
             await File.WriteAllTextAsync(_files.ServedFile, ConsoleFiles.MarkOf(settings), stop);
             _log.ConsoleServes(settings.PublicAddress);
             while (!HasChanged(mark))
@@ -58,16 +56,12 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         }
     }
 
-    private string CertificateFile(ConsoleSettings settings) => settings.Certificate ?? Path.Combine(_endpoint.Folder, "server.crt");
-
-    private string MarkOf(ConsoleSettings settings) => ConsoleFiles.MarkOf(settings) + (settings.UsesTls ? File.ReadAllText(CertificateFile(settings)) : "");
-
     // If a file can't be read now, for example because of a typing error, the console continues with the settings that it has.
     private bool HasChanged(string mark)
     {
         try
         {
-            return _files.Read() is not { } settings || MarkOf(settings) != mark;
+            return _files.Read() is not { } settings || ConsoleFiles.MarkOf(settings) != mark;
         }
         catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
         {

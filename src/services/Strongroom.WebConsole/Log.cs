@@ -11,6 +11,6 @@ internal static partial class Log
     [LoggerMessage(2, LogLevel.Error, "the page {Path} failed (request {Request})")]
     public static partial void PageFailed(this ILogger log, Exception failure, string path, string request);
 
-    [LoggerMessage(3, LogLevel.Warning, "a login with {Method} from {Client} was refused")]
-    public static partial void LoginRefused(this ILogger log, string method, string client);
+    [LoggerMessage(3, LogLevel.Warning, "a login with {Method} from {Client} was refused (user: {User})")]
+    public static partial void LoginRefused(this ILogger log, string method, string client, string user);
 }

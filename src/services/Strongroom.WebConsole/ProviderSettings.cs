@@ -3,11 +3,14 @@ namespace Strongroom.WebConsole;
 /// <summary>An OpenID Connect provider.</summary>
 /// <param name="Issuer">The provider's URL, exactly as in its tokens.</param>
 /// <param name="ClientId">The console's id at the provider.</param>
-/// <param name="GroupsClaim">The claim of the ID token that lists a person's groups.</param>
+/// <param name="GroupsClaim">The claim that lists a person's groups.</param>
 /// <param name="Scopes">The scopes to request, separated by spaces.</param>
 /// <param name="Roles">A person gets the role of the first entry whose group the person is in.</param>
 public sealed record ProviderSettings(string Issuer, string ClientId, string GroupsClaim, string Scopes, GroupRole[] Roles)
 {
+    /// <summary>The claim with the name for the logs. Null: the verified e-mail address, or else the subject.</summary>
+    public string? NameClaim { get; init; }
+
     /// <summary>The client secret. Null for a public client.</summary>
     public string? ClientSecret { get; init; }
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
@@ -109,7 +108,7 @@ public sealed class XksServer(
                 loggers,
                 connections: new MutualTls(certificate, new ClientCheck(authority, record.ClientName, _log)).ServeAsync
             )
-            : WebServer.Create(listens, https => Secure(https, certificate), watched.AnswerAsync, loggers);
+            : WebServer.Create(listens, certificate.Secure, watched.AnswerAsync, loggers);
         _keys = keys;
         try
         {
@@ -129,11 +128,5 @@ public sealed class XksServer(
         }
 
         return true;
-    }
-
-    private static void Secure(HttpsConnectionAdapterOptions https, ServedCertificate certificate)
-    {
-        https.ServerCertificate = certificate.Current.TargetCertificate;
-        https.OnAuthenticate = (_, tls) => tls.ServerCertificateContext = certificate.Current;
     }
 }

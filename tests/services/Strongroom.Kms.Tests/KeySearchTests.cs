@@ -50,7 +50,7 @@ public sealed class KeySearchTests(KmsWorld world)
     [InlineData("Rotation", 5)]
     public async Task Order_uses_only_what_the_caller_may_read(string column, int number)
     {
-        var (region, lister) = ($"zz-sorted-{number}", world.AddUser($"sorter{number}", """{"Statement":{"Effect":"Allow","Action":"kms:ListKeys","Resource":"*"}}"""));
+        var (region, lister) = ($"zs-west-{number}", world.AddUser($"sorter{number}", """{"Statement":{"Effect":"Allow","Action":"kms:ListKeys","Resource":"*"}}"""));
         var low = await CreateAsync(region, "");
         var input = column == "Type" ? new JsonObject { ["KeySpec"] = "HMAC_256", ["KeyUsage"] = "GENERATE_VERIFY_MAC" } : [];
         var high = (await CallAsync(region, "CreateKey", input))["KeyMetadata"]!["KeyId"]!.ToString();

@@ -29,9 +29,14 @@ internal static class ProviderCommand
     };
     private static readonly Option<string> Claim = new("--groups-claim")
     {
-        Description = "the claim that lists a person's groups",
+        Description = "the claim that lists a person's groups; a nested claim has dots, such as realm_access.roles",
         HelpName = "NAME",
         DefaultValueFactory = _ => "groups",
+    };
+    private static readonly Option<string?> NameClaim = new("--name-claim")
+    {
+        Description = "the claim that names a person in logs; choose one that people can't change. Default: the verified e-mail address, or else sub",
+        HelpName = "NAME",
     };
     private static readonly Option<string> Scopes = new("--scopes")
     {
@@ -55,7 +60,7 @@ internal static class ProviderCommand
             Authority,
             Roles,
             Claim,
-            Scopes,
+NameClaim, Scopes,
             Remove
         );
 
@@ -84,7 +89,8 @@ internal static class ProviderCommand
         var account = record.Account(parsed.GetValue(IamCommand.Account));
         return new ProviderSettings(issuer, client, parsed.GetValue(Claim)!, parsed.GetValue(Scopes)!, [.. roles.Select(Map)])
         {
-            ClientSecret = parsed.GetValue(SecretFile) is { } file ? Encoding.UTF8.GetString(SecretInput.Read(file, "Client secret")) : null,
+NameClaim = parsed.GetValue(NameClaim),
+ClientSecret = parsed.GetValue(SecretFile) is { } file ? Encoding.UTF8.GetString(SecretInput.Read(file, "Client secret")) : null,
             Authorities = parsed.GetValue(Authority) is { } authority ? ReadAuthorities(authority) : null,
         };
 

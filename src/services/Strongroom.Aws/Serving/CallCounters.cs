@@ -10,6 +10,9 @@ public sealed class CallCounters
     private readonly ConcurrentDictionary<(string Api, string Operation), Cell> _cells = new();
     private readonly ConcurrentDictionary<(string Api, string Operation, string Code), Tally> _errors = new();
 
+    /// <summary>The number of all calls that were refused or have failed.</summary>
+    public long Errors => _errors.Values.Sum(tally => (long)tally.Count);
+
     public IEnumerable<Counter> Read()
     {
         foreach (var ((api, operation), cell) in _cells)

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
@@ -24,10 +25,14 @@ public sealed class LazyWebServer : IAsyncDisposable
     /// <param name="certificate">with its private key; null: plain HTTP</param>
     /// <param name="answer">each request</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
-    public static LazyWebServer Start(IPEndPoint endPoint, X509Certificate2? certificate, RequestDelegate answer, ILoggerFactory loggers)
+    public static LazyWebServer Start(IPEndPoint endPoint, X509Certificate2? certificate, RequestDelegate answer, ILoggerFactory loggers) =>
+        Start(endPoint, answer, loggers, certificate is null ? null : https => https.ServerCertificate = certificate);
+
+    /// <param name="tls">Sets the certificate. Null: plain HTTP.</param>
+    public static LazyWebServer Start(IPEndPoint endPoint, RequestDelegate answer, ILoggerFactory loggers, Action<HttpsConnectionAdapterOptions>? tls)
     {
         var first = new FirstConnection(endPoint);
-        return new LazyWebServer(first, ServeAsync(first, certificate, answer, loggers));
+        return new LazyWebServer(first, ServeAsync(first, tls, answer, loggers));
     }
 
     public async ValueTask DisposeAsync()
@@ -42,7 +47,7 @@ public sealed class LazyWebServer : IAsyncDisposable
     }
 
     // Null if it was stopped before anyone connected.
-    private static async Task<WebApplication?> ServeAsync(FirstConnection first, X509Certificate2? certificate, RequestDelegate answer, ILoggerFactory loggers)
+    private static async Task<WebApplication?> ServeAsync(FirstConnection first, Action<HttpsConnectionAdapterOptions>? tls, RequestDelegate answer, ILoggerFactory loggers)
     {
         if (await first.WaitAsync() is not { } socket)
         {
@@ -51,7 +56,7 @@ public sealed class LazyWebServer : IAsyncDisposable
 
         var application = WebServer.Create(
             first.EndPoint,
-            certificate is null ? null : https => https.ServerCertificate = certificate,
+tls,
             answer,
             loggers,
             socket

@@ -17,6 +17,7 @@ internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
         else if (name is null || call.Operation == "ListAliases")
         {
             call.Rights.RequirePossible(action, "*");
+            _ = name is null ? null : access.RequireWithoutPolicy(call);
             return;
         }
 

@@ -60,7 +60,10 @@ public static class TrailFiles
 
     /// <summary>Checks the chain of every part.</summary>
     /// <returns>The number of events that the chain confirms, and the place where it breaks; null if it does not break.</returns>
-    public static (long Events, string? Break) Verify(string folder)
+    public static (long Events, string? Break) Verify(string folder) => Verify(folder, null);
+
+    /// <param name="confirmed">Gets the file and the chain's value of each line, including the lines that only continue the chain.</param>
+    public static (long Events, string? Break) Verify(string folder, Action<string, string>? confirmed)
     {
         var (chain, events, isFirst) = (new TrailChain(), 0L, true);
         foreach (var file in In(folder))
@@ -95,6 +98,8 @@ public static class TrailFiles
                 {
                     events++;
                 }
+
+confirmed?.Invoke(file, chain.Last);
             }
         }
 

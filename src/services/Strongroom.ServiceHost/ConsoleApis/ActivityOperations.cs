@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Deployment.Kms;
-using Strongroom.Files;
 using Strongroom.Kms;
 using Strongroom.Kms.Trail;
 using Strongroom.WebConsole;
@@ -14,7 +13,7 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
 {
     private const int MaxEvents = 20_000;
 
-    private readonly string _verification = Path.Combine(files.Folder, "verification.json");
+    private readonly TrailVerification _verification = new(Path.Combine(files.Folder, "verification.json"));
 
     public string OwnTrail { get; } = Path.Combine(files.Folder, "trail");
 
@@ -25,12 +24,13 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
     {
         var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MaxEvents);
         var (user, key, action, show, account) = (Wanted("User"), Wanted("Key"), Wanted("Action"), Wanted("Show"), call.Caller.AccountId);
+        var request = Wanted("Request");
         var (from, until) = (Moment("From") ?? DateTimeOffset.MinValue, Moment("Until") ?? DateTimeOffset.MaxValue);
 
         // Most lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
         string[] needed =
         [
-            .. new[] { user, key, action, account }.Where(text => text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/' or ':')),
+            .. new[] { user.Split(':')[^1], key, action, account, request }.Where(text => text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/' or ':')),
             show == "changes" ? "\"readOnly\":false"
             : show == "refused" ? "\"errorCode\""
             : "",
@@ -42,7 +42,7 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
             new JsonObject
             {
                 ["Events"] = Members.Array(events.Select(line => JsonNode.Parse(line)!)),
-                ["Verification"] = File.Exists(_verification) ? SavedJson.ReadNode(_verification) : null,
+                ["Verification"] = _verification.Last,
             }
         );
 
@@ -63,7 +63,8 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
                 && at >= from
                 && at < until
                 && ($"{logged["recipientAccountId"]}" == account || resources.Any(arn => arn.Split(':').ElementAtOrDefault(4) == account))
-                && Has(logged["userIdentity"]?["arn"], user)
+                && IsUser($"{logged["userIdentity"]?["arn"]}", user)
+&& Has(logged["requestID"], request)
                 && Has(logged["eventName"], action)
                 && (Has(logged["requestParameters"], key) || resources.Any(arn => arn.Contains(key, StringComparison.OrdinalIgnoreCase)))
                 && show switch
@@ -76,19 +77,11 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
         }
     }
 
-    /// <summary>Checks the hash chains, and stores the result for later searches.</summary>
-    public JsonObject Verify()
-    {
-        var results = Folders.Select(TrailFiles.Verify).ToArray();
-        var result = new JsonObject
-        {
-            ["Time"] = Members.Seconds(time.GetUtcNow()),
-            ["Events"] = results.Sum(one => one.Events),
-            ["Break"] = results.Select(one => one.Break).FirstOrDefault(place => place is not null),
-        };
-        PrivateFile.Write(_verification, result.ToJsonString());
-        return result;
-    }
+    public JsonObject Verify() => _verification.Run(Folders[0], OwnTrail, time.GetUtcNow());
+
+    // The ARN of bob must not find bobby.
+    private static bool IsUser(string arn, string wanted) =>
+        wanted.StartsWith("arn:", StringComparison.Ordinal) ? Partitions.Stored(arn) == Partitions.Stored(wanted) : arn.Contains(wanted, StringComparison.OrdinalIgnoreCase);
 
     private static DateOnly DayOf(DateTimeOffset moment) => DateOnly.FromDateTime(moment.UtcDateTime);
 

@@ -96,7 +96,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
                 }),
             // This operation only writes an event.
             new ConsoleApi("signin").With("ConsoleLogin", "Method", null, _ => []),
-            new ConsoleApi("cloudtrail").With("LookupEvents", "Limit User? Key? Action? Show? From? Until?", _ => "*", activity.LookUpAsync),
+            new ConsoleApi("cloudtrail").With("LookupEvents", "Limit User? Key? Action? Request? Show? From? Until?", _ => "*", activity.LookUpAsync),
             new ConsoleApi("strongroom")
                 .With("DescribeDeployment", "", _ => "*", new DeploymentReport(layout, _load, time).WriteAsync)
                 .With("ListRegions", "", null, call => KnownRegions.Write(layout, served().OfType<KmsServer>(), call.Caller.AccountId))

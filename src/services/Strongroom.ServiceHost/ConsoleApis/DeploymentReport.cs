@@ -35,7 +35,7 @@ internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProv
             ["Parts"] = Members.Array(DeploymentParts.Of(status)),
             ["Hsms"] = Members.Array(status.Hsms.Select(Write)),
             ["Kms"] = status.Kms is { } kms ? new JsonObject { ["IsServing"] = kms.IsServing, ["Text"] = kms.Text } : null,
-            ["Load"] = load.Write(status.Hsms),
+            ["Load"] = load.Write(),
             ["Usage"] = Usage(now),
         };
     }

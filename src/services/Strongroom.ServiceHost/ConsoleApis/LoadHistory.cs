@@ -1,3 +1,4 @@
+using Strongroom.Metrics;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Serving;
@@ -12,20 +13,41 @@ internal sealed class LoadHistory(Layout layout, CallCounters calls, TimeProvide
     private const int Minutes = 60;
 
     // Oldest first. Only RunAsync writes this, and replaces the array as a whole.
-    private volatile Sample[] _samples = [new(0, 0, null)];
+    private volatile Sample[] _samples = [];
 
-    public Task RunAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(TimeSpan.FromMinutes(1), time, AddSampleAsync, stop);
-
-    /// <summary>Returns one item for each minute. The last one is the minute that has begun.</summary>
-    public JsonArray Write(HsmStatus[] hsms)
+    public async Task RunAsync(CancellationToken stop)
     {
-        Sample[] samples = [.. _samples, Take(hsms)];
+        await AddSampleAsync(stop);
+        await Background.RepeatAfterPauseAsync(TimeSpan.FromMinutes(1), time, AddSampleAsync, stop);
+    }
+
+    /// <summary>Returns one item for each minute that has ended.</summary>
+    public JsonArray Write()
+    {
+        var samples = _samples;
         return Members.Array(samples.Zip(samples.Skip(1), (before, after) => new JsonObject
                 {
-                    ["Calls"] = after.Calls - before.Calls,
-                    ["Milliseconds"] = after.Calls == before.Calls ? 0 : 1000 * (after.Seconds - before.Seconds) / (after.Calls - before.Calls),
-                    ["Operations"] = after.Hsms!.Sum(hsm => Added(before, hsm.Key, hsm.Value)),
+                    ["Time"] = Members.Seconds(after.Time),
+                    ["Calls"] = after.Latencies.Sum() - before.Latencies.Sum(),
+                    ["Refusals"] = after.Refusals - before.Refusals,
+                    ["Milliseconds"] = 1000 * P95([.. after.Latencies.Zip(before.Latencies, (now, earlier) => now - earlier)], Buckets.OfCalls.Seconds),
+                    ["Operations"] = after.Hsms.Sum(hsm => Added(before, hsm.Key, hsm.Value)),
                 }));
+    }
+
+    /// <summary>Interpolates within a bucket, as Prometheus's histogram_quantile does.</summary>
+    internal static double P95(double[] counts, IReadOnlyList<double> bounds)
+    {
+        var rank = 0.95 * counts.Sum();
+        for (var i = 0; rank > 0 && i < bounds.Count; rank -= counts[i++])
+        {
+            if (rank <= counts[i])
+            {
+                return double.Lerp(i == 0 ? 0 : bounds[i - 1], bounds[i], rank / counts[i]);
+            }
+        }
+
+        return rank > 0 ? bounds[^1] : 0;
     }
 
     private async Task AddSampleAsync(CancellationToken stop)
@@ -40,12 +62,12 @@ internal sealed class LoadHistory(Layout layout, CallCounters calls, TimeProvide
             // The overview shows the cause.
         }
 
-        _samples = [.. _samples.TakeLast(Minutes - 1), Take(hsms)];
+        _samples = [.. _samples.TakeLast(Minutes), Take(hsms)];
     }
 
     // An HSM counts from its start. If it is not known what it had counted before this minute, its count is used only if it started in this minute.
     private static double Added(Sample before, string hsm, (ulong Count, ulong Uptime) now) =>
-        before.Hsms?.TryGetValue(hsm, out var earlier) == true && earlier.Count <= now.Count ? now.Count - earlier.Count
+        before.Hsms.TryGetValue(hsm, out var earlier) && earlier.Count <= now.Count ? now.Count - earlier.Count
         : now.Uptime <= 2 * 60 ? now.Count
         : 0;
 
@@ -53,11 +75,12 @@ internal sealed class LoadHistory(Layout layout, CallCounters calls, TimeProvide
     {
         var latencies = calls.ReadLatencies().ToArray();
         return new Sample(
-            latencies.Sum(one => one.Counts.Sum(count => (long)count)),
-            latencies.Sum(one => one.Sum),
+            time.GetUtcNow(),
+            [.. Enumerable.Range(0, Buckets.OfCalls.Seconds.Count + 1).Select(bucket => latencies.Sum(one => (double)one.Counts[bucket]))],
+            calls.Errors,
             hsms.Where(hsm => hsm.Counters.Count > 0).ToDictionary(hsm => hsm.Hsm, hsm => (HsmMetrics.Operations(hsm.Counters) ?? 0, hsm.UptimeSeconds))
         );
     }
 
-    private sealed record Sample(long Calls, double Seconds, Dictionary<string, (ulong Count, ulong Uptime)>? Hsms);
+    private sealed record Sample(DateTimeOffset Time, double[] Latencies, long Refusals, Dictionary<string, (ulong Count, ulong Uptime)> Hsms);
 }

@@ -8,9 +8,12 @@ internal static class ActivityPage
 {
     private const string Section = "Activity";
     private const int PageSize = 50,
-        MaxExported = 10_000;
+        MaxNewerPages = 100,
+MaxExported = 10_000;
 
-    private static readonly string[] Filters = ["user", "key", "operation", "show", "from", "until"];
+    private static readonly string[] Filters = ["user", "key", "operation", "request", "show", "hours", "from", "until"];
+
+    private static readonly (string Name, string Hours)[] Presets = [("Any time", ""), ("Last hour", "1"), ("Last 24 hours", "24"), ("Last 7 days", "168"), ("Last 30 days", "720")];
 
     private static readonly (string, string)[] Selections =
     [
@@ -27,8 +30,10 @@ internal static class ActivityPage
         var filter = Form.Filter(
             "activity",
             Field.Optional("User", "user", visit["user"]),
-            Field.Optional("Key or other target", "key", visit["key"]),
+            Field.Optional("Target or alias/NAME", "key", visit["key"]),
             Field.Optional("Operation", "operation", visit["operation"]),
+Field.Optional("Request id", "request", visit["request"]),
+Field.Hidden("hours", visit["hours"]),
             Field.Choice("Show", "show", Selections, visit["show"]),
             Field.Moment("From", "from", visit["from"]),
             Field.Moment("Until", "until", visit["until"])
@@ -36,17 +41,19 @@ internal static class ActivityPage
         var list = Card(
             "Timeline",
             Join(
-                filter,
-                Join(timeline.Gaps.Select(gap => Refusal(gap, "warn"))),
-                TableOf(events),
-                Pager(
-                    visit.IsSet("before") ? Address(visit, "activity") : null,
-                    hasMore ? Address(visit, "activity", ("before", events[^1].Time.ToString("O"))) : null
+                Tabs(
+                    visit.IsSet("from") || visit.IsSet("until") ? "" : Array.Find(Presets, preset => preset.Hours == visit["hours"]).Name,
+                    [.. Presets.Select(preset => (preset.Name, Address(visit, "activity", ("hours", preset.Hours), ("from", null), ("until", null))))]
                 ),
-                Hint("To include the audit logs of a cluster's HSMs, log in to that cluster as an admin.")
+                H($"""<div class="search">{filter}</div>"""),
+                Join(timeline.Gaps.Select(gap => Refusal(gap, "warn"))),
+                await EventTable.OfAsync(visit, events),
+                PagerOf(visit, events.Length, hasMore ? events[^1].Time : null),
+                Hint("Changes to IAM and calls to the CloudHSM API appear only if they were made in this console, not on a command line."),
+                Hint("To include the audit logs of a cluster's HSMs, log in to that cluster as an admin. Keys are shown with their present alias.")
             ),
-            LinkButton(Address(visit, "activity/export"), "Export CSV"),
-            LinkButton(Address(visit, "activity/export", ("format", "json")), "Export JSON")
+            Form.Download("Export CSV", Address(visit, "activity/export")),
+            Form.Download("Export JSON", Address(visit, "activity/export", ("format", "json")))
         );
         return new Page(Section, Section, Join(Verification(timeline.Verification), list))
         {
@@ -62,7 +69,7 @@ internal static class ActivityPage
         var (events, _) = await timeline.ReadAsync(PageSize, withAuditLogs: false);
         return Card(
             "Uses and changes",
-            timeline.Gaps is [var gap] ? Refusal(gap, "quiet") : TableOf(events),
+            timeline.Gaps is [var gap] ? Refusal(gap, "quiet") : await EventTable.OfAsync(visit, events),
             LinkButton(To("activity", ("key", key)), "Search all activity")
         );
     }
@@ -85,9 +92,9 @@ internal static class ActivityPage
                 "activity.csv",
                 "text/csv",
                 Csv.Of(
-                    ["time", "source", "user", "operation", "target", "error"],
+                    ["time", "source", "user", "operation", "target", "error", "address", "request id"],
                     events.Select(one =>
-                        new[] { one.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture), one.Source, one.User, one.Action, one.Target, one.Error }
+                        new[] { one.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture), one.Source, one.User, one.Action, one.Target, one.Error, one.Address, one.Request }
                     )
                 )
             );
@@ -102,37 +109,33 @@ internal static class ActivityPage
     // The log names keys by their ids, so an alias is looked up first.
     private static async Task<Timeline> OpenAsync(Visit visit)
     {
-        var named = visit["key"].StartsWith("alias/", StringComparison.Ordinal)
-            ? await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = visit["key"] })
-            : null;
-        return new Timeline(visit, named?["KeyMetadata"].Text("KeyId") ?? visit["key"], visit["show"].OrNull() ?? "uses");
+        var alias = visit["key"].StartsWith("alias/", StringComparison.Ordinal) ? visit["key"] : visit["key"].Contains('/', StringComparison.Ordinal) ? "alias/" + visit["key"] : null;
+        var named = alias is null ? null : await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = alias });
+        return new Timeline(visit, named?["KeyMetadata"].Text("KeyId") ?? visit["key"], visit.IsSet("request") ? "all" : visit["show"].OrNull() ?? "uses");
     }
 
-    private static string Address(Visit visit, string path, params (string, string?)[] more) =>
-        To(path, [.. Filters.Select(name => (name, (string?)visit[name])), .. more]);
+    private static string Address(Visit visit, string path, params (string Name, string? Value)[] changed) =>
+        To(path, [.. Filters.Except(changed.Select(one => one.Name)).Select(name => (name, (string?)visit[name])), .. changed]);
 
-    private static string AddressOfKey(string arn) => To("key", ("id", arn), ("region", arn.Split(':').ElementAtOrDefault(3)));
-
-    private static Html Verification(JsonNode? last) =>
-        last is null ? Notice("quiet", "The log of calls has not been verified in the console yet.")
-        : last["Break"] is null ? Notice("good", $"<p>Verified on {Time(last.Moment("Time"))}: all {Count(last.Number("Events"))} calls are unchanged.</p>")
-        : Notice("bad", $"<p>The verification on {Time(last.Moment("Time"))} failed. {last.Text("Break")}.</p>");
-
-    private static Html TableOf(TimelineEvent[] events) =>
-        Table(
-            ["Time", "User", "Operation", "Target", "Result"],
-            events.Select(one =>
-                new Html?[]
-                {
-                    Time(one.Time),
-                    one.User.ShortName(),
-                    $"<details class=\"event\"><summary>{one.Action} {Quiet(one.Source)}</summary>{Code(one.Logged.Indented())}</details>",
-                    one.Target.Contains(":key/", StringComparison.Ordinal)
-                        ? H($"<a href=\"{AddressOfKey(one.Target)}\"><code>{one.Target.ShortName()}</code></a>")
-                        : Id(one.Target),
-                    one.Error.Length == 0 ? Badge("OK") : Badge(one.Error, "bad"),
-                }
-            ),
-            "No events match."
+    // Logs are read only from their end. So the address remembers where the newer pages began.
+    private static Html PagerOf(Visit visit, int count, DateTimeOffset? older)
+    {
+        var newer = visit["newer"].Split(',', StringSplitOptions.RemoveEmptyEntries);
+        var links = Join(
+            When(visit.IsSet("before"), Button("Newer events", newer.LastOrDefault(), newer.SkipLast(1))),
+            When(older is not null, Button("Older events", older?.UtcDateTime.ToString("O"), newer.Append(visit["before"]).TakeLast(MaxNewerPages)))
         );
+        return $"""<div class="actions pager">{Quiet(Count(count, "event") + " on this page")}{links}</div>""";
+
+        Html Button(string text, string? before, IEnumerable<string> pages) => LinkButton(Address(visit, "activity", ("before", before), ("newer", string.Join(',', pages))), text);
+    }
+
+    private static Html Verification(JsonNode? last)
+    {
+        var (time, count) = (Time(last.Moment("Time")), Count(last.Number("Events")));
+        return last is null ? Notice("quiet", "The log of calls has not been verified in the console yet.")
+            : last["Break"] is not null ? Notice("bad", $"<p>The verification {When(time is not null, $"on {time} ")}failed. {last.Text("Break")}.</p>")
+            : last.Flag("LacksOldest") ? Notice("warn", $"<p>Verified on {time}: the newest {count} calls are intact. Older calls were deleted. Only the KMS does that by itself, when its log is full.</p>")
+            : Notice("good", $"<p>Verified on {time}: all {count} calls are unchanged.</p>");
+    }
 }

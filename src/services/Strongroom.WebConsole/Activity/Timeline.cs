@@ -15,6 +15,8 @@ internal sealed class Timeline(Visit visit, string key, string show)
     // Logs are only nearly in the order of time, and a page must not end between events of the same millisecond. So more events are read than shown.
     private const int Extra = 200;
 
+private const int MaxHours = 100_000;
+
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
 
     private static readonly AuditOperation[] Routine =
@@ -34,7 +36,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         AuditOperation.UseKeyToken,
     ];
 
-    private readonly DateTimeOffset? _from = Moment(visit["from"]),
+    private readonly DateTimeOffset? _from = Moment(visit["from"]) ?? (visit.IsSet("hours") ? visit.Site.Time.GetUtcNow().AddHours(-Math.Min(visit.Number("hours"), MaxHours)) : null),
         _until = Moment(visit["before"]) ?? Moment(visit["until"]);
 
     /// <summary>Why events may be missing.</summary>
@@ -93,7 +95,8 @@ internal sealed class Timeline(Visit visit, string key, string show)
                 ["User"] = visit["user"].OrNull(),
                 ["Key"] = key.OrNull(),
                 ["Action"] = visit["operation"].OrNull(),
-                ["Show"] = show,
+                ["Request"] = visit["request"].OrNull(),
+["Show"] = show,
                 ["From"] = _from?.ToString("O"),
                 ["Until"] = _until?.ToString("O"),
             }
@@ -106,7 +109,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
     {
         var (handle, action) = (ClusterKeysTab.HandleOf(key), visit["operation"]);
         AuditOperation[] operations = [.. Enum.GetValues<AuditOperation>().Where(one => one.ToString().Contains(action, StringComparison.OrdinalIgnoreCase))];
-        if ((key.Length > 0 && handle is null) || operations.Length == 0)
+        if (visit.IsSet("request") || operations.Length == 0)
         {
             return [];
         }
@@ -121,6 +124,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
 
         bool Takes(AuditEntry entry) =>
             filter.Takes(entry)
+            && (handle is not null || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, hsm.Hsm], target => target.Contains(key, StringComparison.OrdinalIgnoreCase)))
             && operations.Contains(entry.Event.Operation)
             && entry.Subject.User.Contains(visit["user"], StringComparison.OrdinalIgnoreCase)
             && (show is not ("changes" or "uses") || !Routine.Contains(entry.Event.Operation))

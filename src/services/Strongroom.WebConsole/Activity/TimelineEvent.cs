@@ -23,6 +23,14 @@ internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string 
         "clusterId",
     ];
 
+    /// <summary>Whether the user is a cluster's user. Such a user can have the same name as an IAM user.</summary>
+    public bool IsOfCluster => Logged["hsm"] is not null;
+
+    public string Address => Logged.Text(IsOfCluster ? "address" : "sourceIPAddress");
+
+    /// <summary>Empty for the events of an HSM.</summary>
+    public string Request => Logged.Text("requestID");
+
     public static TimelineEvent OfCall(JsonNode call) =>
         new(
             DateTimeOffset.Parse(call.Text("eventTime"), CultureInfo.InvariantCulture),

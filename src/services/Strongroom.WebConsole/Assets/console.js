@@ -9,7 +9,9 @@ function showLocalTimes(part) {
   for (const element of part.querySelectorAll("time[datetime]")) {
     const time = new Date(element.dateTime);
     const zone = zones.formatToParts(time).find((one) => one.type === "timeZoneName").value;
-    element.textContent = `${local(time).replace("T", " ")} ${zone}`;
+    const [day, clock] = local(time).split("T");
+    const styles = { clock: element.nextSibling ? clock : `${clock} ${zone}`, seconds: `${day} ${clock}:${two(time.getSeconds())} ${zone}` };
+    element.textContent = styles[element.className] ?? `${day} ${clock} ${zone}`;
     element.title = element.dateTime;
   }
 }
@@ -78,6 +80,7 @@ document.addEventListener("click", ({ target }) => {
   if (target.matches(".closes")) target.closest("dialog").close();
   if (target.matches(".copy")) copy(target);
   if (!target.closest(".regions")) document.querySelector(".regions")?.removeAttribute("open");
+  if (target.matches(".expands")) target.ariaExpanded = String(!target.closest("tr").nextElementSibling.toggleAttribute("hidden"));
   if (target.id === "stay") stay();
 });
 

@@ -13,7 +13,7 @@ internal static class KeyPolicyTab
                 key.Change("PutKeyPolicy"),
                 Join(Form.Submit("Preview changes", "", To("key/preview", key.Name)), Form.Submit("Save policy")),
                 Field.Hidden("shown", Logins.Secrets.Hash(policy)),
-                Field.Editor("Policy in JSON", "policy", InLines(policy), rows: 22)
+                Field.Editor("Policy in JSON", "policy", InLines(policy), rows: Math.Clamp(InLines(policy).AsSpan().Count('\n') + 2, 12, 30))
             );
         });
         return Join(policy is null ? null : await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key, policy)), editor);

@@ -23,9 +23,9 @@ internal static class RulesPage
     {
         var rules = Read(visit);
         List<Html> cards = [];
-        if (rules.OfAccount(visit.Session.Person.Account) is not null)
+        if (rules.OfAccount(visit.Session.Person.Account) is { } rule)
         {
-            cards.Add(await CardAsync("KMS keys in " + visit.Region, () => KmsKeysAsync(visit, rules)));
+            cards.Add(await CardAsync("KMS keys in " + visit.Region, async () => Join(RuleTexts.Of(rule), await KmsKeysAsync(visit, rules))));
         }
 
         var clusters = rules.Clusters.Count > 0 ? (await visit.TryAsync("cloudhsm", "DescribeClusters", [])).Items("Clusters") : [];
@@ -36,7 +36,7 @@ internal static class RulesPage
                 .Where(id => rules.OfCluster(id) is not null)
         )
         {
-            cards.Add(await CardAsync("Keys in " + cluster, () => ClusterKeysAsync(visit, rules, cluster)));
+            cards.Add(await CardAsync("Keys in " + cluster, async () => Join(RuleTexts.Of(rules.OfCluster(cluster)!), await ClusterKeysAsync(visit, rules, cluster))));
         }
 
         var none = Card(
@@ -44,6 +44,27 @@ internal static class RulesPage
             Hint("An operator can demand rotation, non-extractable keys or a second approver in DIR/key-rules.json. This page then lists the violations.")
         );
         return new Page(Section, Section, cards.Count == 0 ? none : Join(cards)) { Commands = ["strongroom evidence --out FOLDER --kms"] };
+    }
+
+    /// <summary>Returns a sentence for the overview if the first page of KMS keys has violations or is not the last, and otherwise null.</summary>
+    public static async Task<string?> SummarizeAsync(Visit visit)
+    {
+        try
+        {
+            var rules = Read(visit);
+            if (rules.OfAccount(visit.Session.Person.Account) is null)
+            {
+                return null;
+            }
+
+            var (findings, next, seen, _) = await CheckKmsKeysAsync(visit, rules);
+            var count = findings.Count(one => one.IsViolation);
+            return count > 0 || next.Length > 0 ? $"The {(next.Length > 0 ? $"first {Count(seen)} " : "")}KMS keys have {Count(count, "violation")} of the key rules." : null;
+        }
+        catch (RefusedException)
+        {
+            return "The key rules can't be checked.";
+        }
     }
 
     private static KeyRuleFile Read(Visit visit)
@@ -58,7 +79,7 @@ internal static class RulesPage
         }
     }
 
-    private static async Task<Html> KmsKeysAsync(Visit visit, KeyRuleFile rules)
+    private static async Task<(List<RuleFinding> Findings, string Next, int Seen, int Hidden)> CheckKmsKeysAsync(Visit visit, KeyRuleFile rules)
     {
         var (findings, marker, seen, hidden) = (new List<RuleFinding>(), visit["after"], 0, 0);
         do
@@ -67,15 +88,20 @@ internal static class RulesPage
             var keys = page.Items("Keys");
             KeyFacts[] facts =
             [
-                .. from key in keys where key["KeyMetadata"] is not null select KmsKeyList.FactsOf(key["KeyMetadata"]!, (double?)key["LastRotationDate"]),
+                .. from key in keys where key["KeyMetadata"] is not null select KmsKeyList.FactsOf(key["KeyMetadata"]!, (double?)key["LastRotationDate"]) with { Name = key.Texts("Aliases").FirstOrDefault()?.ShortName() ?? key.Text("KeyId") },
             ];
             findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
             (marker, seen, hidden) = (page.Text("NextToken"), seen + keys.Length, hidden + keys.Length - facts.Length);
         } while (marker.Length > 0 && findings.Count < MaxFindings && seen < MaxKmsKeys);
+        return (findings, marker, seen, hidden);
+    }
 
+    private static async Task<Html> KmsKeysAsync(Visit visit, KeyRuleFile rules)
+    {
+        var (findings, marker, seen, hidden) = await CheckKmsKeysAsync(visit, rules);
         return Join(
-            When(hidden > 0, Notice("warn", $"{Count(hidden)} keys were not checked, because you need kms:DescribeKey for them.")),
-            TableOf(findings, seen - hidden, key => Link(To("key", key.Id), key.Id)),
+            When(hidden > 0, Notice("warn", $"To check {Count(hidden, "more key")}, you need kms:DescribeKey.")),
+            TableOf(findings, seen - hidden, key => Link(To("key", key.Id), key.Name)),
             Pager(visit.IsSet("after") ? "rules" : null, marker.Length > 0 ? To("rules", ("after", marker)) : null)
         );
     }
@@ -128,10 +154,10 @@ internal static class RulesPage
                 new Html?[]
                 {
                     one.Key is { } key ? name(key) : "The cluster",
-                    one.Rule,
+                    RuleTexts.NameOf(one.Rule),
                     Below(one.IsViolation ? Badge("Violated", "bad") : Badge("Not checked", "warn"), one.Reason),
                 }
             ),
-            $"None of the {Count(keys)} keys violates a rule."
+            $"No violation was found in {Count(keys, "key")}."
         );
 }

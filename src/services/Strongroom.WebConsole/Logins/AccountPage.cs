@@ -1,3 +1,5 @@
+using Net.Codecrete.QrCodeGenerator;
+
 namespace Strongroom.WebConsole.Logins;
 
 /// <summary>The person's own login.</summary>
@@ -27,15 +29,16 @@ internal static class AccountPage
             throw new RefusedException("Your company's identity provider has your password. Change it there.");
         }
 
-        if (NeedsCurrent(visit))
+        PasswordLogins.RequireStrong(password);
+        if (NeedsCurrent(visit) && !await LoginPages.IsRightAsync(visit, session.Person.Id, visit.Exact("current"), visit["current-code"]))
         {
-            await LoginPages.CheckPasswordAsync(visit, session.Person.Id, visit.Exact("current"), visit["current-code"]);
+            throw LoginPages.Refuse(visit, BrowserSession.ByPassword, LoginPages.WrongLogin, session.Person.Arn);
         }
 
-        visit.Site.Passwords.Set(session.Person.Id, password, session.NewTotpKey, visit["code"]);
+        visit.Site.Passwords.Set(session.Person.Id, password, visit.IsSet("code") ? session.NewTotpKey : null, visit["code"]);
         session.NewTotpKey = Totp.NewKey();
         await visit.Site.Sessions.EndAsync(other => other.Person == session.Person && other != session);
-        return new Done("account", "Your password and authenticator app are set. Your other sessions have ended.");
+        return new Done("account", $"Your password is set. Your app's key is {(visit.IsSet("code") ? "the new one" : "unchanged")}. Your other sessions have ended.");
     }
 
     // A one-time address is also the way to replace a forgotten password.
@@ -44,21 +47,31 @@ internal static class AccountPage
     private static Html LoginForm(Visit visit)
     {
         var (person, key) = (visit.Session.Person, Totp.TextOf(visit.Session.NewTotpKey));
+        var (hasLogin, address) = (visit.Site.Passwords.Has(person.Id), $"otpauth://totp/Strongroom:{Uri.EscapeDataString(person.Name)}?secret={key}&issuer=Strongroom");
+        var app = Join(
+            Facts(("Scan this code with your authenticator app", QrImage(address)), ("Or type this key", H($"{Id(key)}<p>{Link(address, "Open it in an app on this device")}</p>"))),
+            Field.OneTimeCode("Code from the new key", "code", required: !hasLogin)
+        );
         return Form.Of(
             "account/login",
             Form.Submit("Save login"),
-            Hint(
-                visit.Site.Passwords.Has(person.Id)
-                    ? "You have a password. This form replaces it and the key in your app."
-                    : "Set both to log in without a one-time address."
-            ),
-            When(NeedsCurrent(visit), Join(Field.Password("Current password", "current"), Field.Text("Code from your current key", "current-code"))),
+            Hint(hasLogin ? "This form replaces your password." : "Set both to log in without a one-time address."),
+            H($"""<input autocomplete="username" value="{person.Account}/{person.Name}" hidden>"""),
+            When(NeedsCurrent(visit), Join(Field.Password("Current password", "current"), Field.OneTimeCode("Code from your current key", "current-code"))),
             Field.NewPassword($"At least {PasswordLogins.MinPasswordLength} characters."),
-            Facts(("Add this key to your authenticator app", Id(key))),
-            H(
-                $"<p>{Link($"otpauth://totp/Strongroom:{Uri.EscapeDataString(person.Name)}?secret={key}&issuer=Strongroom", "Open the key in an app on this device")}</p>"
-            ),
-            Field.Text("Code from the new key", "code")
+            hasLogin ? H($"<details><summary>Also replace the key in your authenticator app</summary>{app}</details>") : app
         );
+    }
+
+    // Scanners need dark modules and a light border, also in the dark theme.
+    private static Html QrImage(string text)
+    {
+        const int Border = 4;
+        var code = QrCode.EncodeText(text, QrCode.Ecc.Medium);
+        var size = code.Size + (2 * Border);
+        return $"""
+            <svg role="img" aria-label="QR code of the key" width="{4 * size}" height="{4 * size}" viewBox="0 0 {size} {size}" shape-rendering="crispEdges">
+            <rect width="100%" height="100%" fill="#fff"/><path d="{code.ToGraphicsPath(Border)}"/></svg>
+            """;
     }
 }

@@ -13,11 +13,11 @@ internal sealed class BrowserSessions(TimeSpan idle, TimeProvider time)
 
     /// <summary>Adds a session. If the person has too many, the oldest ones end.</summary>
     /// <returns>The value of the cookie.</returns>
-    public async Task<string> BeginAsync(BrowserSession session)
+    public async Task<string> BeginAsync(BrowserSession session, string? cookie = null)
     {
         var oldest = _all.Values.Where(entry => entry.Session.Person == session.Person).OrderBy(entry => entry.Began).SkipLast(MaxPerPerson - 1).ToArray();
         await EndAsync(other => oldest.Any(entry => entry.Session == other));
-        var cookie = Secrets.New();
+        cookie ??= Secrets.New();
         _all[Secrets.Hash(cookie)] = new Entry(session, time.GetTimestamp()) { Used = time.GetTimestamp() };
         return cookie;
     }

@@ -1,5 +1,4 @@
-using System.Buffers.Text;
-using System.Text;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Strongroom.Aws.Identities;
 
 namespace Strongroom.WebConsole.Logins;
@@ -10,7 +9,7 @@ namespace Strongroom.WebConsole.Logins;
 /// </summary>
 internal static class CompanyLogin
 {
-    private const int MaxNameLength = 64,
+    private const int 
         MaxNext = 1000;
 
     public static async Task<Reply> BeginAsync(Visit visit)
@@ -18,25 +17,21 @@ internal static class CompanyLogin
         var settings = SettingsOf(visit);
         using var provider = new Provider(settings);
         var (secret, next) = (Secrets.New(), visit["next"].Length <= MaxNext ? visit["next"] : "");
-        var endpoint = (await provider.DiscoverAsync(visit.Cancel)).Authorization;
+        var request = new OpenIdConnectMessage
+        {
+            IssuerAddress = Provider.Protected((await provider.DiscoverAsync(visit.Cancel)).AuthorizationEndpoint).AbsoluteUri,
+            ResponseType = OpenIdConnectResponseType.Code,
+            ClientId = settings.ClientId,
+            RedirectUri = Callback(visit),
+            Scope = settings.Scopes,
+            State = Derive(secret, "state"),
+            Nonce = Derive(secret, "nonce"),
+            Parameters = { ["code_challenge"] = Secrets.Hash(Derive(secret, "verifier")), ["code_challenge_method"] = "S256" },
+            EnableTelemetryParameters = false,
+        };
         Cookies.CompanyLogin.Write(visit, $"{secret} {next}");
-        var query = To(
-            "",
-            ("response_type", "code"),
-            ("client_id", settings.ClientId),
-            ("redirect_uri", Callback(visit)),
-            ("scope", settings.Scopes),
-            ("state", Derive(secret, "state")),
-            ("nonce", Derive(secret, "nonce")),
-            ("code_challenge", Secrets.Hash(Derive(secret, "verifier"))),
-            ("code_challenge_method", "S256")
-        );
-        return new Done(endpoint.AbsoluteUri + (endpoint.Query.Length == 0 ? query : "&" + query[1..]));
+        return new Done(request.CreateAuthenticationRequestUrl());
     }
-
-    /// <summary>The browser comes from the provider's site, so it sends no cookie. It does after one more navigation.</summary>
-    public static Task<Reply> ReturnAsync(Visit visit) =>
-        Task.FromResult<Reply>(LoginPages.Continue(To("login/finish", ("code", visit["code"]), ("state", visit["state"]), ("error", visit["error"]))));
 
     public static async Task<Reply> FinishAsync(Visit visit)
     {
@@ -52,55 +47,48 @@ internal static class CompanyLogin
             throw LoginPages.Refuse(visit, BrowserSession.ByProvider, $"The identity provider refused the login: {visit["error"]}");
         }
 
-        using var provider = new Provider(settings);
-        var token = await provider.RedeemAsync(visit["code"], Derive(secret, "verifier"), Callback(visit), visit.Cancel);
-        var claims = ClaimsOf(token);
-        if (FindFault(claims, settings, Derive(secret, "nonce"), visit.Site.Time.GetUtcNow()) is { } fault)
-        {
-            throw LoginPages.Refuse(visit, BrowserSession.ByProvider, $"The identity provider's token is not valid: {fault}.");
-        }
-
-        var (groups, roles) = (Values(claims, settings.GroupsClaim), visit.Site.Identities.Read().Record.AllRoles());
+        var claims = await ReadClaimsAsync(visit, settings, secret);
+        var (groups, roles) = (Claims.Values(claims, settings.GroupsClaim), visit.Site.Identities.Read().Record.AllRoles());
         var role = settings.Roles.Where(one => groups.Contains(one.Group)).SelectMany(one => roles.Where(role => role.Id == one.RoleId)).FirstOrDefault()
             ?? throw LoginPages.Refuse(
                 visit,
                 BrowserSession.ByProvider,
-                $"None of your groups has a role here. The claim '{settings.GroupsClaim}' lists: {string.Join(", ", groups.DefaultIfEmpty("nothing"))}."
+                Claims.Find(claims, "_claim_names." + settings.GroupsClaim) is null
+                    ? $"None of your groups has a role here. The claim '{settings.GroupsClaim}' lists: {string.Join(", ", groups.DefaultIfEmpty("nothing"))}."
+                    : "The identity provider left your groups out, because there are too many. In Entra ID, send only the groups that are assigned to this application.",
+                Claims.NameOf(claims)
             );
-        await LoginPages.BeginAsync(visit, Person.Of(role, NameOf(claims)), BrowserSession.ByProvider, TimeSpan.FromSeconds(role.LongestSession));
+        var person = Person.Of(role, Claims.NameOf(claims, settings.NameClaim));
+        await LoginPages.BeginAsync(visit, person, BrowserSession.ByProvider, TimeSpan.FromSeconds(role.LongestSession));
         return new Done(LoginPages.Inside(visit, next));
     }
 
-    /// <summary>OpenID Connect Core 3.1.3.7. The token came directly from the provider over TLS, which replaces the check of its signature (step 6).</summary>
-    internal static string? FindFault(JsonObject claims, ProviderSettings settings, string nonce, DateTimeOffset now) =>
-        claims.Text("iss") != settings.Issuer ? "it has another issuer"
-        : !Values(claims, "aud").Contains(settings.ClientId) ? "it is for another client"
-        : (claims["azp"] is not null || Values(claims, "aud").Length > 1) && claims.Text("azp") != settings.ClientId ? "another client requested it"
-        : claims["exp"] is not JsonValue end || !end.TryGetValue<double>(out var seconds) || seconds <= now.ToUnixTimeSeconds() ? "it has expired"
-        : claims.Text("nonce") != nonce ? "it belongs to another login"
-        : claims.Text("sub").Length == 0 ? "it names nobody"
-        : null;
-
-    /// <summary>The name in the log of calls. People can often choose their other claims, so only a verified e-mail address replaces the subject.</summary>
-    internal static string NameOf(JsonObject claims)
+    private static async Task<JsonObject> ReadClaimsAsync(Visit visit, ProviderSettings settings, string secret)
     {
-        var name = claims.Flag("email_verified") && claims.Text("email") is { Length: > 0 } email ? email : claims.Text("sub");
-        var plain = string.Concat(
-            name.Select(letter => char.IsAsciiLetterOrDigit(letter) || "_+=,.@-".Contains(letter, StringComparison.Ordinal) ? letter : '-')
-        );
+        using var provider = new Provider(settings);
+        var found = await provider.DiscoverAsync(visit.Cancel);
+        var grant = new OpenIdConnectMessage
+        {
+            GrantType = OpenIdConnectGrantTypes.AuthorizationCode,
+            Code = visit["code"],
+            RedirectUri = Callback(visit),
+            Parameters = { ["code_verifier"] = Derive(secret, "verifier") },
+        };
+        var tokens = await provider.RedeemAsync(found, grant, visit.Cancel);
+        var (claims, fault) = await IdToken.ReadAsync(tokens.Id, found, settings, Derive(secret, "nonce"), visit.Site.Time.GetUtcNow());
+        if (fault is not null)
+        {
+            throw LoginPages.Refuse(visit, BrowserSession.ByProvider, $"The identity provider's ID token is not valid: {fault}.");
+        }
 
-        // Two names must not become one.
-        return plain == name && name.Length <= MaxNameLength ? name : $"{plain[..Math.Min(plain.Length, MaxNameLength - 13)]}-{Secrets.Hash(name)[..12]}";
+        // A provider may send the claims of the scopes only from UserInfo (OpenID Connect Core 5.4).
+        if (found.UserInfoEndpoint is { Length: > 0 } address && (Claims.Find(claims, settings.GroupsClaim) is null || Claims.Find(claims, settings.NameClaim ?? "sub") is null))
+        {
+            Claims.Add(claims, await provider.GetAsync(address, tokens.Access, visit.Cancel));
+        }
+
+        return claims;
     }
-
-    private static JsonObject ClaimsOf(string token) =>
-        token.Split('.') is [_, var payload, _]
-        && Base64Url.IsValid(payload)
-        && Provider.Parse(Encoding.UTF8.GetString(Base64Url.DecodeFromChars(payload))) is { } claims
-            ? claims
-            : throw new RefusedException("The identity provider did not send an ID token. The scopes must contain openid.");
-
-    private static string[] Values(JsonObject claims, string name) => claims[name] is JsonValue one ? [one.ToString()] : claims.Texts(name);
 
     private static string Derive(string secret, string purpose) => Secrets.Hash($"{purpose} {secret}");
 

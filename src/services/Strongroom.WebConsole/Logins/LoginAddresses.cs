@@ -23,15 +23,25 @@ public sealed class LoginAddresses(ConsoleFiles files, TimeProvider time)
     public void Revoke(string userId) => Delete(file => File.ReadAllText(file).StartsWith(userId + " ", StringComparison.Ordinal));
 
     /// <summary>Returns the id of the user, or null if the code is unknown, used or expired.</summary>
-    internal string? Use(string code)
-    {
-        var (file, taken) = (Path.Combine(_folder, Secrets.Hash(code)), Path.Combine(_folder, Secrets.New()));
-        try
+    internal string? Find(string code) => Read(code, File.ReadAllText);
+
+    /// <summary>Like <see cref="Find"/>, but uses the code up.</summary>
+    internal string? Use(string code) =>
+        Read(code, file =>
         {
             // Only one of several requests can rename the file.
+            var taken = Path.Combine(_folder, Secrets.New());
             File.Move(file, taken, overwrite: true);
             var content = File.ReadAllText(taken);
             File.Delete(taken);
+            return content;
+        });
+
+    private string? Read(string code, Func<string, string> read)
+    {
+        try
+        {
+            var content = read(Path.Combine(_folder, Secrets.Hash(code)));
             return
                 content.Split(' ') is [var user, var made]
                 && long.TryParse(made, CultureInfo.InvariantCulture, out var seconds)

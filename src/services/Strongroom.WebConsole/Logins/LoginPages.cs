@@ -1,6 +1,8 @@
+using Strongroom.Aws.Delegation;
+
 namespace Strongroom.WebConsole.Logins;
 
-/// <summary>Logins by one-time address and by password, and the logout.</summary>
+/// <summary>The login by password, the logout, and the steps that all logins share.</summary>
 internal static class LoginPages
 {
     private const int MaxWaiting = 16;
@@ -11,6 +13,9 @@ internal static class LoginPages
     private static readonly SemaphoreSlim Hashing = new(1),
         Queue = new(MaxWaiting);
 
+    public static string WrongLogin =>
+        $"The user, the password or the code is wrong. Each code works once. After {PasswordLogins.MaxFailures} failures, wait {PasswordLogins.PauseMinutes} minutes.";
+
     public static Html SessionEnded =>
         Notice(
             "warn",
@@ -19,15 +24,21 @@ internal static class LoginPages
 
     public static Task<Reply> ShowAsync(Visit visit)
     {
+        // Another login would end this session's cluster logins and waiting changes.
+        if (visit.IsLoggedIn)
+        {
+            return Task.FromResult<Reply>(new Done(Inside(visit, visit["next"])));
+        }
+
         var next = ("next", visit["next"]);
         var body = Join(
             When(visit.Site.Settings.Provider is not null, Actions(LinkButton(To("login/company", next), "Log in with your company account", "primary"))),
             Form.Of(
                 To("login", next),
                 Form.Submit("Log in"),
-                Field.Text("User", "user", hint: "Outside the first account, type ACCOUNT/USER."),
+                Field.Text("User", "user", hint: "Outside the first account, type ACCOUNT/USER.", autocomplete: "username"),
                 Field.Password("Password", "password"),
-                Field.Text("Code from your authenticator app", "code")
+                Field.OneTimeCode("Code from your authenticator app", "code")
             ),
             Hint("No password yet? Ask an administrator for a one-time address, or run this on the server:"),
             Code("strongroom console")
@@ -35,22 +46,32 @@ internal static class LoginPages
         return Task.FromResult<Reply>(new Page("", "Log in", body));
     }
 
-    public static async Task<Reply> WithAddressAsync(Visit visit)
-    {
-        var id = new LoginAddresses(visit.Site.Files, visit.Site.Time).Use(visit["code"]);
-        var user = Array.Find(visit.Site.Identities.Read().Record.Users, user => user.Id == id)
-            ?? throw Refuse(visit, BrowserSession.ByAddress, "This address was already used, or has expired. To get a new one, run: strongroom console");
-        await BeginAsync(visit, Person.Of(user), BrowserSession.ByAddress, DefaultLifetime);
-        return Continue("./");
-    }
-
     public static async Task<Reply> WithPasswordAsync(Visit visit)
     {
         var record = visit.Site.Identities.Read().Record;
         var (account, name) = visit["user"].Split('/', 2) is [var first, var second] ? (first, second) : (record.Accounts[0], visit["user"]);
         var user = Array.Find(record.Users, user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
-        await CheckPasswordAsync(visit, user?.Id, visit.Exact("password"), visit["code"]);
-        await BeginAsync(visit, Person.Of(user!), BrowserSession.ByPassword, DefaultLifetime);
+        var person = user is null ? null : Person.Of(user);
+        if (!visit.Site.Attempts.TryCount($"{account}/{name}", visit.Client))
+        {
+            throw Refuse(visit, BrowserSession.ByPassword, WrongLogin, person?.Arn);
+        }
+
+        if (!await IsRightAsync(visit, user?.Id, visit.Exact("password"), visit["code"]))
+        {
+            // Logged after the answer, so that its time does not show which names exist. An unknown name could be a password.
+            if (person is not null)
+            {
+                var calls = visit.CallsOf(NewSession(visit, person, BrowserSession.ByPassword, TimeSpan.Zero));
+                var outcome = Task.FromResult(new ActOutcome("ConsoleLogin", [], "LoginRefused", "The password or the code is wrong, or the user must wait."));
+                visit.Http.Response.OnCompleted(() => calls.ActAsync("signin:ConsoleLogin", null, new() { ["Method"] = BrowserSession.ByPassword }, visit.Site.Region, () => outcome));
+            }
+
+            throw Refuse(visit, BrowserSession.ByPassword, WrongLogin, person?.Arn);
+        }
+
+        visit.Site.Attempts.Forget($"{account}/{name}", visit.Client);
+        await BeginAsync(visit, person!, BrowserSession.ByPassword);
         return new Done(Inside(visit, visit["next"]));
     }
 
@@ -61,8 +82,7 @@ internal static class LoginPages
         return new Done("login");
     }
 
-    /// <exception cref="RefusedException">The user, the password or the code is wrong.</exception>
-    public static async Task CheckPasswordAsync(Visit visit, string? userId, string password, string code)
+    public static async Task<bool> IsRightAsync(Visit visit, string? userId, string password, string code)
     {
         if (!await Queue.WaitAsync(0))
         {
@@ -72,14 +92,7 @@ internal static class LoginPages
         await Hashing.WaitAsync();
         try
         {
-            if (!visit.Site.Passwords.Check(userId, password, code))
-            {
-                throw Refuse(
-                    visit,
-                    BrowserSession.ByPassword,
-                    $"The user, the password or the code is wrong. Each code works once. After {PasswordLogins.MaxFailures} failures, wait {PasswordLogins.PauseMinutes} minutes."
-                );
-            }
+            return visit.Site.Passwords.Check(userId, password, code);
         }
         finally
         {
@@ -89,21 +102,20 @@ internal static class LoginPages
     }
 
     /// <summary>Begins a session, which replaces the browser's previous one. A login that can't be written to the log of calls fails.</summary>
-    public static async Task BeginAsync(Visit visit, Person person, string method, TimeSpan life)
+    public static async Task<BrowserSession> BeginAsync(Visit visit, Person person, string method, TimeSpan? life = null, string? cookie = null)
     {
-        var session = new BrowserSession(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region, Client = visit.Client };
+        var session = NewSession(visit, person, method, life ?? DefaultLifetime);
         await visit.CallsOf(session).CallAsync("signin:ConsoleLogin", new() { ["Method"] = method }, session.Region, visit.Cancel);
         await visit.Site.Sessions.EndAsync(previous => visit.IsLoggedIn && previous == visit.Session);
-        Cookies.Session.Write(visit, await visit.Site.Sessions.BeginAsync(session));
+        Cookies.Session.Write(visit, await visit.Site.Sessions.BeginAsync(session, cookie));
+return session;
     }
 
-    public static RefusedException Refuse(Visit visit, string method, string message)
+    public static RefusedException Refuse(Visit visit, string method, string message, string? user = null)
     {
-        visit.Site.Log.LoginRefused(method, visit.Client);
+        visit.Site.Log.LoginRefused(method, visit.Client, user ?? "unknown");
         return new RefusedException(message);
     }
-
-    public static Page Continue(string address) => new("", "Logging in", $"<p>{Link(address, "Continue")}</p>") { Continues = address };
 
     /// <summary>Returns the address at which a login ends. An address outside the console is replaced by that of the overview.</summary>
     public static string Inside(Visit visit, string next) =>
@@ -112,4 +124,6 @@ internal static class LoginPages
         && wanted.AbsoluteUri.StartsWith(own.AbsoluteUri, StringComparison.Ordinal)
             ? wanted.AbsoluteUri
             : own.AbsoluteUri;
+
+    private static BrowserSession NewSession(Visit visit, Person person, string method, TimeSpan life) => new(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region, Client = visit.Client };
 }

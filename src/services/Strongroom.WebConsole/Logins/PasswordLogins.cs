@@ -16,6 +16,8 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     // The longest password still fits into the login form, which has a few kilobytes.
     private const int MaxPassword = 512;
 
+private const int MinUnpredictable = 7;
+
     // OWASP's number for PBKDF2-HMAC-SHA-512.
     private const int Iterations = 210_000,
         Format = 1;
@@ -39,25 +41,40 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
 
     public void Delete(string userId) => Replace(userId, _ => null);
 
-    /// <exception cref="RefusedException">The password is too short or too long, or the code does not belong to the key.</exception>
-    internal void Set(string userId, string password, byte[] totpKey, string code)
+    /// <param name="totpKey">Null keeps the user's key.</param>
+    /// <exception cref="RefusedException">The password is weak or too long, or the code does not belong to the new key.</exception>
+    internal void Set(string userId, string password, byte[]? totpKey, string code)
     {
-        var (step, salt) = (Totp.Check(totpKey, code, time.GetUtcNow()), RandomNumberGenerator.GetBytes(16));
-        if (password.Length is < MinPasswordLength or > MaxPassword || step == 0)
+        RequireStrong(password);
+        var (step, salt) = (totpKey is null ? (long?)null : Totp.Check(totpKey, code, time.GetUtcNow()), RandomNumberGenerator.GetBytes(16));
+        var hash = Hash(password, salt, Iterations);
+        Replace(userId, old =>
+            step != 0 && (totpKey ?? old?.TotpKey) is { } key
+                ? new Login(userId, salt, Iterations, hash, key, step ?? old!.LastStep, 0, default)
+                : throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock."));
+    }
+
+    /// <summary>Refuses repetitions and sequences, as SP 800-63B 5.1.1.2 asks.</summary>
+    internal static void RequireStrong(string password)
+    {
+        if (password.Length is < MinPasswordLength or > MaxPassword)
         {
-            throw new RefusedException(
-                step == 0
-                    ? "The code is wrong. Check the key in your app, and your device's clock."
-                    : $"The password must have {MinPasswordLength} to {MaxPassword} characters."
-            );
+            throw new RefusedException($"The password must have {MinPasswordLength} to {MaxPassword} characters.");
         }
 
-        var login = new Login(userId, salt, Iterations, Hash(password, salt, Iterations), totpKey, step, 0, default);
-        Replace(userId, _ => login);
+        // A character is predictable if it forms a known sequence with the two before it.
+        const string Known = "ABCDEFGHIJKLMNOPQRSTUVWXYZ 01234567890 09876543210 QWERTYUIOP ASDFGHJKL ZXCVBNM PASSWORD STRONGROOM";
+        var text = password.ToUpperInvariant();
+        var predictable = Enumerable.Range(2, text.Length - 2).Count(end => $"{Known}\n{text[..end]}".Contains(text[(end - 2)..(end + 1)], StringComparison.Ordinal));
+        if (text.Length - predictable < MinUnpredictable)
+        {
+            throw new RefusedException("This password is easy to guess, because it consists of repetitions or sequences. Choose several unrelated words.");
+        }
     }
 
     /// <summary>
-    /// Checks a password and a code. Each code works once. After five failures in a row, the user has one attempt in five minutes. The attempt is
+    /// Checks a password and a code. Each code works once. After five failures with one right factor, the user has one attempt in five minutes.
+    /// Attempts without a right factor don't count here, because anybody can make them: see <see cref="LoginAttempts"/>. The attempt is
     /// stored before its result is returned, so the limit also applies to parallel attempts and across restarts.
     /// </summary>
     /// <param name="userId">Null for an unknown name. The password is hashed anyway, so that the time does not show which names exist.</param>
@@ -76,8 +93,11 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
             }
 
             var step = Totp.Check(login.TotpKey, code, now);
-            isRight = CryptographicOperations.FixedTimeEquals(hash, login.Hash) & step > login.LastStep;
-            return isRight ? login with { LastStep = step, Failures = 0 } : login with { Failures = login.Failures + 1, Failed = now };
+            var isPassword = CryptographicOperations.FixedTimeEquals(hash, login.Hash);
+            isRight = isPassword & step > login.LastStep;
+            return isRight ? login with { LastStep = step, Failures = 0 }
+                : isPassword | step != 0 ? login with { Failures = login.Failures + 1, Failed = now }
+                : login;
         });
         return isRight;
     }

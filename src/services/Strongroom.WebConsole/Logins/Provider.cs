@@ -1,3 +1,5 @@
+using Microsoft.IdentityModel.Protocols;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
@@ -6,7 +8,7 @@ using Strongroom.Files;
 namespace Strongroom.WebConsole.Logins;
 
 /// <summary>Sends requests to an OpenID Connect provider.</summary>
-internal sealed class Provider(ProviderSettings settings) : IDisposable
+internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, IDisposable
 {
     private readonly HttpClient _http = new(HandlerOf(settings)) { Timeout = TimeSpan.FromSeconds(30), MaxResponseContentBufferSize = 1 << 20 };
 
@@ -23,33 +25,42 @@ internal sealed class Provider(ProviderSettings settings) : IDisposable
         }
     }
 
-    /// <summary>OpenID Connect Discovery 4.</summary>
-    public async Task<(Uri Authorization, Uri Token)> DiscoverAsync(CancellationToken cancel)
+    /// <summary>Reads the provider's endpoints and keys. Nothing is cached, so a new or withdrawn key counts from the next login.</summary>
+    public async Task<OpenIdConnectConfiguration> DiscoverAsync(CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, settings.Issuer.TrimEnd('/') + "/.well-known/openid-configuration");
-        var document = await SendAsync(request, cancel);
-        return document.Text("issuer") == settings.Issuer
-            ? (Endpoint("authorization_endpoint"), Endpoint("token_endpoint"))
-            : throw new RefusedException($"The identity provider calls itself '{document.Text("issuer")}', but the console expects '{settings.Issuer}'.");
-
-        Uri Endpoint(string name) =>
-            Uri.TryCreate(document.Text(name), UriKind.Absolute, out var address) && ConsoleSettings.IsProtected(address)
-                ? address
-                : throw new RefusedException($"The identity provider's {name} is not an https URL.");
+        try
+        {
+            var found = await OpenIdConnectConfigurationRetriever.GetAsync(settings.Issuer.TrimEnd('/') + "/.well-known/openid-configuration", this, cancel);
+            return found.Issuer == settings.Issuer
+                ? found
+                : throw new RefusedException($"The identity provider calls itself '{found.Issuer}', but the console expects '{settings.Issuer}'.");
+        }
+        catch (Exception malformed) when (malformed is JsonException or ArgumentException)
+        {
+            throw new RefusedException($"The identity provider's configuration or keys can't be read: {malformed.Message}");
+        }
     }
 
-    /// <summary>Returns the ID token for an authorization code.</summary>
-    public async Task<string> RedeemAsync(string code, string verifier, string callback, CancellationToken cancel)
+    public static Uri Protected(string? endpoint) =>
+        Uri.TryCreate(endpoint, UriKind.Absolute, out var address) && ConsoleSettings.IsProtected(address)
+            ? address
+            : throw new RefusedException($"The identity provider's endpoint '{endpoint}' is not an https URL.");
+
+    public async Task<string> GetDocumentAsync(string address, CancellationToken cancel) => (await GetAsync(address, null, cancel)).ToJsonString();
+
+    public async Task<JsonObject> GetAsync(string address, string? accessToken, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, (await DiscoverAsync(cancel)).Token);
-        Dictionary<string, string> form = new()
-        {
-            ["grant_type"] = "authorization_code",
-            ["code"] = code,
-            ["redirect_uri"] = callback,
-            ["code_verifier"] = verifier,
-        };
-        if (settings.ClientSecret is { } secret)
+        using var request = new HttpRequestMessage(HttpMethod.Get, Protected(address));
+        request.Headers.Authorization = accessToken is null ? null : new AuthenticationHeaderValue("Bearer", accessToken);
+        return await SendAsync(request, cancel);
+    }
+
+    /// <summary>Returns the tokens for an authorization code.</summary>
+    public async Task<(string Id, string Access)> RedeemAsync(OpenIdConnectConfiguration found, OpenIdConnectMessage grant, CancellationToken cancel)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, Protected(found.TokenEndpoint));
+        var methods = found.TokenEndpointAuthMethodsSupported;
+        if (settings.ClientSecret is { } secret && (methods.Contains("client_secret_basic") || !methods.Contains("client_secret_post")))
         {
             // RFC 6749 2.3.1
             var credentials = $"{Uri.EscapeDataString(settings.ClientId)}:{Uri.EscapeDataString(secret)}";
@@ -57,11 +68,12 @@ internal sealed class Provider(ProviderSettings settings) : IDisposable
         }
         else
         {
-            form["client_id"] = settings.ClientId;
+            (grant.ClientId, grant.ClientSecret) = (settings.ClientId, settings.ClientSecret);
         }
 
-        request.Content = new FormUrlEncodedContent(form);
-        return (await SendAsync(request, cancel)).Text("id_token");
+        request.Content = new FormUrlEncodedContent(grant.Parameters);
+        var tokens = await SendAsync(request, cancel);
+        return (tokens.Text("id_token"), tokens.Text("access_token"));
     }
 
     public void Dispose() => _http.Dispose();

@@ -3,8 +3,11 @@ namespace Strongroom.WebConsole.Markup;
 /// <summary>The fields of forms. Each is inside its label, so none needs an id.</summary>
 internal static class Field
 {
-    public static Html Text(string label, string name, string value = "", string hint = "", bool required = true) =>
-        Labelled(label, hint, $"""<input name="{name}" value="{value}" autocomplete="off" spellcheck="false"{When(required, $" required")}>""");
+    public static Html Text(string label, string name, string value = "", string hint = "", bool required = true, string autocomplete = "off") =>
+        Labelled(label, hint, $"""<input name="{name}" value="{value}" autocomplete="{autocomplete}" autocapitalize="none" spellcheck="false"{When(required, $" required")}>""");
+
+    public static Html OneTimeCode(string label, string name, bool required = true) =>
+        Labelled(label, "", $"""<input name="{name}" inputmode="numeric" autocomplete="one-time-code"{When(required, $" required")}>""");
 
     public static Html Optional(string label, string name, string value = "", string hint = "") => Text(label, name, value, hint, required: false);
 

@@ -28,7 +28,6 @@ internal static class Frame
             <!doctype html>
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
             <title>{page.Title} · Strongroom</title><base href="{visit.Site.Settings.PublicAddress.AbsolutePath}">
-            {When(page.Continues is not null, $"<meta http-equiv=\"refresh\" content=\"0; url={page.Continues}\">")}
             <link rel="icon" href="{Assets.AddressOf("icon.svg")}">{Assets.StyleSheets.Select(sheet => H($"<link rel=\"stylesheet\" href=\"{sheet}\">"))}
             <script src="{Assets.AddressOf("console.js")}" defer></script></head>
             {body}</html>

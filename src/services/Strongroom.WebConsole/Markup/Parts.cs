@@ -73,12 +73,14 @@ internal static partial class Parts
         $"""<div class="id block"><pre><code>{text}</code></pre><button type="button" class="copy" aria-label="Copy this text"></button></div>""";
 
     /// <summary>A time in UTC. The script replaces it by the time in the reader's zone.</summary>
-    public static Html? Time(DateTimeOffset? time) =>
-        time?.UtcDateTime is { } utc
-            ? H(
-                $"""<time datetime="{utc.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}">{utc.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)} UTC</time>"""
-            )
-            : null;
+    /// <param name="style">Empty, seconds, or clock for the time of day alone.</param>
+    public static Html? Time(DateTimeOffset? time, string style = "")
+    {
+        var format = style switch { "seconds" => "yyyy-MM-dd HH:mm:ss", "clock" => "HH:mm", _ => "yyyy-MM-dd HH:mm" };
+        return When(time is not null, $"""<time class="{style}" datetime="{Print("yyyy-MM-ddTHH:mm:ssZ")}">{Print(format)} UTC</time>""");
+
+        string? Print(string form) => time?.UtcDateTime.ToString(form, CultureInfo.InvariantCulture);
+    }
 
     public static string Ago(DateTimeOffset time, DateTimeOffset now) =>
         (now - time) switch

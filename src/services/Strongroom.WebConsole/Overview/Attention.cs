@@ -7,7 +7,7 @@ internal static class Attention
 {
     public static async Task<Html?> OfAsync(Visit visit, OverviewData seen)
     {
-        var problems = Find(visit, seen, await RulesPage.CountViolationsAsync(visit)).DistinctBy(one => one.Text).OrderByDescending(one => one.IsFault);
+        var problems = Find(visit, seen, seen.Keys is null ? null : await RulesPage.SummarizeAsync(visit)).DistinctBy(one => one.Text).OrderByDescending(one => one.IsFault);
         Html[] items = [.. problems.Select(one => H($"""<li class="{(one.IsFault ? "bad" : "warn")}"><span>{one.Text}</span>{Link(one.Address, one.Link)}</li>"""))];
         return Join(
             seen.Outage is { } outage ? Refusal(outage) : null,
@@ -17,7 +17,7 @@ internal static class Attention
         );
     }
 
-    private static IEnumerable<(bool IsFault, string Text, string Link, string Address)> Find(Visit visit, OverviewData seen, int? violations)
+    private static IEnumerable<(bool IsFault, string Text, string Link, string Address)> Find(Visit visit, OverviewData seen, string? violations)
     {
         // The HSM of a new cluster does not serve yet, and that is normal.
         var clusters = seen.Clusters ?? [];
@@ -49,9 +49,9 @@ internal static class Attention
             yield return (false, $"{Count(ending, "key")} will be deleted.", "See the keys", To("keys", ("state", "PendingDeletion")));
         }
 
-        if (violations is > 0 and int count)
+        if (violations is not null)
         {
-            yield return (false, $"The key rules have {Count(count, "violation")}.", "See the violations", "rules");
+            yield return (false, violations, "See the rules", "rules");
         }
     }
 }

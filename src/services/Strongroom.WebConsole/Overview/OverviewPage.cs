@@ -1,4 +1,3 @@
-using Strongroom.WebConsole.Activity;
 using Strongroom.WebConsole.Keys;
 
 namespace Strongroom.WebConsole.Overview;
@@ -14,7 +13,7 @@ internal static class OverviewPage
         var body = Join(
             await Attention.OfAsync(visit, seen),
             When(seen.Report is not null || seen.Clusters is not null, Join(Tiles(seen), Card("Deployment", await DeploymentPicture.OfAsync(visit, seen)))),
-            seen.Report is { } report ? Join(Card("The last hour", LoadCharts.Of(report.Items("Load"))), Card("This month", Usage(report.Items("Usage"))))
+            seen.Report is { } report ? Join(Card("The last hour", LoadCharts.Of(report.Items("Load"), visit.Site.Time.GetUtcNow())), Card("This month", Usage(report.Items("Usage"))))
             : seen.Outage is null ? await UseKeyPage.CardsAsync(visit) : null
         );
         return new Page(Section, Section, body) { Commands = seen.Report is null ? [] : ["strongroom status", "strongroom doctor", "strongroom usage"] };

@@ -8,7 +8,8 @@ internal static class Assets
     private static readonly Dictionary<string, (string Address, Download File)> All = new[]
     {
         Read("console.css", "text/css; charset=utf-8"),
-        Read("keys.css", "text/css; charset=utf-8"),
+        Read("activity.css", "text/css; charset=utf-8"),
+Read("keys.css", "text/css; charset=utf-8"),
         Read("overview.css", "text/css; charset=utf-8"),
         Read("console.js", "text/javascript; charset=utf-8"),
         Read("icon.svg", "image/svg+xml"),

@@ -25,6 +25,11 @@ internal sealed class Gate(Site site)
         headers["Referrer-Policy"] = "same-origin";
         headers["Cross-Origin-Opener-Policy"] = headers["Cross-Origin-Resource-Policy"] = "same-origin";
 
+        if (_public is { Scheme: "https", IsLoopback: false })
+        {
+            headers.StrictTransportSecurity = "max-age=31536000";
+        }
+
         var path = PathOf(http.Request);
         if (HttpMethods.IsGet(http.Request.Method) && Assets.Find(path) is { } asset)
         {
@@ -123,6 +128,11 @@ internal sealed class Gate(Site site)
         {
             visit.Form = await ReadFormAsync(request, isOpen: true);
             return await route.Run(visit);
+        }
+
+        if (!visit.IsLoggedIn && route is not null)
+        {
+            await AddressLogin.ContinueScriptAsync(visit);
         }
 
         if (!visit.IsLoggedIn || !await Withdrawals.CheckAsync(site, visit.Session, visit.Calls, visit.Cancel))

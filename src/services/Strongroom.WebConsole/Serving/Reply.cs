@@ -18,11 +18,6 @@ internal sealed record Page(string Section, string Title, Html Body) : Reply
 
     /// <summary>A state that will change soon. The browser loads the page again when it has changed.</summary>
     public string Watch { get; init; } = "";
-
-    /// <summary>
-    /// An address to which the browser goes at once. Unlike a redirect, this is a navigation within the site, so the browser sends SameSite cookies.
-    /// </summary>
-    public string? Continues { get; init; }
 }
 
 /// <summary>A form has succeeded. The browser goes to an address, where it shows the message.</summary>

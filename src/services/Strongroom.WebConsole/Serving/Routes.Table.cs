@@ -25,9 +25,10 @@ internal static class Routes
     [
         Get("login", LoginPages.ShowAsync, Open(Login)),
         Post("login", LoginPages.WithPasswordAsync, Open(Login)),
-        Get("login/once", LoginPages.WithAddressAsync, Open(Login)),
+        Get("login/once", AddressLogin.ShowAsync, Open(Login)),
+Post("login/once", AddressLogin.UseAsync, Open(Login)),
         Get("login/company", CompanyLogin.BeginAsync, Open(Login)),
-        Get("login/callback", CompanyLogin.ReturnAsync, Open(Login)),
+        Get("login/callback", CompanyLogin.FinishAsync, Open(Login)),
         Get("login/finish", CompanyLogin.FinishAsync, Open(Login)),
         Post("logout", LoginPages.LogOutAsync, Open(Own)),
         // The person

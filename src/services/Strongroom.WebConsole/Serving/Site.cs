@@ -20,4 +20,6 @@ internal sealed record Site(Layout Layout, ConsoleSettings Settings, IdentitySto
     public PasswordLogins Passwords { get; } = new(Layout, Time);
 
     public WaitingChanges Waiting { get; } = new(Time);
+
+    public LoginAttempts Attempts { get; } = new(Time);
 }

@@ -22,7 +22,7 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
 
     public bool IsLoggedIn => session is not null;
 
-    public BrowserSession Session => session ?? throw new InvalidOperationException($"The route {path} is open to everybody, so it has no session.");
+    public BrowserSession Session { get => session ?? throw new InvalidOperationException($"The route {path} is open to everybody, so it has no session."); set => session = value; }
 
     /// <summary>The request's address, relative to the console's public address. The path of an unknown route could look like another site.</summary>
     public string Address => (access is null || path.Length == 0 ? "./" : "") + path + http.Request.QueryString;

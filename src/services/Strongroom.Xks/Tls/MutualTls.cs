@@ -1,3 +1,4 @@
+using Strongroom.Aws.Serving;
 using System.IO.Pipelines;
 using System.Net.Security;
 using Microsoft.AspNetCore.Connections;

@@ -1,3 +1,7 @@
+using System.Security.Cryptography;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment;
 using Strongroom.WebConsole;
@@ -90,22 +94,34 @@ public sealed class LoginRulesTests : IDisposable
     [InlineData("aud", "\"other\"", "it is for another client")]
     [InlineData("aud", "[\"console\", \"other\"]", "another client requested it")]
     [InlineData("azp", "\"other\"", "another client requested it")]
-    [InlineData("exp", "1800000000", "it has expired")]
-    [InlineData("exp", "null", "it has expired")]
+    [InlineData("exp", "1799999700", "it has expired, or a clock is wrong")]
+    [InlineData("exp", "null", "it has expired, or a clock is wrong")]
     [InlineData("nonce", "null", "it belongs to another login")]
     [InlineData("sub", "null", "it names nobody")]
-    public void Id_token_is_refused_when_a_claim_is_wrong(string claim, string value, string? fault)
+    public async Task Id_token_is_refused_when_a_claim_is_wrong(string claim, string value, string? fault)
     {
         var claims = JsonNode.Parse("""{"iss":"https://login.example","aud":["console"],"exp":1800000001,"nonce":"n","sub":"1"}""")!.AsObject();
         claims[claim] = JsonNode.Parse(value);
-        Assert.Equal(fault, CompanyLogin.FindFault(claims, Provider, "n", _clock.Now));
+        using var own = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var (handler, payload) = (new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }, Aws.Members.Compact(claims).ToJsonString());
+        var published = new OpenIdConnectConfiguration { JwksUri = "https://login.example/keys", SigningKeys = { Signer(own).Key } };
+
+        Assert.Equal(fault, await FaultAsync(handler.CreateToken(payload, Signer(own)), published));
+        Assert.Equal(fault, await FaultAsync(handler.CreateToken(payload), new OpenIdConnectConfiguration()));
+        Assert.NotNull(await FaultAsync(handler.CreateToken(payload, Signer(other)), published));
+        Assert.NotNull(await FaultAsync(handler.CreateToken(payload), published));
+
+        static SigningCredentials Signer(ECDsa key) => new(new ECDsaSecurityKey(key), SecurityAlgorithms.EcdsaSha256);
+
+        async Task<string?> FaultAsync(string token, OpenIdConnectConfiguration provider) => (await IdToken.ReadAsync(token, provider, Provider, "n", _clock.Now)).Fault;
     }
 
     [Fact]
     public void Name_in_the_log_is_not_an_unverified_address_and_differs_for_different_people()
     {
-        Assert.Equal("17", CompanyLogin.NameOf(new() { ["sub"] = "17", ["email"] = "boss@example.com" }));
-        Assert.NotEqual(CompanyLogin.NameOf(new() { ["sub"] = "a|b" }), CompanyLogin.NameOf(new() { ["sub"] = "a/b" }));
+        Assert.Equal("17", Claims.NameOf(new() { ["sub"] = "17", ["email"] = "boss@example.com" }));
+        Assert.NotEqual(Claims.NameOf(new() { ["sub"] = "a|b" }), Claims.NameOf(new() { ["sub"] = "a/b" }));
     }
 
     [Fact]
@@ -115,6 +131,47 @@ public sealed class LoginRulesTests : IDisposable
         Assert.Null((Default with { Provider = Provider }).FindFault());
         Assert.NotNull((Default with { Provider = Provider with { Issuer = "http://login.example" } }).FindFault());
         Assert.NotNull((Default with { Listen = "0.0.0.0:2280" }).FindFault());
+    }
+
+    [Theory]
+    [InlineData("""{"a":{"b":["x"]}}""", "a.b")]
+    [InlineData("""{"https://example.com/groups":"x"}""", "https://example.com/groups")]
+    [InlineData("""{"access":{"my":1,"my.app":{"roles":["x"]}}}""", "access.my.app.roles")]
+    public void Claim_is_found_by_a_path_whose_names_contain_dots(string claims, string path) => Assert.Equal(["x"], Claims.Values(JsonNode.Parse(claims)!.AsObject(), path));
+
+    [Fact]
+    public void UserInfo_cannot_name_another_person_or_verify_another_address()
+    {
+        var claims = new JsonObject { ["sub"] = "17", ["email"] = "boss@example.com" };
+        Assert.Throws<RefusedException>(() => Claims.Add(claims, new() { ["sub"] = "18" }));
+        Claims.Add(claims, new() { ["sub"] = "17", ["email"] = "erin@example.com", ["email_verified"] = true });
+        Assert.Equal("erin@example.com", Claims.NameOf(claims));
+    }
+
+    [Theory]
+    [InlineData("aaaaaaaaaaaa")]
+    [InlineData("abcabcabcabc")]
+    [InlineData("123456789012")]
+    [InlineData("Password1234!")]
+    [InlineData("qwertyuiop123")]
+    public void Predictable_password_is_refused(string password) => Assert.Throws<RefusedException>(() => Passwords.Set("AIDA", password, _key, Code));
+
+    [Fact]
+    public void New_password_keeps_the_key_and_a_stranger_pauses_only_its_own_address()
+    {
+        Assert.Throws<RefusedException>(() => Passwords.Set("AIDA", Password, null, ""));
+        Passwords.Set("AIDA", "the earlier one", _key, Code);
+        Passwords.Set("AIDA", Password, null, "");
+        var attempts = new LoginAttempts(_clock);
+        for (var i = 0; i < 5; i++)
+        {
+            Assert.Equal((true, false), (attempts.TryCount("dora", $"2001:db8::{i}"), Passwords.Check("AIDA", "guess", "1")));
+        }
+
+        _clock.Advance(TimeSpan.FromSeconds(30));
+        Assert.Equal((false, true, true), (attempts.TryCount("DORA", "2001:db8::9"), attempts.TryCount("dora", "192.0.2.1"), Passwords.Check("AIDA", Password, Code)));
+        _clock.Advance(TimeSpan.FromMinutes(5));
+        Assert.True(attempts.TryCount("dora", "2001:db8::9"));
     }
 
     public void Dispose() => _folder.Dispose();

@@ -1,12 +1,5 @@
-using System.Buffers.Text;
 using System.Diagnostics;
-using System.Net;
-using System.Text;
-using System.Text.Json.Nodes;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Serving;
 
 namespace Strongroom.WebConsole.Tests.Browser;
 
@@ -18,16 +11,14 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
 
     private readonly Scratch _files = new();
 
-    // The provider's state: the last request for a login, and the groups of the person who logs in.
-    private Dictionary<string, string> _asked = [];
-    private string _group = "sales";
+    private readonly int _providerPort = Ports.Free();
+    private Process? _provider;
 
     [Fact]
     public async Task Member_of_a_group_gets_its_role_behind_a_proxy_under_a_sub_path()
     {
         var (before, port) = (console.Settings, Ports.Free());
         AddRole();
-        await using var provider = LazyWebServer.Start(new IPEndPoint(IPAddress.Loopback, 0), null, ProvideAsync, NullLoggerFactory.Instance);
         using var nginx = StartProxy(port, before.Listen);
         try
         {
@@ -35,20 +26,8 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
             console
                 .Deployment.Strongroom("console", "enable", "--public-url", $"https://localhost:{port}/hsm", "--proxy", "127.0.0.1", "--idle-minutes", "7")
                 .MustSucceed();
-            console
-                .Deployment.Strongroom(
-                    "console",
-                    "oidc",
-                    "--issuer",
-                    $"http://{provider.EndPoint}",
-                    "--client-id",
-                    "console",
-                    "--client-secret-file",
-                    _files.Write("secret", "s3cret\n"),
-                    "--role",
-                    "cn=security=auditor"
-                )
-                .MustSucceed();
+            StartProvider("client_secret_basic", """{"groups":["sales"]}""");
+            Connect();
             await using var tab = await console.OpenAsync();
             await tab.GoAsync("login/finish?code=the-code&state=x");
             await tab.SeeAsync("did not begin in this browser");
@@ -56,20 +35,26 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
             await tab.Page.GetByText("Log in with your company account").ClickAsync();
             await tab.SeeAsync("None of your groups has a role here");
 
-            _group = "cn=security";
+            // The provider now signs with another key.
+            StartProvider("client_secret_basic", """{"email":"erin@example.com","email_verified":true,"groups":["staff","cn=security"]}""");
             await tab.GoAsync("login?next=https://localhost:1/");
             await tab.Page.GetByText("Log in with your company account").ClickAsync();
             await tab.SeeAsync("auditor/erin@example.com");
             Assert.Equal($"https://localhost:{port}/hsm/", tab.Page.Url);
             Assert.Equal("420", await tab.Page.Locator("body").GetAttributeAsync("data-idle"));
-            Assert.Equal("/hsm/", Assert.Single(await tab.Page.Context.CookiesAsync()).Path);
+            Assert.Equal("/hsm/", Assert.Single(await tab.Page.Context.CookiesAsync(), cookie => cookie.Domain == "localhost").Path);
 
             // The role's policy allows this only from the browser's address and with TLS.
             await tab.FollowAsync("KMS keys");
-            await tab.SeeAsync("Last used");
-            await tab.FollowAsync("Create key");
-            await tab.PressAsync("Create key");
-            await tab.SeeAsync("assumed-role/auditor/erin@example.com is not authorized to perform: kms:CreateKey");
+            await tab.SeeAsync("Keys in xx-central-1");
+            await tab.FollowAsync("Key stores");
+            await tab.SeeAsync("assumed-role/auditor/erin@example.com is not authorized to perform: kms:DescribeCustomKeyStores");
+
+            StartProvider("client_secret_post", """{"upn":"erin@corp","realm_access":{"roles":["cn=security"]}}""");
+            Connect("--groups-claim", "realm_access.roles", "--name-claim", "upn");
+            await tab.GoAsync("login");
+            await tab.Page.GetByText("Log in with your company account").ClickAsync();
+            await tab.SeeAsync("auditor/erin@corp");
 
             console.Deployment.Strongroom("console", "disable").MustSucceed();
             Assert.Empty(RunningProcesses.With("console\0run", console.Deployment.Dir));
@@ -82,7 +67,44 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
         }
     }
 
-    public void Dispose() => _files.Dispose();
+    [Fact]
+    public async Task Console_sends_its_chain_and_keeps_sessions_when_its_certificate_is_renewed()
+    {
+        var before = console.Settings;
+        Issue("root");
+        Issue("middle", "-CA", "root.crt", "-CAkey", "root.key");
+        Renew();
+        try
+        {
+            console.Deployment.Strongroom("console", "enable", "--certificate", _files["chain.pem"], "--certificate-key", _files["leaf.key"]).MustSucceed();
+            await using var tab = await console.LogInAsync();
+            Renew();
+            var served = Programs.Run("openssl", ["s_client", "-connect", before.Listen, "-CAfile", _files["root.crt"], "-verify_return_error"], input: "");
+            Assert.Contains(File.ReadAllText(_files["leaf.crt"]), served.MustSucceed().Output, StringComparison.Ordinal);
+            await tab.FollowAsync("KMS keys");
+            Assert.Equal("KMS keys", await tab.TextAsync("h1"));
+        }
+        finally
+        {
+            new ConsoleFiles(console.Layout).Write(before);
+            console.Deployment.Strongroom("console", "enable").MustSucceed();
+        }
+
+        void Renew()
+        {
+            Issue("leaf", "-CA", "middle.crt", "-CAkey", "middle.key");
+            _files.Write("chain.pem", File.ReadAllText(_files["leaf.crt"]) + File.ReadAllText(_files["middle.crt"]));
+        }
+    }
+
+    public void Dispose()
+    {
+        StopProvider();
+        _files.Dispose();
+    }
+
+    private void Issue(string name, params string[] more) =>
+        Programs.Run("openssl", [.. $"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN={name} -keyout {name}.key -out {name}.crt".Split(' '), .. more], folder: _files.Folder).MustSucceed();
 
     private void AddRole()
     {
@@ -98,23 +120,7 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
 
     private Process StartProxy(int port, string upstream)
     {
-        string[] request =
-        [
-            "req",
-            "-x509",
-            "-newkey",
-            "ec",
-            "-pkeyopt",
-            "ec_paramgen_curve:P-256",
-            "-noenc",
-            "-subj",
-            "/CN=localhost",
-            "-keyout",
-            "tls.key",
-            "-out",
-            "tls.crt",
-        ];
-        Programs.Run("openssl", request, folder: _files.Folder).MustSucceed();
+        Issue("tls");
         var configuration = $$"""
             daemon off; master_process off; pid nginx.pid; events { }
             http {
@@ -130,40 +136,29 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
         return nginx;
     }
 
-    // An identity provider that checks what a real one checks: the client's secret, the redirect URI and the PKCE verifier.
-    private async Task ProvideAsync(HttpContext http)
+    private void Connect(params string[] more)
     {
-        var issuer = $"http://{http.Request.Host}";
-        if (http.Request.Path == "/authorize")
-        {
-            _asked = http.Request.Query.ToDictionary(one => one.Key, one => one.Value.ToString());
-            http.Response.ContentType = "text/html";
-            await http.Response.WriteAsync($"""<meta http-equiv="refresh" content="0; url={_asked["redirect_uri"]}?code=the-code&state={_asked["state"]}">""");
-            return;
-        }
+        string[] client = ["--client-id", "console", "--client-secret-file", _files.Write("secret", "s3cret\n"), "--scopes", "openid email profile"];
+        console.Deployment.Strongroom(["console", "oidc", "--issuer", $"http://127.0.0.1:{_providerPort}", "--role", "cn=security=auditor", .. client, .. more]).MustSucceed();
+    }
 
-        var answer = new JsonObject
+    private void StartProvider(string authentication, string claims)
+    {
+        StopProvider();
+        var script = Path.Combine(Programs.Repository, "artifacts", "identity-provider", "provider.mjs");
+        string[] arguments = [script, $"{_providerPort}", $"{console.Settings.PublicAddress}login/callback", authentication, _files.Write("claims", claims)];
+        _provider = Process.Start(new ProcessStartInfo("node", arguments) { RedirectStandardOutput = true })!;
+        for (var line = ""; line != "ready"; line = _provider.StandardOutput.ReadLine())
         {
-            ["issuer"] = issuer,
-            ["authorization_endpoint"] = issuer + "/authorize",
-            ["token_endpoint"] = issuer + "/token",
-        };
-        if (http.Request.Path == "/token")
-        {
-            var form = await http.Request.ReadFormAsync();
-            var isRight =
-                http.Request.Headers.Authorization == "Basic " + Convert.ToBase64String("console:s3cret"u8)
-                && form["code"] == "the-code"
-                && form["redirect_uri"] == _asked["redirect_uri"]
-                && Base64Url.EncodeToString(System.Security.Cryptography.SHA256.HashData(Encoding.ASCII.GetBytes(form["code_verifier"]!)))
-                    == _asked["code_challenge"];
-            var claims = $$"""
-                {"iss":"{{issuer}}","aud":"console","sub":"17","email":"erin@example.com","email_verified":true,"nonce":"{{_asked["nonce"]}}",
-                "exp":{{DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds()}},"groups":["staff","{{_group}}"]}
-                """;
-            answer = new JsonObject { ["id_token"] = isRight ? $"e30.{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(claims))}.c2ln" : null };
+            Assert.NotNull(line);
         }
+    }
 
-        await http.Response.WriteAsync(answer.ToJsonString());
+    private void StopProvider()
+    {
+        _provider?.Kill();
+        _provider?.WaitForExit();
+        _provider?.Dispose();
+        _provider = null;
     }
 }

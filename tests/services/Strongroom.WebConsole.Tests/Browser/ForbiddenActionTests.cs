@@ -25,8 +25,6 @@ public sealed class ForbiddenActionTests(ShopConsole shop)
             Assert.True(await tab.Page.Locator(".forbidden").CountAsync() > 0, page);
         }
 
-        await tab.GoAsync("activity");
-        await tab.CheckAsync("shop-activity");
         await tab.GoAsync(Key);
         await tab.Page.Locator(".forbidden:has-text('Schedule deletion')").First.FocusAsync();
         await tab.SeeAsync("You need the permission kms:ScheduleKeyDeletion.");

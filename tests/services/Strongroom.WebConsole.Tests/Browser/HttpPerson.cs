@@ -37,6 +37,7 @@ public sealed class HttpPerson : IDisposable
             Cancel
         );
         person._http.DefaultRequestHeaders.Add("Cookie", answer.Headers.GetValues("Set-Cookie").Single().Split(';')[0]);
+        Assert.Equal(HttpStatusCode.OK, (await person.PostAsync("stay")).Status);
         return person;
     }
 

@@ -64,7 +64,7 @@ public sealed class KeyPageTests(ServedConsole console)
 
         await tab.FollowAsync("Who used it");
         Assert.Matches(
-            @"admin\s+PutKeyPolicy[\s\S]*alice\s+Encrypt[^\n]*\s+\S+\s+AccessDenied[\s\S]*bob\s+Encrypt[^\n]*\s+\S+\s+OK",
+            @"admin\s+PutKeyPolicy[\s\S]*alice\s+Encrypt\s+payments\s+\S+\s+Denied[\s\S]*bob\s+Encrypt\s+payments\s+\S+\s+OK",
             await tab.TextAsync("table")
         );
     }

@@ -14,13 +14,22 @@ public sealed class LoginTests(ServedConsole console)
         Assert.Contains($"the web console is at {console.Settings.PublicAddress}", console.Quickstart, StringComparison.Ordinal);
         var address = console.Deployment.Strongroom("console").MustSucceed().Output.Trim();
         await using var tab = await console.OpenAsync();
+        using var preview = new HttpPerson(console);
+        Assert.Contains("Log in as admin", await preview.GetAsync(new Uri(address).PathAndQuery), StringComparison.Ordinal);
         await tab.GoAsync(address);
+        Assert.Empty(await tab.Page.Context.CookiesAsync());
+        await tab.CheckAsync("login-once");
+        await tab.SubmitAsync("Log in");
         await tab.SeeAsync("HSM operations a minute");
         var cookie = Assert.Single(await tab.Page.Context.CookiesAsync());
-        Assert.Equal((true, true, SameSiteAttribute.Strict), (cookie.HttpOnly, cookie.Secure, cookie.SameSite));
+        Assert.Equal((true, true, SameSiteAttribute.Lax), (cookie.HttpOnly, cookie.Secure, cookie.SameSite));
         await tab.CheckAsync("overview", alsoDark: true);
         await tab.Page.Keyboard.PressAsync("Tab");
         Assert.Equal("Skip to the content", await tab.TextAsync(":focus"));
+
+        await tab.GoAsync($"data:text/html,<a href='{console.Settings.PublicAddress}keys'>from another site</a>");
+        await tab.FollowAsync("from another site");
+        Assert.Equal("KMS keys", await tab.TextAsync("h1"));
 
         await using var second = await console.OpenAsync();
         await second.GoAsync(address);
@@ -79,11 +88,22 @@ public sealed class LoginTests(ServedConsole console)
     }
 
     [Fact]
+    public async Task Refused_login_names_the_user_in_the_activity()
+    {
+        console.AddUser("guessed");
+        using var stranger = new HttpPerson(console);
+        Assert.Equal(HttpStatusCode.BadRequest, (await stranger.PostAsync("login", "user=guessed&password=a&code=1")).Status);
+        using var admin = await HttpPerson.LogInAsync(console);
+        await admin.GetUntilAsync("activity/export?show=refused", events => events.Contains("user/guessed\",\"ConsoleLogin", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Form_keeps_its_text_while_the_user_logs_in_again_with_password_and_code()
     {
         console.AddUser("dora", "kms:*");
         await using var tab = await console.LogInAsync("dora");
         await tab.FollowAsync("dora");
+        await tab.CheckAsync("account", alsoDark: true);
         var bits = string.Concat(
             (await tab.TextAsync("form dd code")).Select(letter => $"{"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567".IndexOf(letter, StringComparison.Ordinal):b5}")
         );

@@ -19,8 +19,11 @@ public sealed class OversightTests(ServedConsole console)
         {
             File.WriteAllText(rules, $$"""{ "accounts": { "{{Account}}": { "non_extractable": true, "rotate_within_days": 1 } } }""");
             await tab.FollowAsync("Key rules");
-            Assert.Matches($@"^{imported}\s+non_extractable\s+Violated\s+its material was imported[^\n]*\s*$", await tab.TextAsync("tbody"));
+            Assert.Matches($@"^{imported}\s+Only in the HSMs\s+Violated\s+its material was imported[^\n]*\s*$", await tab.TextAsync("tbody"));
+            await tab.SeeAsync("Key material must be at most 1 day old.");
             await tab.CheckAsync("rules");
+            await tab.FollowAsync("Overview");
+            await tab.SeeAsync("The KMS keys have 1 violation of the key rules.");
             File.WriteAllText(rules, """{ "accounts": { "*": { "rotate": 1 } } }""");
             await tab.GoAsync("rules");
             await tab.SeeAsync("unknown name \"rotate\"");
@@ -47,5 +50,18 @@ public sealed class OversightTests(ServedConsole console)
         await tab.Page.ReloadAsync();
         File.Delete(prices);
         Assert.Matches(@"\d\.\d\d CHF", await tab.TextAsync());
+    }
+
+    [Fact]
+    public async Task Overview_tells_an_outage_from_a_missing_permission()
+    {
+        using var admin = await HttpPerson.LogInAsync(console);
+        var socket = new ConsoleFiles(console.Layout).Socket;
+        File.Move(socket, socket + ".away");
+        var page = await admin.GetAsync("./");
+        File.Move(socket + ".away", socket, overwrite: true);
+
+        Assert.Contains("ServiceUnavailable", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("permission", page, StringComparison.Ordinal);
     }
 }

@@ -36,7 +36,7 @@ public sealed class PeoplePageTests(ServedConsole console)
         await tab.FollowAsync("Activity");
         await tab.SubmitAsync("Verify the log of calls");
         await tab.SeeAsync("calls are unchanged");
-        await tab.FillAsync(("Key or other target", "ci+build@example"), ("From", "2020-01-01T05:30"));
+        await tab.FillAsync(("Target", "ci+build@example"), ("From", "2020-01-01T05:30"));
         await tab.SubmitAsync("Search");
         Assert.Contains("from=2020-01-01T00%3A00", tab.Page.Url, StringComparison.Ordinal);
         var events = (await tab.DownloadAsync("Export JSON"))

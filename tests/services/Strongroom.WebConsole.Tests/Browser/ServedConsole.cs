@@ -68,7 +68,7 @@ public class ServedConsole : IAsyncLifetime
         var tab = await OpenAsync();
         var id = Identities(record => record.Users.Single(one => one.Name == user).Id);
         await tab.GoAsync(new LoginAddresses(new ConsoleFiles(Layout), TimeProvider.System).Create(Settings, id).AbsoluteUri);
-        await tab.SeeAsync("Log out");
+        await tab.SubmitAsync("Log in");
         return tab;
     }
 

@@ -120,9 +120,9 @@ public sealed class Tab : IAsyncDisposable
             await Page.SetViewportSizeAsync(width, 900);
             if (folder is not null)
             {
-                var isWhole = await Page.Locator("dialog[open]").CountAsync() == 0;
-                await Page.EvaluateAsync("scrollTo(0, 0)");
-                await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}-{width}-{theme}.png"), FullPage = isWhole });
+                var height = await Page.EvaluateAsync<int>("scrollTo(0, 0), document.querySelector('dialog[open]') ? 900 : document.documentElement.scrollHeight");
+                await Page.SetViewportSizeAsync(width, Math.Min(height, 1700));
+                await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}-{width}-{theme}.png") });
             }
 
             Assert.Equal((name, width), (name, Math.Max(width, await Page.EvaluateAsync<int>("document.documentElement.scrollWidth"))));

@@ -1,8 +1,9 @@
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Strongroom.Xks;
+namespace Strongroom.Aws.Serving;
 
 /// <summary>
 /// The server's certificate. It is read again when its files have changed. Administrators replace the files one after the other, so the old
@@ -10,7 +11,7 @@ namespace Strongroom.Xks;
 /// </summary>
 /// <param name="certificate">PEM file of the certificate and the intermediate certificates</param>
 /// <param name="key">PEM file of its private key</param>
-internal sealed class ServedCertificate(string certificate, string key)
+public sealed class ServedCertificate(string certificate, string key)
 {
     private readonly Lock _reading = new();
 
@@ -35,6 +36,12 @@ internal sealed class ServedCertificate(string certificate, string key)
         }
     }
 
+    public void Secure(HttpsConnectionAdapterOptions https)
+    {
+        https.ServerCertificate = Current.TargetCertificate;
+        https.OnAuthenticate = (_, tls) => tls.ServerCertificateContext = Current;
+    }
+
     private Served? Read(((DateTime, long), (DateTime, long)) files)
     {
         try
@@ -43,14 +50,15 @@ internal sealed class ServedCertificate(string certificate, string key)
             chain.ImportFromPemFile(certificate);
             return new Served(SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(certificate, key), chain, offline: true), files);
         }
-        catch (Exception unfinished) when (_served is not null && unfinished is (IOException or UnauthorizedAccessException or CryptographicException))
+        catch (Exception unfinished) when (_served is not null && unfinished is (IOException or UnauthorizedAccessException or CryptographicException or ArgumentException))
         {
             return null;
         }
     }
 
+    // Kubernetes renews a certificate behind a link that does not change.
     private static (DateTime Written, long Length) StateOf(string path) =>
-        new FileInfo(path) is { Exists: true } file ? (file.LastWriteTimeUtc, file.Length) : default;
+        new FileInfo(path) is { Exists: true } named && (named.ResolveLinkTarget(returnFinalTarget: true) ?? named) is FileInfo { Exists: true } file ? (file.LastWriteTimeUtc, file.Length) : default;
 
     private sealed record Served(SslStreamCertificateContext Context, ((DateTime, long), (DateTime, long)) Files);
 }

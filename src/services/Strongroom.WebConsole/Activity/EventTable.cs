@@ -1,0 +1,60 @@
+namespace Strongroom.WebConsole.Activity;
+
+/// <summary>Events with one line each. A hidden row of full width below it has the details.</summary>
+internal static class EventTable
+{
+    private static readonly string[] Headings = ["Time", "User", "Operation", "Target", "Address", "Result"];
+
+    public static async Task<Html> OfAsync(Visit visit, TimelineEvent[] events)
+    {
+        var aliases = await AliasesAsync(visit, events);
+        return events.Length == 0
+            ? H($"""<p class="empty">No events match.</p>""")
+            : H($"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{events.Select(one => Rows(one, aliases))}</tbody></table>""");
+    }
+
+    private static string? RegionOfKey(string target) => target.Split(':') is ["arn", _, "kms", var region, _, ['k', 'e', 'y', '/', ..]] ? region : null;
+
+    // Returns the present alias by the key's ARN. The KMS logs these calls too, so one call for each region is tried first.
+    private static async Task<Dictionary<string, string>> AliasesAsync(Visit visit, TimelineEvent[] events)
+    {
+        Dictionary<string, string> aliases = [];
+        var own = events.Select(one => one.Target).Distinct().Where(target => target.Contains($":{visit.Session.Person.Account}:", StringComparison.Ordinal));
+        foreach (var keys in own.GroupBy(RegionOfKey).Where(keys => keys.Key is not null))
+        {
+            var first = await visit.TryAsync("kms", "ListAliases", new() { ["Limit"] = 100 }, keys.Key);
+            foreach (var arn in keys)
+            {
+                if ((Find(first, arn) ?? (first.Flag("Truncated") ? Find(await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = arn }, keys.Key), arn) : null)) is { } alias)
+                {
+                    aliases[arn] = alias.Text("AliasName").ShortName();
+                }
+            }
+        }
+
+        return aliases;
+
+        static JsonNode? Find(JsonNode? list, string arn) => Array.Find(list.Items("Aliases"), alias => alias.Text("TargetKeyId") == arn.ShortName());
+    }
+
+    private static Html Rows(TimelineEvent one, Dictionary<string, string> aliases)
+    {
+        var kind = one.IsOfCluster ? "cluster" : one.User.StartsWith("arn:", StringComparison.Ordinal) ? "IAM" : "";
+        var target = RegionOfKey(one.Target) is { } region
+            ? Link(To("key", ("id", one.Target), ("region", region)), aliases.GetValueOrDefault(one.Target) ?? one.Target.ShortName())
+            : one.Target;
+        var facts = Facts(("Request id", Id(one.Request)), ("User", Id(one.User)), ("Source", one.Source), ("Error", one.Logged.Text("errorMessage").OrNull() ?? one.Error));
+        return $"""
+            <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(kind)} {one.User.ShortName()}</td>
+            <td class="operation"><button type="button" class="expands" aria-expanded="false">{one.Action}</button></td>
+            <td class="target" title="{one.Target}">{target}</td><td class="address" title="{one.Address}">{one.Address}</td>
+            <td class="outcome" title="{one.Error}">{ResultOf(one.Error)}</td></tr>
+            <tr class="details" hidden><td colspan="{Headings.Length}">{facts}{Code(one.Logged.Indented())}</td></tr>
+            """;
+    }
+
+    private static Html ResultOf(string error) =>
+        error.Length == 0 ? Badge("OK")
+        : error == Aws.Delegation.ActOutcome.Unknown ? Badge("Unknown", "warn")
+        : Badge(error.StartsWith("AccessDenied", StringComparison.Ordinal) ? "Denied" : "Refused", "bad");
+}

@@ -1,0 +1,45 @@
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>The login by a one-time address. Fetching the address changes nothing, because chats and mail scanners fetch links. Its form logs in.</summary>
+internal static class AddressLogin
+{
+    public static Task<Reply> ShowAsync(Visit visit)
+    {
+        var person = PersonOf(visit, Addresses(visit).Find(visit["code"])) ?? throw Unusable(visit);
+        if (IsScript(visit))
+        {
+            Cookies.Session.Write(visit, $"{Secrets.New()}.{visit["code"]}");
+        }
+
+        var form = Form.Of("login/once", Form.Submit("Log in"), Field.Hidden("code", visit["code"]), Hint("This address works once."));
+        return Task.FromResult<Reply>(new Page("", $"Log in as {person.Name}", form));
+    }
+
+    public static async Task<Reply> UseAsync(Visit visit)
+    {
+        await LoginPages.BeginAsync(visit, PersonOf(visit, Addresses(visit).Use(visit["code"])) ?? throw Unusable(visit), BrowserSession.ByAddress);
+        return new Done("./");
+    }
+
+    /// <summary>
+    /// Scripts for earlier releases fetch the address, and send its cookie with their requests. So that cookie contains the code, and the first
+    /// request for a closed route uses it up. The address's page has no link to such a route.
+    /// </summary>
+    public static async Task ContinueScriptAsync(Visit visit)
+    {
+        if (IsScript(visit) && Cookies.Session.Read(visit.Site, visit.Http) is { } cookie && cookie.Split('.') is [_, var code]
+            && PersonOf(visit, Addresses(visit).Use(code)) is { } person)
+        {
+            visit.Session = await LoginPages.BeginAsync(visit, person, BrowserSession.ByAddress, cookie: cookie);
+        }
+    }
+
+    private static bool IsScript(Visit visit) => !visit.Http.Request.Headers.ContainsKey("Sec-Fetch-Site");
+
+    private static LoginAddresses Addresses(Visit visit) => new(visit.Site.Files, visit.Site.Time);
+
+    private static Person? PersonOf(Visit visit, string? id) => Array.Find(visit.Site.Identities.Read().Record.Users, user => user.Id == id) is { } found ? Person.Of(found) : null;
+
+    private static RefusedException Unusable(Visit visit) =>
+        LoginPages.Refuse(visit, BrowserSession.ByAddress, "This address was already used, or has expired. To get a new one, run: strongroom console");
+}

@@ -1,0 +1,61 @@
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>Reads a person's groups and name from the claims of an identity provider.</summary>
+internal static class Claims
+{
+    private const int MaxNameLength = 64;
+
+    /// <summary>Finds a claim by its name, or by a path such as realm_access.roles. Names can contain dots too.</summary>
+    public static JsonNode? Find(JsonNode? claims, string path) =>
+        claims is not JsonObject members
+            ? null
+            : members[path]
+                ?? members.Where(member => path.StartsWith(member.Key + ".", StringComparison.Ordinal))
+                    .Select(member => Find(member.Value, path[(member.Key.Length + 1)..]))
+                    .FirstOrDefault(found => found is not null);
+
+    public static string[] Values(JsonObject claims, string path) =>
+        Find(claims, path) switch
+        {
+            JsonValue one => [one.ToString()],
+            JsonArray many => [.. many.OfType<JsonValue>().Select(one => one.ToString())],
+            _ => [],
+        };
+
+    /// <summary>Adds the claims from UserInfo that the ID token lacks (OpenID Connect Core 5.3.2).</summary>
+    public static void Add(JsonObject claims, JsonObject userInfo)
+    {
+        if (userInfo.Text("sub") != claims.Text("sub"))
+        {
+            throw new RefusedException("The identity provider's UserInfo describes another person than its ID token.");
+        }
+
+        // An address and its verification must come from the same source.
+        if (userInfo.ContainsKey("email") && !(claims.ContainsKey("email") && claims.Flag("email_verified")))
+        {
+            claims.Remove("email");
+            claims.Remove("email_verified");
+        }
+
+        foreach (var (name, value) in userInfo.Where(claim => claim.Key != "email_verified" || userInfo.ContainsKey("email")))
+        {
+            claims.TryAdd(name, value?.DeepClone());
+        }
+    }
+
+    /// <summary>The name in the log of calls. People can often choose their claims, so by default only a verified e-mail address replaces the subject.</summary>
+    /// <param name="claim">The claim that the operator trusts for this. Null for the default.</param>
+    public static string NameOf(JsonObject claims, string? claim = null)
+    {
+        var name =
+            claim is null ? (claims.Flag("email_verified") ? claims.Text("email").OrNull() : null) ?? claims.Text("sub")
+            : Values(claims, claim) is [{ Length: > 0 } chosen] ? chosen
+            : throw new RefusedException($"The identity provider did not send your name in the claim '{claim}'. An operator must check --name-claim and --scopes.");
+        var plain = string.Concat(
+            name.Select(letter => char.IsAsciiLetterOrDigit(letter) || "_+=,.@-".Contains(letter, StringComparison.Ordinal) ? letter : '-')
+        );
+
+        // Two names must not become one.
+        return plain == name && name.Length <= MaxNameLength ? name : $"{plain[..Math.Min(plain.Length, MaxNameLength - 13)]}-{Secrets.Hash(name)[..12]}";
+    }
+}

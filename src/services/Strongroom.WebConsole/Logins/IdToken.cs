@@ -1,0 +1,49 @@
+using System.Text;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>Validates an ID token (OpenID Connect Core 3.1.3.7).</summary>
+internal static class IdToken
+{
+    /// <returns>The claims, which count only if there is no fault.</returns>
+    public static async Task<(JsonObject Claims, string? Fault)> ReadAsync(string token, OpenIdConnectConfiguration provider, ProviderSettings settings, string nonce, DateTimeOffset now)
+    {
+        SecurityKey[] shared = settings.ClientSecret is { Length: > 0 } secret ? [new SymmetricSecurityKey(Encoding.UTF8.GetBytes(secret))] : [];
+        var skew = TokenValidationParameters.DefaultClockSkew;
+        var rules = new TokenValidationParameters
+        {
+            ValidIssuer = settings.Issuer,
+            ValidAudience = settings.ClientId,
+            IssuerSigningKeys = [.. provider.SigningKeys, .. shared],
+            LifetimeValidator = (begins, ends, _, _) => ends > now.UtcDateTime - skew && !(begins > now.UtcDateTime + skew),
+
+            // The token came directly from the provider. If that publishes no keys, TLS replaces the check of the signature (step 6).
+            SignatureValidator = string.IsNullOrEmpty(provider.JwksUri) ? (text, _) => new JsonWebToken(text) : null,
+        };
+        var result = await new JsonWebTokenHandler().ValidateTokenAsync(token, rules);
+        if (result is not { IsValid: true, SecurityToken: JsonWebToken valid } || Provider.Parse(Base64UrlEncoder.Decode(valid.EncodedPayload)) is not { } claims)
+        {
+            return ([], Explain(result.Exception));
+        }
+
+        var fault =
+            (claims["azp"] is not null || valid.Audiences.Count() > 1) && claims.Text("azp") != settings.ClientId ? "another client requested it"
+            : claims.Text("nonce") != nonce ? "it belongs to another login"
+            : claims.Text("sub").Length == 0 ? "it names nobody"
+            : null;
+        return (claims, fault);
+    }
+
+    private static string Explain(Exception? failure) =>
+        failure switch
+        {
+            SecurityTokenInvalidIssuerException => "it has another issuer",
+            SecurityTokenInvalidAudienceException => "it is for another client",
+            SecurityTokenInvalidLifetimeException => "it has expired, or a clock is wrong",
+            SecurityTokenInvalidSignatureException => "it is not signed with one of the provider's RSA or ECDSA keys",
+            _ => "it is missing or malformed. The scopes must contain openid",
+        };
+}

@@ -1,0 +1,44 @@
+using System.Net;
+
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>Limits the password logins that one address can try for one name. So a stranger's failures don't lock the user out at other addresses.</summary>
+internal sealed class LoginAttempts(TimeProvider time)
+{
+    private const int MaxSources = 100_000;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, int> _attempts = [];
+    private long _since = time.GetTimestamp();
+
+    /// <summary>Counts an attempt, and returns whether it is allowed. All counts begin again every few minutes.</summary>
+    public bool TryCount(string name, string address)
+    {
+        var key = KeyOf(name, address);
+        lock (_lock)
+        {
+            if (time.GetElapsedTime(_since) >= TimeSpan.FromMinutes(PasswordLogins.PauseMinutes) || _attempts.Count >= MaxSources)
+            {
+                _attempts.Clear();
+                _since = time.GetTimestamp();
+            }
+
+            return (_attempts[key] = _attempts.GetValueOrDefault(key) + 1) <= PasswordLogins.MaxFailures;
+        }
+    }
+
+    public void Forget(string name, string address)
+    {
+        lock (_lock)
+        {
+            _attempts.Remove(KeyOf(name, address));
+        }
+    }
+
+    // One IPv6 client can use a whole /64.
+    private static string KeyOf(string name, string address)
+    {
+        var source = IPAddress.TryParse(address, out var ip) && !ip.IsIPv4MappedToIPv6 ? Convert.ToHexString([.. ip.GetAddressBytes().Take(8)]) : address;
+        return Secrets.Hash($"{source} {name.ToUpperInvariant()}");
+    }
+}

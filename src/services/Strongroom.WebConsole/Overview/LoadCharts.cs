@@ -1,0 +1,49 @@
+namespace Strongroom.WebConsole.Overview;
+
+/// <summary>Bar charts of the last hour in SVG, with one bar for each minute.</summary>
+internal static class LoadCharts
+{
+    private const int Bars = 60,
+        Height = 100,
+        Step = 10;
+
+    private static readonly (string Title, string Member)[] Charts =
+    [
+        ("API calls a minute", "Calls"),
+        ("Refused or failed calls a minute", "Refusals"),
+        ("API latency, p95 in ms", "Milliseconds"),
+        ("HSM operations a minute", "Operations"),
+    ];
+
+    /// <param name="minutes">The minutes that have ended, oldest first.</param>
+    public static Html Of(JsonNode[] minutes, DateTimeOffset now) =>
+        $"""<div class="charts">{Charts.Select(chart => Draw(chart.Title, chart.Member, [.. minutes.TakeLast(Bars)], now))}</div>""";
+
+    /// <summary>Returns a round end of the axis, whose half is a whole number too.</summary>
+    private static double TopOf(double highest)
+    {
+        var unit = Math.Pow(10, Math.Floor(Math.Log10(Math.Max(highest, 1))));
+        return ((double[])[2, 4, 6, 8, 10]).Select(factor => factor * unit).First(top => top >= highest);
+    }
+
+    private static Html Draw(string title, string member, JsonNode[] minutes, DateTimeOffset now)
+    {
+        var values = Array.ConvertAll(minutes, minute => Math.Round(minute.Number(member), 1));
+        var (top, end) = (TopOf(values.DefaultIfEmpty().Max()), minutes.LastOrDefault().Moment("Time") ?? now);
+        var summary = values is [.., var last] ? $"last {Count(last)}, highest {Count(values.Max())}" : "no whole minute yet";
+        var times = ((int[])[60, 40, 20, 0]).Select(ago => Time(minutes.ElementAtOrDefault(^(ago + 1)).Moment("Time") ?? end.AddMinutes(-ago), "clock"));
+        return $"""
+            <figure class="chart {member}"><figcaption><strong>{title}</strong>{Quiet(summary)}</figcaption>
+            <div class="scale">{Quiet(Count(top))}{Quiet(Count(top / 2))}{Quiet("0")}</div>
+            <svg viewBox="0 0 {Bars * Step} {Height}" preserveAspectRatio="none" role="img" aria-label="{title} in the last hour: {summary}">
+            <path d="M0 0H{Bars * Step}M0 {Height / 2}H{Bars * Step}"/>{values.Select(Bar)}</svg>
+            <div class="axis">{times}</div></figure>
+            """;
+
+        Html? Bar(double value, int index)
+        {
+            var (left, height) = (((Bars - values.Length + index) * Step) + 1, Math.Max(1, (int)Math.Round(Height * value / top)));
+            return When(value > 0, $"""<rect x="{left}" y="{Height - height}" width="{Step - 2}" height="{height}"><title>{Count(value)}</title></rect>""");
+        }
+    }
+}
