@@ -65,9 +65,9 @@ public sealed class CallerRights
     {
         var known = resource switch
         {
-            null => Known.Origin,
-            "*" => Known.Origin | Known.Arn,
-            _ => Known.Origin | Known.Arn | Known.Resource,
+            null => Known.Origin | Known.Session,
+            "*" => Known.Origin | Known.Session | Known.Arn,
+            _ => Known.All,
         };
         Require(action, resource ?? "*", Forecast(action, resource ?? "*", known));
     }

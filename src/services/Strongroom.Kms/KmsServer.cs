@@ -104,7 +104,9 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.AnswerAsync(call, cancel) : WaitAndAnswerAsync(call, cancel);
 
     public void Forecast(AwsCall call) =>
-        (_serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}")).Forecast.Check(call);
+        (
+            _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}")
+        ).Forecast.Check(call);
 
     /// <summary>Returns the regions in which an account has keys. Empty while the KMS does not serve.</summary>
     public IEnumerable<string> RegionsOf(string account) =>
@@ -251,7 +253,10 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                     new CallQuotas(known.Quotas, time),
                     new Recipients(known.AttestationAuthorities, time),
                     trail
-                ) { Forecast = new KmsForecast(state, access) },
+                )
+                {
+                    Forecast = new KmsForecast(state, access),
+                },
                 work,
                 new KmsHealth(records, state, fleet, connections, known.Trail)
             )

@@ -37,7 +37,12 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         var site = new Site(layout, settings, identities, endpoint.Region, time, _log);
         try
         {
-            await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), new Gate(site).AnswerAsync, loggers, certificate is null ? null : certificate.Secure);
+            await using var server = LazyWebServer.Start(
+                IPEndPoint.Parse(settings.Listen),
+                new Gate(site).AnswerAsync,
+                loggers,
+                certificate is null ? null : certificate.Secure
+            );
             await File.WriteAllTextAsync(_files.ServedFile, ConsoleFiles.MarkOf(settings), stop);
             _log.ConsoleServes(settings.PublicAddress);
             while (!HasChanged(mark))

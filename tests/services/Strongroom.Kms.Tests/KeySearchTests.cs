@@ -50,18 +50,23 @@ public sealed class KeySearchTests(KmsWorld world)
     [InlineData("Rotation", 5)]
     public async Task Order_uses_only_what_the_caller_may_read(string column, int number)
     {
-        var (region, lister) = ($"zs-west-{number}", world.AddUser($"sorter{number}", """{"Statement":{"Effect":"Allow","Action":"kms:ListKeys","Resource":"*"}}"""));
+        var (region, lister) = (
+            $"zs-west-{number}",
+            world.AddUser($"sorter{number}", """{"Statement":{"Effect":"Allow","Action":"kms:ListKeys","Resource":"*"}}""")
+        );
         var low = await CreateAsync(region, "");
         var input = column == "Type" ? new JsonObject { ["KeySpec"] = "HMAC_256", ["KeyUsage"] = "GENERATE_VERIFY_MAC" } : [];
         var high = (await CallAsync(region, "CreateKey", input))["KeyMetadata"]!["KeyId"]!.ToString();
-        await (column switch
-        {
-            "Name" => AliasAsync(region, "alias/z", low),
-            "State" => CallAsync(region, "DisableKey", new() { ["KeyId"] = low }),
-            "LastUsed" => CallAsync(region, "Encrypt", new() { ["KeyId"] = high, ["Plaintext"] = "aGk=" }),
-            "Rotation" => CallAsync(region, "EnableKeyRotation", new() { ["KeyId"] = high }),
-            _ => Task.CompletedTask,
-        });
+        await (
+            column switch
+            {
+                "Name" => AliasAsync(region, "alias/z", low),
+                "State" => CallAsync(region, "DisableKey", new() { ["KeyId"] = low }),
+                "LastUsed" => CallAsync(region, "Encrypt", new() { ["KeyId"] = high, ["Plaintext"] = "aGk=" }),
+                "Rotation" => CallAsync(region, "EnableKeyRotation", new() { ["KeyId"] = high }),
+                _ => Task.CompletedTask,
+            }
+        );
 
         var byId = new[] { low, high }.Order(StringComparer.Ordinal).ToArray();
         Assert.Equal((high, low), (await SecondAsync(world.Admin, false), await SecondAsync(world.Admin, true)));
@@ -69,7 +74,19 @@ public sealed class KeySearchTests(KmsWorld world)
 
         async Task<string> SecondAsync(Aws.Identities.AccessKey who, bool isDescending)
         {
-            var page = (await world.CallAsync(who, "ListKeyDetails", new() { ["SortBy"] = column, ["Descending"] = isDescending, ["Offset"] = 1 }, region)).Ok;
+            var page = (
+                await world.CallAsync(
+                    who,
+                    "ListKeyDetails",
+                    new()
+                    {
+                        ["SortBy"] = column,
+                        ["Descending"] = isDescending,
+                        ["Offset"] = 1,
+                    },
+                    region
+                )
+            ).Ok;
             Assert.Equal(2, (int)page["Count"]!);
             return Assert.Single(page["Keys"]!.AsArray())!["KeyId"]!.ToString();
         }

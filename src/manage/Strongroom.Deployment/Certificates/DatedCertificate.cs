@@ -34,7 +34,12 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
 
     /// <summary>Says in one short sentence what is wrong with it.</summary>
     public string Summarize(DateTimeOffset now) =>
-        $"The {Kind.Name} certificate of {Of} " + (Expires is not { } end ? "can't be read." : Begins > now ? "is not valid yet." : $"{(end < now ? "expired" : "expires")} on {Day(end)}.");
+        $"The {Kind.Name} certificate of {Of} "
+        + (
+            Expires is not { } end ? "can't be read."
+            : Begins > now ? "is not valid yet."
+            : $"{(end < now ? "expired" : "expires")} on {Day(end)}."
+        );
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 }

@@ -19,7 +19,10 @@ public static class BackupFindings
                         )
                     ),
                 ]
-                : status.Problems.Select(problem => new DoctorFinding(problem.Text, Remedy(new Layout(directory), status, problem.Kind), problem.IsFault) { Summary = Summary(status.Cluster, problem.Kind), Cluster = status.Cluster })
+                : status.Problems.Select(problem => new DoctorFinding(problem.Text, Remedy(new Layout(directory), status, problem.Kind), problem.IsFault)
+                {
+                    Summary = Summary(status.Cluster, problem.Kind),
+                })
         );
 
     /// <summary>Reports a warning for each problem.</summary>

@@ -81,13 +81,22 @@ public static class Doctor
                     $"{hsm.Hsm} is {hsm.State.ToText()}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}",
                     NextCommand.For(status.Directory, hsm) is { Length: > 0 } command ? command : "docs/operate/troubleshooting.md explains the message.",
                     IsFault: true
-                ) { Summary = $"{hsm.Hsm} {(hsm.State == HsmRunState.Sealed ? "waits to be unsealed" : "does not serve")}.", Cluster = hsm.Cluster };
+                )
+                {
+                    Summary = $"{hsm.Hsm} {(hsm.State == HsmRunState.Sealed ? "waits to be unsealed" : "does not serve")}.",
+                    NewCluster = hsm.State is HsmRunState.Blank or HsmRunState.Starting or HsmRunState.Uninitialized or HsmRunState.Initialized
+                        ? hsm.Cluster
+                        : null,
+                };
             if (hsm.NextAddress is { } next)
             {
                 yield return new DoctorFinding(
                     $"{hsm.Hsm} serves at {hsm.Address}, but its hsm.json names {next}",
                     OwnCommand.Of("hsm restart", "--dir", status.Directory, "--cluster", hsm.Cluster, "--hsm", hsm.Hsm)
-                ) { Summary = $"{hsm.Hsm} needs a restart to use its new address.", Cluster = hsm.Cluster };
+                )
+                {
+                    Summary = $"{hsm.Hsm} needs a restart to use its new address.",
+                };
             }
 
             foreach (var disk in HsmMetrics.FullDisks(hsm.Counters))
@@ -96,7 +105,10 @@ public static class Doctor
                     $"{hsm.Hsm}: the disk of its {disk} is full",
                     "Free some disk space. The HSM then continues by itself.",
                     IsFault: true
-                ) { Summary = $"A disk of {hsm.Hsm} is full.", Cluster = hsm.Cluster };
+                )
+                {
+                    Summary = $"A disk of {hsm.Hsm} is full.",
+                };
             }
         }
 
@@ -109,7 +121,10 @@ public static class Doctor
                     hsm.Cause == HsmDescription.Sealed
                         ? $"There, run: {OwnCommand.Elsewhere(status.Directory, "unseal")}"
                         : $"{hsm.Cause}. There, run: {OwnCommand.Elsewhere(status.Directory, "doctor")}"
-                ) { Summary = $"{hsm.Hsm} does not serve." };
+                )
+                {
+                    Summary = $"{hsm.Hsm} does not serve.",
+                };
         }
     }
 
@@ -125,7 +140,10 @@ public static class Doctor
                     member.IsOwn
                         ? OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", member.Name)
                         : "Start it, or replace it as docs/operate/etcd.md describes."
-                ) { Summary = $"The store's member {member.Name} does not serve." };
+                )
+                {
+                    Summary = $"The store's member {member.Name} does not serve.",
+                };
         }
     }
 
@@ -136,7 +154,10 @@ public static class Doctor
             yield return new DoctorFinding(
                 $"{hsm.Hsm} lacks the KMS's epoch keys, so it can't replace the other HSMs",
                 "Start and unseal an HSM that has them. If no such HSM is left, restore a backup."
-            ) { Summary = $"{hsm.Hsm} lacks the KMS's keys.", Cluster = hsm.Cluster };
+            )
+            {
+                Summary = $"{hsm.Hsm} lacks the KMS's keys.",
+            };
         }
     }
 
@@ -147,7 +168,10 @@ public static class Doctor
             yield return new DoctorFinding(
                 $"{hsm.Hsm} runs without its TPM, so its next start may need the recovery shares",
                 NextCommand.ToSealAgain(status.Directory, hsm)
-            ) { Summary = $"{hsm.Hsm} runs without its TPM.", Cluster = hsm.Cluster };
+            )
+            {
+                Summary = $"{hsm.Hsm} runs without its TPM.",
+            };
         }
 
         foreach (var hsm in status.Hsms.Where(hsm => hsm.Counters.ContainsKey(RootsOfTrust.UnfinishedChange)))
@@ -156,7 +180,10 @@ public static class Doctor
                 $"{hsm.Hsm} has not replaced the cluster key yet, so its earlier root of trust still opens new records",
                 "The HSM does that by itself when it can write to the store and all HSMs are upgraded.",
                 IsFault: true
-            ) { Summary = $"{hsm.Hsm} has not finished changing its root of trust.", Cluster = hsm.Cluster };
+            )
+            {
+                Summary = $"{hsm.Hsm} has not finished changing its root of trust.",
+            };
         }
 
         foreach (var hsm in status.WeakerRoots)
@@ -164,7 +191,10 @@ public static class Doctor
             yield return new DoctorFinding(
                 $"{hsm.Hsm} has its root of trust in a file, and other HSMs of {hsm.Cluster} have a stronger one: anyone who copies the directory of {hsm.Hsm} has the cluster's keys",
                 $"Replace it by an HSM with a passphrase:\n    {OwnCommand.Of("hsm add", "--dir", status.Directory, "--cluster", hsm.Cluster, "--root-of-trust", "passphrase", "--as", "admin")}\n    {OwnCommand.Of("hsm remove", "--dir", status.Directory, "--cluster", hsm.Cluster, "--hsm", hsm.Hsm)}"
-            ) { Summary = $"{hsm.Hsm} has a weaker root of trust than the other HSMs.", Cluster = hsm.Cluster };
+            )
+            {
+                Summary = $"{hsm.Hsm} has a weaker root of trust than the other HSMs.",
+            };
         }
     }
 
@@ -178,14 +208,20 @@ public static class Doctor
                     $"AWS's APIs are not served at {endpoint.Url}{(endpoint.Cause.Length > 0 ? $": {endpoint.Cause}" : "")}",
                     "strongroom logs says more.",
                     IsFault: true
-                ) { Summary = "The endpoint does not answer." };
+                )
+                {
+                    Summary = "The endpoint does not answer.",
+                };
         }
 
         if (status.Kms is { } kms)
         {
             yield return kms.IsServing
                 ? new DoctorFinding($"the KMS serves: {kms.Text}")
-                : new DoctorFinding($"the KMS does not serve: {kms.Text}", "docs/operate/troubleshooting.md explains the message.", IsFault: true) { Summary = "The KMS does not serve." };
+                : new DoctorFinding($"the KMS does not serve: {kms.Text}", "docs/operate/troubleshooting.md explains the message.", IsFault: true)
+                {
+                    Summary = "The KMS does not serve.",
+                };
         }
 
         foreach (var finding in LaggingKmsServers.Find(status))
@@ -197,7 +233,10 @@ public static class Doctor
         {
             yield return server.IsServing
                 ? new DoctorFinding($"served: {server.Text}")
-                : new DoctorFinding($"{server.Name}: not serving: {server.Text}", OwnCommand.Of("logs", "--dir", status.Directory), IsFault: true) { Summary = $"The server {server.Name} does not answer." };
+                : new DoctorFinding($"{server.Name}: not serving: {server.Text}", OwnCommand.Of("logs", "--dir", status.Directory), IsFault: true)
+                {
+                    Summary = $"The server {server.Name} does not answer.",
+                };
         }
     }
 
@@ -209,7 +248,10 @@ public static class Doctor
                 "no supervisor runs, which would start the HSMs again when they fail",
                 OwnService.StartCommand(status.Directory),
                 IsFault: true
-            ) { Summary = "No supervisor runs, so a failed HSM would stay down." };
+            )
+            {
+                Summary = "No supervisor runs, so a failed HSM would stay down.",
+            };
         }
     }
 }

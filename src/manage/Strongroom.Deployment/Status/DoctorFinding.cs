@@ -8,6 +8,6 @@ public readonly record struct DoctorFinding(string Text, string? Remedy = null, 
     /// <summary>One short sentence without causes, paths or commands, for the console's overview.</summary>
     public string? Summary { get; init; }
 
-    /// <summary>The id of the cluster that it concerns, if it concerns one.</summary>
-    public string? Cluster { get; init; }
+    /// <summary>The cluster's id, if this finding is normal during that cluster's set-up.</summary>
+    public string? NewCluster { get; init; }
 }

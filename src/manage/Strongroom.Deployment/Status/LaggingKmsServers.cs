@@ -20,10 +20,13 @@ public static class LaggingKmsServers
 
     public static IEnumerable<DoctorFinding> Find(DeploymentStatus status) =>
         from server in Enrolled(status)
- where server.IsLagging
-select new DoctorFinding(
+        where server.IsLagging
+        select new DoctorFinding(
             $"the KMS server {server.Name} has not confirmed a new epoch for {server.LagSeconds / 3600} h, so the HSMs can't destroy deleted KMS keys and old metadata keys",
             "Check `strongroom status` on its machine. If the server is lost, withdraw it:\n    "
                 + OwnCommand.Of("kms withdraw", "--dir", status.Directory, "--cluster", server.Cluster, "--name", server.Name)
-        ) { Summary = $"The KMS server {server.Name} delays the destruction of deleted keys." };
+        )
+        {
+            Summary = $"The KMS server {server.Name} delays the destruction of deleted keys.",
+        };
 }

@@ -60,7 +60,8 @@ internal static class ProviderCommand
             Authority,
             Roles,
             Claim,
-NameClaim, Scopes,
+            NameClaim,
+            Scopes,
             Remove
         );
 
@@ -89,8 +90,8 @@ NameClaim, Scopes,
         var account = record.Account(parsed.GetValue(IamCommand.Account));
         return new ProviderSettings(issuer, client, parsed.GetValue(Claim)!, parsed.GetValue(Scopes)!, [.. roles.Select(Map)])
         {
-NameClaim = parsed.GetValue(NameClaim),
-ClientSecret = parsed.GetValue(SecretFile) is { } file ? Encoding.UTF8.GetString(SecretInput.Read(file, "Client secret")) : null,
+            NameClaim = parsed.GetValue(NameClaim),
+            ClientSecret = parsed.GetValue(SecretFile) is { } file ? Encoding.UTF8.GetString(SecretInput.Read(file, "Client secret")) : null,
             Authorities = parsed.GetValue(Authority) is { } authority ? ReadAuthorities(authority) : null,
         };
 

@@ -90,8 +90,11 @@ internal static class KeyPolicyPreview
             ["LocksOut"] = !Allowed(call.Caller, proposed).Contains("PutKeyPolicy"),
         };
 
-        string[] Possible(Caller caller, ResourcePolicy policy) =>
-            Allowed(caller, policy.Widen(Known.Arn), policies: [Policy.Widen(known.PoliciesOf(caller), Known.Arn)]);
+        string[] Possible(Caller caller, ResourcePolicy policy)
+        {
+            var given = caller.RoleArn is null ? Known.Arn | Known.Session : Known.Arn;
+            return Allowed(caller, policy.Widen(given), policies: [Policy.Widen(known.PoliciesOf(caller), given)]);
+        }
 
         string[] Allowed(Caller caller, ResourcePolicy policy, Decision? own = null, Policy[]? policies = null)
         {

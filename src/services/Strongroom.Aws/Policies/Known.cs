@@ -1,6 +1,6 @@
 namespace Strongroom.Aws.Policies;
 
-/// <summary>What a forecast knows about a call, besides its caller. It never knows the call's other parameters.</summary>
+/// <summary>The facts of a call that a forecast knows, besides its caller. It never knows the call's other parameters.</summary>
 [Flags]
 public enum Known
 {
@@ -14,4 +14,9 @@ public enum Known
 
     /// <summary>The resource's tags and other properties.</summary>
     Resource = 4,
+
+    /// <summary>The caller's unique id, which for a role includes the session's name.</summary>
+    Session = 8,
+
+    All = Origin | Arn | Resource | Session,
 }

@@ -25,7 +25,8 @@ public sealed class Policy
     }
 
     /// <summary>Returns a policy that allows all that these policies could allow. Only for forecasts.</summary>
-    internal static Policy Widen(IEnumerable<Policy> policies, Known known) => new(UnknownValues.Widen(policies.SelectMany(policy => policy._statements), known));
+    internal static Policy Widen(IEnumerable<Policy> policies, Known known) =>
+        new(UnknownValues.Widen(policies.SelectMany(policy => policy._statements), known));
 
     /// <summary>Decides by all policies of a caller. A Deny always wins. Without an Allow, the call is refused.</summary>
     public static Decision Decide(IEnumerable<Policy> policies, PolicyRequest request)

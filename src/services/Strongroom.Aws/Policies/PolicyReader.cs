@@ -37,7 +37,10 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
         {
             // .NET counts from 0, and editors from 1.
             var place = malformed is JsonException { LineNumber: { } line } ? $"line {line + 1}: " : "";
-            throw new PolicyException($"It is not valid JSON: {place}{malformed.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal)}", malformed);
+            throw new PolicyException(
+                $"It is not valid JSON: {place}{malformed.Message.Split(" LineNumber:")[0].Replace(" Change the reader options.", "", StringComparison.Ordinal)}",
+                malformed
+            );
         }
     }
 

@@ -9,11 +9,13 @@ namespace Strongroom.Aws.Policies;
 internal static class UnknownValues
 {
     private static readonly FrozenSet<string> OfCaller = Names(
-        "aws:PrincipalAccount aws:PrincipalArn aws:PrincipalIsAWSService aws:PrincipalType aws:userid aws:username kms:CallerAccount "
+        "aws:PrincipalAccount aws:PrincipalArn aws:PrincipalIsAWSService aws:PrincipalType aws:username kms:CallerAccount "
             + "aws:MultiFactorAuthPresent aws:ViaAWSService kms:GrantIsForAWSResource aws:RequestedRegion aws:ResourceAccount"
     );
 
-    private static readonly FrozenSet<string> OfOrigin = Names("aws:CurrentTime aws:EpochTime aws:SecureTransport aws:SourceIp aws:TokenIssueTime aws:UserAgent");
+    private static readonly FrozenSet<string> OfOrigin = Names(
+        "aws:CurrentTime aws:EpochTime aws:SecureTransport aws:SourceIp aws:TokenIssueTime aws:UserAgent"
+    );
 
     private static readonly FrozenSet<string> OfKey = Names(
         "kms:KeySpec kms:CustomerMasterKeySpec kms:KeyUsage kms:CustomerMasterKeyUsage kms:KeyOrigin kms:MultiRegion kms:MultiRegionKeyType "
@@ -37,6 +39,7 @@ internal static class UnknownValues
 
     private static bool IsKnown(string key, Known known) =>
         OfCaller.Contains(key)
+        || (known.HasFlag(Known.Session) && key.Equals("aws:userid", StringComparison.OrdinalIgnoreCase))
         || ConditionKeys.IsAlwaysAbsent(key)
         || (known.HasFlag(Known.Origin) && OfOrigin.Contains(key))
         || (known.HasFlag(Known.Resource) && (OfKey.Contains(key) || key.StartsWith("aws:ResourceTag/", StringComparison.OrdinalIgnoreCase)));

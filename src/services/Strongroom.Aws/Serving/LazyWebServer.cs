@@ -1,8 +1,8 @@
-using Microsoft.AspNetCore.Server.Kestrel.Https;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 
 namespace Strongroom.Aws.Serving;
@@ -47,20 +47,19 @@ public sealed class LazyWebServer : IAsyncDisposable
     }
 
     // Null if it was stopped before anyone connected.
-    private static async Task<WebApplication?> ServeAsync(FirstConnection first, Action<HttpsConnectionAdapterOptions>? tls, RequestDelegate answer, ILoggerFactory loggers)
+    private static async Task<WebApplication?> ServeAsync(
+        FirstConnection first,
+        Action<HttpsConnectionAdapterOptions>? tls,
+        RequestDelegate answer,
+        ILoggerFactory loggers
+    )
     {
         if (await first.WaitAsync() is not { } socket)
         {
             return null;
         }
 
-        var application = WebServer.Create(
-            first.EndPoint,
-tls,
-            answer,
-            loggers,
-            socket
-        );
+        var application = WebServer.Create(first.EndPoint, tls, answer, loggers, socket);
         try
         {
             await application.StartAsync();

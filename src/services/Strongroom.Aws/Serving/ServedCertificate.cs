@@ -1,7 +1,7 @@
-using Microsoft.AspNetCore.Server.Kestrel.Https;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace Strongroom.Aws.Serving;
 
@@ -50,7 +50,8 @@ public sealed class ServedCertificate(string certificate, string key)
             chain.ImportFromPemFile(certificate);
             return new Served(SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(certificate, key), chain, offline: true), files);
         }
-        catch (Exception unfinished) when (_served is not null && unfinished is (IOException or UnauthorizedAccessException or CryptographicException or ArgumentException))
+        catch (Exception unfinished)
+            when (_served is not null && unfinished is (IOException or UnauthorizedAccessException or CryptographicException or ArgumentException))
         {
             return null;
         }
@@ -58,7 +59,9 @@ public sealed class ServedCertificate(string certificate, string key)
 
     // Kubernetes renews a certificate behind a link that does not change.
     private static (DateTime Written, long Length) StateOf(string path) =>
-        new FileInfo(path) is { Exists: true } named && (named.ResolveLinkTarget(returnFinalTarget: true) ?? named) is FileInfo { Exists: true } file ? (file.LastWriteTimeUtc, file.Length) : default;
+        new FileInfo(path) is { Exists: true } named && (named.ResolveLinkTarget(returnFinalTarget: true) ?? named) is FileInfo { Exists: true } file
+            ? (file.LastWriteTimeUtc, file.Length)
+            : default;
 
     private sealed record Served(SslStreamCertificateContext Context, ((DateTime, long), (DateTime, long)) Files);
 }

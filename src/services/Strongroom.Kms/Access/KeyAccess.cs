@@ -62,9 +62,12 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
     /// <summary>Whether <see cref="Authorise"/> would succeed. For lists, which are not logged as a call about each of their keys.</summary>
     public bool Allows(AwsCall call, string operation, KnownKey key) =>
-        (call.Rights.NeedsValues || key.Policy.NeedsValues
-            ? Refuse(call, operation, key, null, null)
-            : Combine(call, operation, key, null, Decide(call, OperationRule.Of(operation).Action, key))) is null;
+        (
+            call.Rights.NeedsValues || key.Policy.NeedsValues
+                ? Refuse(call, operation, key, null, null)
+                : Combine(call, operation, key, null, Decide(call, OperationRule.Of(operation).Action, key))
+        )
+            is null;
 
     /// <summary>Returns why every such call would be refused, whatever its unknown values are, or else null. This does not authorise a call.</summary>
     public string? Forecast(AwsCall call, string operation, KnownKey key, Known known)
@@ -76,7 +79,13 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             request = new PolicyRequest(request.Action, key.Arn, call.Rights.Context);
         }
 
-        return Combine(call, operation, key, null, (call.Rights.Forecast(request.Action, key.Arn, known), key.Policy.Widen(known).Decide(call.Caller, request)));
+        return Combine(
+            call,
+            operation,
+            key,
+            null,
+            (call.Rights.Forecast(request.Action, key.Arn, known), key.Policy.Widen(known).Decide(call.Caller, request))
+        );
     }
 
     private string? Refuse(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)

@@ -16,7 +16,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
 
     public bool SeesAliases { get; } = call.Rights.Decide("kms:ListAliases", "*") == Decision.Allowed;
 
-    public bool OnlyUsable { get; } = (bool?)call.Input["OnlyUsable"] == true;
+    public bool OnlyUsable { get; } = (bool?)call.Input[nameof(OnlyUsable)] == true;
 
     public bool Matches(KeyDetailsFilter search, KnownKey key) =>
         (!call.Input.ContainsKey("KeyState") || (search.HasState(key.Record) && May("DescribeKey", key)))
@@ -75,7 +75,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
     private IEnumerable<string> UsesOf(KnownKey key) =>
         UsesByUsage[key.Record.Usage]
             .Where(operation => operation != "GenerateDataKey" || key.Record.Spec == KeyKinds.Symmetric)
-            .Where(operation => access.Forecast(call, operation, key, Known.Arn | Known.Resource) is null);
+            .Where(operation => access.Forecast(call, operation, key, Known.All & ~Known.Origin) is null);
 
     private bool May(string operation, KnownKey key) => access.Allows(call, operation, key);
 }

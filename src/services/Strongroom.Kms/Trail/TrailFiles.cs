@@ -62,8 +62,8 @@ public static class TrailFiles
     /// <returns>The number of events that the chain confirms, and the place where it breaks; null if it does not break.</returns>
     public static (long Events, string? Break) Verify(string folder) => Verify(folder, null);
 
-    /// <param name="confirmed">Gets the file and the chain's value of each line, including the lines that only continue the chain.</param>
-    public static (long Events, string? Break) Verify(string folder, Action<string, string>? confirmed)
+    /// <param name="confirmed">Gets the chain's value of each line, including the lines that only continue the chain.</param>
+    public static (long Events, string? Break) Verify(string folder, Action<string>? confirmed)
     {
         var (chain, events, isFirst) = (new TrailChain(), 0L, true);
         foreach (var file in In(folder))
@@ -99,7 +99,7 @@ public static class TrailFiles
                     events++;
                 }
 
-confirmed?.Invoke(file, chain.Last);
+                confirmed?.Invoke(chain.Last);
             }
         }
 

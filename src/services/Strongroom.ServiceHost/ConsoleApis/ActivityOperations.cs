@@ -30,7 +30,9 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
         // Most lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
         string[] needed =
         [
-            .. new[] { user.Split(':')[^1], key, action, account, request }.Where(text => text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/' or ':')),
+            .. new[] { user.Split(':')[^1], key, action, account, request }.Where(text =>
+                text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/' or ':')
+            ),
             show == "changes" ? "\"readOnly\":false"
             : show == "refused" ? "\"errorCode\""
             : "",
@@ -39,11 +41,7 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
             TrailFiles.ReadNewest(folder, limit, Takes, day => day >= DayOf(from).AddDays(from == DateTimeOffset.MinValue ? 0 : -1) && day <= DayOf(until))
         );
         return Task.FromResult(
-            new JsonObject
-            {
-                ["Events"] = Members.Array(events.Select(line => JsonNode.Parse(line)!)),
-                ["Verification"] = _verification.Last,
-            }
+            new JsonObject { ["Events"] = Members.Array(events.Select(line => JsonNode.Parse(line)!)), ["Verification"] = _verification.Last }
         );
 
         string Wanted(string name) => call.Input.OptionalText(name) ?? "";
@@ -64,7 +62,7 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
                 && at < until
                 && ($"{logged["recipientAccountId"]}" == account || resources.Any(arn => arn.Split(':').ElementAtOrDefault(4) == account))
                 && IsUser($"{logged["userIdentity"]?["arn"]}", user)
-&& Has(logged["requestID"], request)
+                && Has(logged["requestID"], request)
                 && Has(logged["eventName"], action)
                 && (Has(logged["requestParameters"], key) || resources.Any(arn => arn.Contains(key, StringComparison.OrdinalIgnoreCase)))
                 && show switch
@@ -81,7 +79,9 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
 
     // The ARN of bob must not find bobby.
     private static bool IsUser(string arn, string wanted) =>
-        wanted.StartsWith("arn:", StringComparison.Ordinal) ? Partitions.Stored(arn) == Partitions.Stored(wanted) : arn.Contains(wanted, StringComparison.OrdinalIgnoreCase);
+        wanted.StartsWith("arn:", StringComparison.Ordinal)
+            ? Partitions.Stored(arn) == Partitions.Stored(wanted)
+            : arn.Contains(wanted, StringComparison.OrdinalIgnoreCase);
 
     private static DateOnly DayOf(DateTimeOffset moment) => DateOnly.FromDateTime(moment.UtcDateTime);
 

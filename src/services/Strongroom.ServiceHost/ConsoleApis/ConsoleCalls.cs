@@ -1,4 +1,3 @@
-using Strongroom.Kms;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
@@ -7,6 +6,7 @@ using Strongroom.Aws.Iam;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Kms;
 using Strongroom.Kms.Trail;
 using Strongroom.WebConsole;
 using Strongroom.WebConsole.Logins;
@@ -130,10 +130,16 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
                 return new DelegatedAnswer(null, "ServiceUnavailable", "The endpoint does not serve. Try again, or run: strongroom status");
             }
 
-            if (call.Kind is DelegatedKind.Check or DelegatedKind.Forecast || (call.Kind == DelegatedKind.Call && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation))))
+            if (
+                call.Kind is DelegatedKind.Check or DelegatedKind.Forecast
+                || (call.Kind == DelegatedKind.Call && (call.Api == "kms" || DelegatedCall.IsReading(call.Operation)))
+            )
             {
                 // The KMS logs no call that is cancelled, so only the other APIs' searches end when the browser leaves.
-                return await DelegatedCalls.RunAsync(call, api, (caller, known), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel);
+                var answer = await DelegatedCalls.RunAsync(call, api, (caller, known), time.GetUtcNow(), call.Api == "kms" ? CancellationToken.None : cancel);
+
+                // People search the activity for the ids that they see, so an id that is not logged is not shown.
+                return call.Api == "kms" ? answer : answer with { Request = "" };
             }
 
             return await RunLoggedAsync(call, api, (caller, known), trail, letAct);

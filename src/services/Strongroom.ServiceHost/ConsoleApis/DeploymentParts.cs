@@ -20,7 +20,10 @@ internal static class DeploymentParts
                 Part(
                     "backups",
                     backups.Region,
-                    backups.IsFailing ? "Failed" : backups.Last is null ? "No backup" : backups.Problems.Length > 0 ? "Warning" : "Backed up",
+                    backups.IsFailing ? "Failed"
+                        : backups.Last is null ? "No backup"
+                        : backups.Problems.Length > 0 ? "Warning"
+                        : "Backed up",
                     backups.Store ?? "on this machine",
                     backups.Cluster
                 )
@@ -59,14 +62,29 @@ internal static class DeploymentParts
     {
         var members = hsms.SelectMany(hsm => HsmMetrics.StoreMembers(hsm.Counters)).GroupBy(member => member.Address).ToArray();
         var answering = members.Count(member => member.Any(seen => seen.IsUp));
-        var state =
-            !hsms.Any(hsm => hsm.IsServing) ? hsms.Any(hsm => hsm.State == HsmRunState.Active) ? "Down" : "Unknown"
-            : answering < members.Length || hsms.Any(hsm => HsmMetrics.FullDisks(hsm.Counters).Contains("store")) ? "Degraded"
-            : "Healthy";
-        var kind = members.Length > 0 ? $"etcd, {answering} of {members.Length} members answer" : state == "Unknown" ? "" : "SQLite";
+        var state = !hsms.Any(hsm => hsm.IsServing)
+            ? hsms.Any(hsm => hsm.State == HsmRunState.Active)
+                ? "Down"
+                : "Unknown"
+            : answering < members.Length || hsms.Any(hsm => HsmMetrics.FullDisks(hsm.Counters).Contains("store"))
+                ? "Degraded"
+                : "Healthy";
+        var kind =
+            members.Length > 0 ? $"etcd, {answering} of {members.Length} members answer"
+            : state == "Unknown" ? ""
+            : "SQLite";
         return Part("store", "Store", state, kind, hsms.Key);
     }
 
     private static JsonObject Part(string kind, string name, string state, string detail, string? cluster = null) =>
-        Members.Compact(new JsonObject { ["Kind"] = kind, ["Name"] = name, ["State"] = state, ["Detail"] = detail, ["Cluster"] = cluster });
+        Members.Compact(
+            new JsonObject
+            {
+                ["Kind"] = kind,
+                ["Name"] = name,
+                ["State"] = state,
+                ["Detail"] = detail,
+                ["Cluster"] = cluster,
+            }
+        );
 }

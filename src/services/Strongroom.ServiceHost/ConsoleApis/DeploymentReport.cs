@@ -19,7 +19,9 @@ internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProv
             .Check(status)
             .Where(finding => finding.Remedy is not null)
             .Concat(await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).FindingsAsync(status.Hsms, now, cancel))
-            .Concat(ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text) { Summary = "Deletions will happen later than their dates say." }] : []);
+            .Concat(
+                ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text) { Summary = "Deletions will happen later than their dates say." }] : []
+            );
         return new JsonObject
         {
             ["Findings"] = Members.Array(
@@ -27,8 +29,8 @@ internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProv
                 {
                     ["Text"] = one.Text,
                     ["Summary"] = one.Summary ?? one.Text,
-["Cluster"] = one.Cluster,
-["Remedy"] = one.Remedy,
+                    ["NewCluster"] = one.NewCluster,
+                    ["Remedy"] = one.Remedy,
                     ["IsFault"] = one.IsFault,
                 })
             ),

@@ -1,9 +1,9 @@
-using Strongroom.Metrics;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Status;
 using Strongroom.Files;
+using Strongroom.Metrics;
 
 namespace Strongroom.ServiceHost.ConsoleApis;
 

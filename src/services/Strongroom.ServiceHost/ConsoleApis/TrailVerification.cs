@@ -37,35 +37,40 @@ internal sealed class TrailVerification(string file)
                 return last;
             }
 
-            var (kms, own) = (Check(kmsFolder, last?["KmsEnd"], isPruned: true), Check(consoleFolder, last?["ConsoleEnd"], isPruned: false));
+            var (kms, own) = (Check(kmsFolder, last?["KmsChain"], isPruned: true), Check(consoleFolder, last?["ConsoleChain"], isPruned: false));
             var result = new JsonObject
             {
                 ["Time"] = Members.Seconds(now),
                 ["Events"] = kms.Events + own.Events,
                 ["Break"] = kms.Break ?? own.Break,
                 ["LacksOldest"] = !kms.HasStart || !own.HasStart,
-                ["KmsEnd"] = kms.End,
-                ["ConsoleEnd"] = own.End,
+                ["KmsChain"] = kms.Mark,
+                ["ConsoleChain"] = own.Mark,
             };
             PrivateFile.Write(file, result.ToJsonString());
             return result;
         }
     }
 
-    // An end has the form "PART VALUE". The KMS deletes its oldest parts when its log is full, and with them perhaps the earlier end.
-    private (long Events, string? Break, bool HasStart, string? End) Check(string folder, JsonNode? earlier, bool isPruned)
+    // The mark has the first and the last value of the chain. The KMS deletes its oldest parts when its log is full, so its first value can change.
+    private (long Events, string? Break, bool HasStart, string? Mark) Check(string folder, JsonNode? mark, bool isPruned)
     {
-        var (wanted, isFound) = ($"{earlier}".Split(' '), earlier is null);
-        (string Part, string Value)? first = null, end = null;
-        var (events, broken) = TrailFiles.Verify(folder, (part, value) => (first, end, isFound) = (first ?? (part, value), (part, value), isFound || value == wanted[^1]));
-        var hasStart = first?.Value.Trim('0') is null or "";
-        if (!isFound && !(isPruned && !hasStart && string.CompareOrdinal(NameOf(first!.Value.Part), wanted[0]) > 0))
+        var (wanted, isFound) = ($"{mark}".Split(' '), false);
+        string? first = null,
+            end = null;
+        try
         {
-            broken ??= $"{folder} no longer has the calls that were verified before. Put its files back. To accept the loss, delete {file}";
+            var (events, broken) = TrailFiles.Verify(folder, value => (first, end, isFound) = (first ?? value, value, isFound || value == wanted[^1]));
+            if (mark is not null && (!isFound || (!isPruned && first != wanted[0])))
+            {
+                broken ??= $"{folder} no longer has the calls that were verified before. Put its files back. To accept the loss, delete {file}";
+            }
+
+            return (events, broken, first?.Trim('0') is null or "", broken is null && end is not null ? $"{first} {end}" : mark?.ToString());
         }
-
-        return (events, broken, hasStart, broken is null && end is { } last ? $"{NameOf(last.Part)} {last.Value}" : earlier?.ToString());
-
-        static string NameOf(string part) => Path.GetFileName(part).Split(".jsonl")[0];
+        catch (Exception unreadable) when (unreadable is InvalidDataException or FormatException or IOException or UnauthorizedAccessException)
+        {
+            return (0, $"A file in {folder} can't be read: {unreadable.Message.TrimEnd('.')}", true, mark?.ToString());
+        }
     }
 }

@@ -9,11 +9,18 @@ internal static class ActivityPage
     private const string Section = "Activity";
     private const int PageSize = 50,
         MaxNewerPages = 100,
-MaxExported = 10_000;
+        MaxExported = 10_000;
 
     private static readonly string[] Filters = ["user", "key", "operation", "request", "show", "hours", "from", "until"];
 
-    private static readonly (string Name, string Hours)[] Presets = [("Any time", ""), ("Last hour", "1"), ("Last 24 hours", "24"), ("Last 7 days", "168"), ("Last 30 days", "720")];
+    private static readonly (string Name, string Hours)[] Presets =
+    [
+        ("Any time", ""),
+        ("Last hour", "1"),
+        ("Last 24 hours", "24"),
+        ("Last 7 days", "168"),
+        ("Last 30 days", "720"),
+    ];
 
     private static readonly (string, string)[] Selections =
     [
@@ -32,8 +39,8 @@ MaxExported = 10_000;
             Field.Optional("User", "user", visit["user"]),
             Field.Optional("Target or alias/NAME", "key", visit["key"]),
             Field.Optional("Operation", "operation", visit["operation"]),
-Field.Optional("Request id", "request", visit["request"]),
-Field.Hidden("hours", visit["hours"]),
+            Field.Optional("Request id", "request", visit["request"]),
+            Field.Hidden("hours", visit["hours"]),
             Field.Choice("Show", "show", Selections, visit["show"]),
             Field.Moment("From", "from", visit["from"]),
             Field.Moment("Until", "until", visit["until"])
@@ -94,7 +101,17 @@ Field.Hidden("hours", visit["hours"]),
                 Csv.Of(
                     ["time", "source", "user", "operation", "target", "error", "address", "request id"],
                     events.Select(one =>
-                        new[] { one.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture), one.Source, one.User, one.Action, one.Target, one.Error, one.Address, one.Request }
+                        new[]
+                        {
+                            one.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
+                            one.Source,
+                            one.User,
+                            one.Action,
+                            one.Target,
+                            one.Error,
+                            one.Address,
+                            one.Request,
+                        }
                     )
                 )
             );
@@ -109,9 +126,22 @@ Field.Hidden("hours", visit["hours"]),
     // The log names keys by their ids, so an alias is looked up first.
     private static async Task<Timeline> OpenAsync(Visit visit)
     {
-        var alias = visit["key"].StartsWith("alias/", StringComparison.Ordinal) ? visit["key"] : visit["key"].Contains('/', StringComparison.Ordinal) ? "alias/" + visit["key"] : null;
+        var alias =
+            visit["key"].StartsWith("alias/", StringComparison.Ordinal) ? visit["key"]
+            : visit["key"].Contains('/', StringComparison.Ordinal) ? "alias/" + visit["key"]
+            : null;
         var named = alias is null ? null : await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = alias });
-        return new Timeline(visit, named?["KeyMetadata"].Text("KeyId") ?? visit["key"], visit.IsSet("request") ? "all" : visit["show"].OrNull() ?? "uses");
+        var timeline = new Timeline(
+            visit,
+            named?["KeyMetadata"].Text("KeyId") ?? visit["key"],
+            visit.IsSet("request") ? "all" : visit["show"].OrNull() ?? "uses"
+        );
+        if (alias == visit["key"] && named is null)
+        {
+            timeline.Gaps.Add(new RefusedException($"The key of {alias} can't be looked up, so calls that used its id are missing. Search for the key's id."));
+        }
+
+        return timeline;
     }
 
     private static string Address(Visit visit, string path, params (string Name, string? Value)[] changed) =>
@@ -127,7 +157,8 @@ Field.Hidden("hours", visit["hours"]),
         );
         return $"""<div class="actions pager">{Quiet(Count(count, "event") + " on this page")}{links}</div>""";
 
-        Html Button(string text, string? before, IEnumerable<string> pages) => LinkButton(Address(visit, "activity", ("before", before), ("newer", string.Join(',', pages))), text);
+        Html Button(string text, string? before, IEnumerable<string> pages) =>
+            LinkButton(Address(visit, "activity", ("before", before), ("newer", string.Join(',', pages))), text);
     }
 
     private static Html Verification(JsonNode? last)
@@ -135,7 +166,11 @@ Field.Hidden("hours", visit["hours"]),
         var (time, count) = (Time(last.Moment("Time")), Count(last.Number("Events")));
         return last is null ? Notice("quiet", "The log of calls has not been verified in the console yet.")
             : last["Break"] is not null ? Notice("bad", $"<p>The verification {When(time is not null, $"on {time} ")}failed. {last.Text("Break")}.</p>")
-            : last.Flag("LacksOldest") ? Notice("warn", $"<p>Verified on {time}: the newest {count} calls are intact. Older calls were deleted. Only the KMS does that by itself, when its log is full.</p>")
+            : last.Flag("LacksOldest")
+                ? Notice(
+                    "warn",
+                    $"<p>Verified on {time}: the newest {count} calls are intact. Older calls were deleted. If the KMS did that because its log was full, DIR/servers.log says so.</p>"
+                )
             : Notice("good", $"<p>Verified on {time}: all {count} calls are unchanged.</p>");
     }
 }

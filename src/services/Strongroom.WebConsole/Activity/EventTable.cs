@@ -10,7 +10,9 @@ internal static class EventTable
         var aliases = await AliasesAsync(visit, events);
         return events.Length == 0
             ? H($"""<p class="empty">No events match.</p>""")
-            : H($"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{events.Select(one => Rows(one, aliases))}</tbody></table>""");
+            : H(
+                $"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{events.Select(one => Rows(one, aliases))}</tbody></table>"""
+            );
     }
 
     private static string? RegionOfKey(string target) => target.Split(':') is ["arn", _, "kms", var region, _, ['k', 'e', 'y', '/', ..]] ? region : null;
@@ -25,7 +27,13 @@ internal static class EventTable
             var first = await visit.TryAsync("kms", "ListAliases", new() { ["Limit"] = 100 }, keys.Key);
             foreach (var arn in keys)
             {
-                if ((Find(first, arn) ?? (first.Flag("Truncated") ? Find(await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = arn }, keys.Key), arn) : null)) is { } alias)
+                if (
+                    (
+                        Find(first, arn)
+                        ?? (first.Flag("Truncated") ? Find(await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = arn }, keys.Key), arn) : null)
+                    ) is
+                    { } alias
+                )
                 {
                     aliases[arn] = alias.Text("AliasName").ShortName();
                 }
@@ -39,11 +47,19 @@ internal static class EventTable
 
     private static Html Rows(TimelineEvent one, Dictionary<string, string> aliases)
     {
-        var kind = one.IsOfCluster ? "cluster" : one.User.StartsWith("arn:", StringComparison.Ordinal) ? "IAM" : "";
+        var kind =
+            one.IsOfCluster ? "cluster"
+            : one.User.StartsWith("arn:", StringComparison.Ordinal) ? "IAM"
+            : "";
         var target = RegionOfKey(one.Target) is { } region
             ? Link(To("key", ("id", one.Target), ("region", region)), aliases.GetValueOrDefault(one.Target) ?? one.Target.ShortName())
             : one.Target;
-        var facts = Facts(("Request id", Id(one.Request)), ("User", Id(one.User)), ("Source", one.Source), ("Error", one.Logged.Text("errorMessage").OrNull() ?? one.Error));
+        var facts = Facts(
+            ("Request id", Id(one.Request)),
+            ("User", Id(one.User)),
+            ("Source", one.Source),
+            ("Error", one.Logged.Text("errorMessage").OrNull() ?? one.Error)
+        );
         return $"""
             <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(kind)} {one.User.ShortName()}</td>
             <td class="operation"><button type="button" class="expands" aria-expanded="false">{one.Action}</button></td>

@@ -15,7 +15,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
     // Logs are only nearly in the order of time, and a page must not end between events of the same millisecond. So more events are read than shown.
     private const int Extra = 200;
 
-private const int MaxHours = 100_000;
+    private const int MaxHours = 100_000;
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
 
@@ -36,7 +36,8 @@ private const int MaxHours = 100_000;
         AuditOperation.UseKeyToken,
     ];
 
-    private readonly DateTimeOffset? _from = Moment(visit["from"]) ?? (visit.IsSet("hours") ? visit.Site.Time.GetUtcNow().AddHours(-Math.Min(visit.Number("hours"), MaxHours)) : null),
+    private readonly DateTimeOffset? _from =
+            Moment(visit["from"]) ?? (visit.IsSet("hours") ? visit.Site.Time.GetUtcNow().AddHours(-Math.Min(visit.Number("hours"), MaxHours)) : null),
         _until = Moment(visit["before"]) ?? Moment(visit["until"]);
 
     /// <summary>Why events may be missing.</summary>
@@ -96,7 +97,7 @@ private const int MaxHours = 100_000;
                 ["Key"] = key.OrNull(),
                 ["Action"] = visit["operation"].OrNull(),
                 ["Request"] = visit["request"].OrNull(),
-["Show"] = show,
+                ["Show"] = show,
                 ["From"] = _from?.ToString("O"),
                 ["Until"] = _until?.ToString("O"),
             }
@@ -124,7 +125,12 @@ private const int MaxHours = 100_000;
 
         bool Takes(AuditEntry entry) =>
             filter.Takes(entry)
-            && (handle is not null || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, hsm.Hsm], target => target.Contains(key, StringComparison.OrdinalIgnoreCase)))
+            && (
+                handle is not null
+                || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, hsm.Hsm], target =>
+                    target.Contains(key, StringComparison.OrdinalIgnoreCase)
+                )
+            )
             && operations.Contains(entry.Event.Operation)
             && entry.Subject.User.Contains(visit["user"], StringComparison.OrdinalIgnoreCase)
             && (show is not ("changes" or "uses") || !Routine.Contains(entry.Event.Operation))

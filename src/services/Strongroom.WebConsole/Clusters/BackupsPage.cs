@@ -51,7 +51,6 @@ internal static class BackupsPage
                     $"Create a cluster from {id}",
                     To("clusters/new", ("backup", id)),
                     Hint("The new cluster has the id of the backup's cluster, so that one must be deleted first."),
-                    
                     Field.Number("Availability zones", "zones", 3, 1, 6)
                 )
                 : null;

@@ -15,7 +15,7 @@ internal static class ClusterChanges
             {
                 ["HsmType"] = "hsm2m.medium",
                 ["TagList"] = visit.IsSet("name") ? NameTag(visit) : null,
-["Mode"] = visit["mode"].OrNull(),
+                ["Mode"] = visit["mode"].OrNull(),
                 ["SourceBackupId"] = visit["backup"].OrNull(),
                 ["SubnetIds"] = Enumerable.Range(0, zones).Select(zone => $"subnet-0000000{(char)('a' + zone)}").ToJson(),
                 ["BackupRetentionPolicy"] = visit.IsSet("days") ? Retention(visit) : null,

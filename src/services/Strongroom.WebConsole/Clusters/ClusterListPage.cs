@@ -14,7 +14,7 @@ internal static class ClusterListPage
             "Create cluster",
             "Create a cluster",
             "clusters/new",
-Field.Optional("Name", "name"),
+            Field.Optional("Name", "name"),
             Field.Choice(
                 "Mode",
                 "mode",
@@ -56,5 +56,7 @@ Field.Optional("Name", "name"),
         );
 
     private static Html Zone(JsonNode hsm) =>
-        hsm.Text("State") == "ACTIVE" ? Badge(hsm.Text("AvailabilityZone"), "quiet") : Badge($"{hsm.Text("AvailabilityZone")}: {Words(hsm.Text("State"))}", "warn");
+        hsm.Text("State") == "ACTIVE"
+            ? Badge(hsm.Text("AvailabilityZone"), "quiet")
+            : Badge($"{hsm.Text("AvailabilityZone")}: {Words(hsm.Text("State"))}", "warn");
 }

@@ -149,12 +149,15 @@ internal static class ClusterPage
             hsm.Text("AvailabilityZone"),
             Id(hsm.Text("EniIp") + hsm.Text("EniIpV6")),
             version,
-            load?["Sessions"] is null
-                ? null
-                : Below(Count(load.Number("Sessions"), "session"), Count(load.Number("Operations"), "operation")),
-            Form.Danger("Remove", $"Remove {id}?", cluster.Change("change", "DeleteHsm", id), Hint(effect),
-Hint("Activity will no longer show this HSM's events. Its audit log stays on its machine, in DIR/audit-of-lost-hsms. To export it first, run:"),
-Code("cloudhsm-cli audit export --path audit-logs")),
+            load?["Sessions"] is null ? null : Below(Count(load.Number("Sessions"), "session"), Count(load.Number("Operations"), "operation")),
+            Form.Danger(
+                "Remove",
+                $"Remove {id}?",
+                cluster.Change("change", "DeleteHsm", id),
+                Hint(effect),
+                Hint("Activity will no longer show this HSM's events. Its audit log stays on its machine, in DIR/audit-of-lost-hsms. To export it first, run:"),
+                Code("cloudhsm-cli audit export --path audit-logs")
+            ),
         ];
     }
 

@@ -64,11 +64,11 @@ internal static class KeyChanges
         new()
         {
             ["GranteePrincipal"] = (visit["principal"], visit["grantee"]) switch
-{
-("", { Length: > 0 } typed) => typed,
-({ Length: > 0 } chosen, "") => chosen,
-_ => throw new RefusedException("Either choose a grantee, or type its ARN."),
-},
+            {
+                ("", { Length: > 0 } typed) => typed,
+                ({ Length: > 0 } chosen, "") => chosen,
+                _ => throw new RefusedException("Either choose a grantee, or type its ARN."),
+            },
             ["Operations"] = visit.All("operation").ToJson(),
             ["Name"] = visit["name"].OrNull(),
             ["Constraints"] = KeyTrialTab.ContextOf(visit) is { } context ? new JsonObject { ["EncryptionContextSubset"] = context } : null,

@@ -60,7 +60,12 @@ internal static class KeyDetailsTab
         );
         var rotates = details.Text("KeySpec") == KmsKeyKind.Symmetric && details.Text("Origin") is "AWS_KMS" or "EXTERNAL";
         return Join(
-            Card("Configuration", facts, When(KmsKeyKind.HasPublicKey(details.Text("KeySpec")), Form.Download("Download public key", To("key/public", key.Name))), describe),
+            Card(
+                "Configuration",
+                facts,
+                When(KmsKeyKind.HasPublicKey(details.Text("KeySpec")), Form.Download("Download public key", To("key/public", key.Name))),
+                describe
+            ),
             Columns(names, tags),
             rotates ? await CardAsync("Rotation", () => RotationAsync(visit, key)) : null
         );

@@ -3,7 +3,8 @@ namespace Strongroom.WebConsole.Keys;
 /// <summary>A key's grants. A key can have 50,000, so the tab shows one page.</summary>
 internal static class KeyGrantsTab
 {
-    public static async Task<Html> ShowAsync(Visit visit, ShownKey key) => await CardAsync(
+    public static async Task<Html> ShowAsync(Visit visit, ShownKey key) =>
+        await CardAsync(
             "Grants",
             async () =>
             {
@@ -34,7 +35,10 @@ internal static class KeyGrantsTab
     private static Html GranteeFields((string Arn, string Name)[] principals) =>
         principals.Length == 0
             ? Field.Text("Grantee", "grantee", hint: "The ARN of a user or role.")
-            : Join(Field.Choice("Grantee", "principal", [("", "Choose a user or role"), .. principals]), Field.Optional("Or the ARN of another grantee", "grantee"));
+            : Join(
+                Field.Choice("Grantee", "principal", [("", "Choose a user or role"), .. principals]),
+                Field.Optional("Or the ARN of another grantee", "grantee")
+            );
 
     private static string Address(ShownKey key, string? after) => To("key", ("id", key.Name), ("tab", "grants"), ("after", after));
 

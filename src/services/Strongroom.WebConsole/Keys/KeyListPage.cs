@@ -32,7 +32,11 @@ internal static class KeyListPage
         {
             var found = await visit.KmsAsync("ListKeyDetails", input);
             count = (int)found.Number("Count");
-            var empty = count > 0 ? "This page has no keys." : text.Length > 0 || visit.IsSet("state") ? "No key matches." : mayList ? "There are no keys yet." : UseKeyPage.NoKeys;
+            var empty =
+                count > 0 ? "This page has no keys."
+                : text.Length > 0 || visit.IsSet("state") ? "No key matches."
+                : mayList ? "There are no keys yet."
+                : UseKeyPage.NoKeys;
             list = Join(
                 KeyTable.Of(found.Items("Keys"), visit.Site.Time.GetUtcNow(), sort, order => Address(visit, "keys", order), empty),
                 page.Links(count, "key", number => Address(visit, "keys", sort, number))
@@ -64,8 +68,8 @@ internal static class KeyListPage
         do
         {
             var input = FilterOf(visit, ExportPageSize);
-input["NextToken"] = marker.OrNull();
-var found = await visit.KmsAsync("ListKeyDetails", input);
+            input["NextToken"] = marker.OrNull();
+            var found = await visit.KmsAsync("ListKeyDetails", input);
             rows.AddRange(
                 from key in found.Items("Keys")
                 let details = key["KeyMetadata"]
@@ -93,5 +97,10 @@ var found = await visit.KmsAsync("ListKeyDetails", input);
         To(path, ("text", visit["text"]), ("state", visit["state"]), ("sort", sort), ("page", page));
 
     private static JsonObject FilterOf(Visit visit, int limit) =>
-        new() { ["Text"] = visit["text"].Split(":key/")[^1].OrNull(), ["KeyState"] = visit["state"].OrNull(), ["Limit"] = limit };
+        new()
+        {
+            ["Text"] = visit["text"].Split(":key/")[^1].OrNull(),
+            ["KeyState"] = visit["state"].OrNull(),
+            ["Limit"] = limit,
+        };
 }

@@ -65,7 +65,7 @@ internal static class KeyPage
                         "Programs can't use the key from now on. You can cancel the deletion during the waiting period. After it, data encrypted under the key is lost."
                     ),
                     Field.Number("Waiting period in days", "days", 30, 7, 30),
-Field.Confirmation(title)
+                    Field.Confirmation(title)
                 ),
             ];
 }

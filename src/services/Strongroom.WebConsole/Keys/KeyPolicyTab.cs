@@ -38,7 +38,7 @@ internal static class KeyPolicyTab
             {
                 ["KeyArn"] = key.Details.Text("Arn"),
                 ["Current"] = current,
-                ["Proposed"] = visit.Exact("policy"),
+                ["Proposed"] = visit.Exact("policy").OrNull() ?? "{}",
             }
         );
         var others = preview.Items("OtherAccounts");
@@ -48,17 +48,26 @@ internal static class KeyPolicyTab
                 When(preview.Flag("IsPublic"), Notice("bad", "This policy gives access to every account.")),
                 KeyAccessTable.OtherAccounts(others),
                 When(!preview.Flag("LocksOut") && others.Length == 0, Notice("good", "The policy is valid, and admits no other account.")),
+                When(
+                    !Conditional(current).SetEquals(Conditional(visit["policy"])),
+                    Notice("warn", "A statement with conditions changes. That can widen access in ways that the table does not show.")
+                ),
                 TextDiff.Of(InLines(current), visit.Exact("policy")),
                 Table(
                     ["User or role", "Gains", "Loses"],
                     preview
                         .Items("Changes")
                         .Select(change =>
-                            new[] { change.Text("Principal").Split(':')[^1], KeyAccessTable.Permissions(change.Texts("Gains")), KeyAccessTable.Permissions(change.Texts("Loses")) }
+                            new[]
+                            {
+                                change.Text("Principal").Split(':')[^1],
+                                KeyAccessTable.Permissions(change.Texts("Gains")),
+                                KeyAccessTable.Permissions(change.Texts("Loses")),
+                            }
                         ),
                     "No user or role of this account gains or loses a permission."
                 ),
-                Hint("The preview does not include grants. It includes permissions that depend on a condition, such as a tag or an encryption context.")
+                Hint("The preview does not include grants.")
             )
         );
     }
@@ -67,4 +76,13 @@ internal static class KeyPolicyTab
         (await visit.KmsAsync("GetKeyPolicy", new() { ["KeyId"] = key, ["PolicyName"] = "default" })).Text("Policy");
 
     private static string InLines(string policy) => policy.Trim().Contains('\n', StringComparison.Ordinal) ? policy : JsonNode.Parse(policy)!.Indented();
+
+    private static HashSet<string> Conditional(string policy)
+    {
+        var statements = JsonNode.Parse(policy)!["Statement"];
+        return
+        [
+            .. (statements as JsonArray ?? Enumerable.Repeat(statements, 1)).Where(one => one?["Condition"] is not null).Select(one => one!.ToJsonString()),
+        ];
+    }
 }

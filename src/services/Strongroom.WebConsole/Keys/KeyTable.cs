@@ -25,7 +25,10 @@ internal static class KeyTable
         Html Sortable(string heading)
         {
             var order = Array.Find(columns, column => column.Heading == heading).Sort;
-            var direction = sort == order ? "ascending" : sort == "-" + order ? "descending" : "none";
+            var direction =
+                sort == order ? "ascending"
+                : sort == "-" + order ? "descending"
+                : "none";
             return order is null
                 ? Header(heading)
                 : H($"""<th scope="col" aria-sort="{direction}">{Link(addressOf(sort == order ? "-" + order : order), heading)}</th>""");

@@ -83,7 +83,11 @@ internal static class NewKeyPage
     {
         var (spec, usage) = KindOf(visit);
         var alias = new JsonObject { ["AliasName"] = KeyChanges.Alias(visit) };
-        if (visit.IsSet("alias") && await visit.Calls.ForecastAsync("kms:CreateAlias", alias, visit.Region, visit.Cancel) is { } hopeless)
+        if (
+            visit.IsSet("alias")
+            && await visit.MayAsync("kms:CreateKey")
+            && await visit.Calls.ForecastAsync("kms:CreateAlias", alias, visit.Region, visit.Cancel) is { } hopeless
+        )
         {
             throw new RefusedException($"No key was created. {hopeless.Message}");
         }
@@ -129,8 +133,7 @@ internal static class NewKeyPage
     {
         var (person, (spec, usage)) = (visit.Session.Person, KindOf(visit));
         var more = visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-        string[] reading =
-            !KmsKeyKind.HasPublicKey(spec) ? ["kms:DescribeKey"] : ["kms:DescribeKey", "kms:GetPublicKey"];
+        string[] reading = !KmsKeyKind.HasPublicKey(spec) ? ["kms:DescribeKey"] : ["kms:DescribeKey", "kms:GetPublicKey"];
         (string Sid, string[] Principals, string[] Actions)[] statements =
         [
             ("Enable IAM User Permissions", visit.IsSet("account") ? [$"arn:{person.Arn.Split(':')[1]}:iam::{person.Account}:root"] : [], ["kms:*"]),

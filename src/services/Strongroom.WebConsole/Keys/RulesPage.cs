@@ -36,7 +36,9 @@ internal static class RulesPage
                 .Where(id => rules.OfCluster(id) is not null)
         )
         {
-            cards.Add(await CardAsync("Keys in " + cluster, async () => Join(RuleTexts.Of(rules.OfCluster(cluster)!), await ClusterKeysAsync(visit, rules, cluster))));
+            cards.Add(
+                await CardAsync("Keys in " + cluster, async () => Join(RuleTexts.Of(rules.OfCluster(cluster)!), await ClusterKeysAsync(visit, rules, cluster)))
+            );
         }
 
         var none = Card(
@@ -46,7 +48,7 @@ internal static class RulesPage
         return new Page(Section, Section, cards.Count == 0 ? none : Join(cards)) { Commands = ["strongroom evidence --out FOLDER --kms"] };
     }
 
-    /// <summary>Returns a sentence for the overview if the first page of KMS keys has violations or is not the last, and otherwise null.</summary>
+    /// <summary>Returns a sentence for the overview if KMS keys violate the rules or were not checked, and otherwise null.</summary>
     public static async Task<string?> SummarizeAsync(Visit visit)
     {
         try
@@ -57,9 +59,11 @@ internal static class RulesPage
                 return null;
             }
 
-            var (findings, next, seen, _) = await CheckKmsKeysAsync(visit, rules);
+            var (findings, next, seen, hidden) = await CheckKmsKeysAsync(visit, rules);
             var count = findings.Count(one => one.IsViolation);
-            return count > 0 || next.Length > 0 ? $"The {(next.Length > 0 ? $"first {Count(seen)} " : "")}KMS keys have {Count(count, "violation")} of the key rules." : null;
+            return count > 0 ? $"The KMS keys have {(next.Length > 0 ? "at least " : "")}{Count(count, "violation")} of the key rules."
+                : hidden > 0 || next.Length > 0 ? $"The key rules were checked for only {Count(seen - hidden, "key")}."
+                : null;
         }
         catch (RefusedException)
         {
@@ -88,7 +92,12 @@ internal static class RulesPage
             var keys = page.Items("Keys");
             KeyFacts[] facts =
             [
-                .. from key in keys where key["KeyMetadata"] is not null select KmsKeyList.FactsOf(key["KeyMetadata"]!, (double?)key["LastRotationDate"]) with { Name = key.Texts("Aliases").FirstOrDefault()?.ShortName() ?? key.Text("KeyId") },
+                .. from key in keys
+                where key["KeyMetadata"] is not null
+                select KmsKeyList.FactsOf(key["KeyMetadata"]!, (double?)key["LastRotationDate"]) with
+                {
+                    Name = key.Texts("Aliases").FirstOrDefault()?.ShortName() ?? key.Text("KeyId"),
+                },
             ];
             findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
             (marker, seen, hidden) = (page.Text("NextToken"), seen + keys.Length, hidden + keys.Length - facts.Length);

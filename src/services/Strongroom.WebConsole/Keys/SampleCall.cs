@@ -30,6 +30,10 @@ internal sealed record SampleCall(string Operation, (string Name, string Value)[
         (string, string)[] With(string kind, string usage) =>
             spec == KmsKeySpec.Symmetric
                 ? [("KeyId", key)]
-                : [("KeyId", key), (kind + "Algorithm", KmsKeySpec.Find(spec)!.AlgorithmsFor(usage).First(name => !name.EndsWith("SHA_1", StringComparison.Ordinal)))];
+                :
+                [
+                    ("KeyId", key),
+                    (kind + "Algorithm", KmsKeySpec.Find(spec)!.AlgorithmsFor(usage).First(name => !name.EndsWith("SHA_1", StringComparison.Ordinal))),
+                ];
     }
 }

@@ -9,13 +9,21 @@ internal sealed record ShownKey(string Name, JsonNode Details)
 
     /// <summary>For dialogs. The replicas of a multi-Region key have the same id, and often the same alias.</summary>
     public Html Identity(Html? lastUse) =>
-        Facts(("Last used", lastUse ?? "Unknown. You need kms:GetKeyLastUsage."), ("Region", Details.Text("Arn").Split(':')[3]), ("Key id", Details.Text("KeyId")));
+        Facts(
+            ("Last used", lastUse ?? "Unknown. You need kms:GetKeyLastUsage."),
+            ("Region", Details.Text("Arn").Split(':')[3]),
+            ("Key id", Details.Text("KeyId"))
+        );
 
     /// <summary>The key's name on its page. People type it to confirm a deletion.</summary>
     public string TitleOf(string[] aliases) => aliases.FirstOrDefault()?.ShortName() ?? Name.ShortName();
 
     public async Task<string[]> AliasesAsync(Visit visit) =>
-        [.. (await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = Name, ["Limit"] = 100 })).Items("Aliases").Select(alias => alias.Text("AliasName"))];
+        [
+            .. (await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = Name, ["Limit"] = 100 }))
+                .Items("Aliases")
+                .Select(alias => alias.Text("AliasName")),
+        ];
 
     /// <summary>Returns null if the person may not know it.</summary>
     public async Task<Html?> LastUseAsync(Visit visit) =>

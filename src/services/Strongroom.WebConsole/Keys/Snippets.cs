@@ -38,7 +38,10 @@ internal sealed class Snippets(string url, string region, SampleCall call)
 
     private string Python()
     {
-        var arguments = string.Join(", ", Arguments(file => file is null ? "b\"hello\"" : $"open(\"{file}\", \"rb\").read()").Select(one => $"{one.Name}={one.Value}"));
+        var arguments = string.Join(
+            ", ",
+            Arguments(file => file is null ? "b\"hello\"" : $"open(\"{file}\", \"rb\").read()").Select(one => $"{one.Name}={one.Value}")
+        );
         var result = call.HasBinaryResult ? $"base64.b64encode(answer[\"{call.Result}\"]).decode()" : $"answer[\"{call.Result}\"]";
         return $"""
             import base64
@@ -52,9 +55,13 @@ internal sealed class Snippets(string url, string region, SampleCall call)
 
     private string Java()
     {
-        var arguments = Arguments(file => file is null ? "SdkBytes.fromUtf8String(\"hello\")" : $"SdkBytes.fromInputStream(new java.io.FileInputStream(\"{file}\"))");
+        var arguments = Arguments(file =>
+            file is null ? "SdkBytes.fromUtf8String(\"hello\")" : $"SdkBytes.fromInputStream(new java.io.FileInputStream(\"{file}\"))"
+        );
         var setters = string.Concat(arguments.Select(one => $".{Camel(one.Name)}({one.Value})"));
-        var result = call.HasBinaryResult ? $"Base64.getEncoder().encodeToString(answer.{Camel(call.Result)}().asByteArray())" : $"answer.{Camel(call.Result)}()";
+        var result = call.HasBinaryResult
+            ? $"Base64.getEncoder().encodeToString(answer.{Camel(call.Result)}().asByteArray())"
+            : $"answer.{Camel(call.Result)}()";
         return $$"""
             // Needs software.amazon.awssdk:kms. To trust the endpoint, run:
             //   keytool -importcert -noprompt -file {{AuthorityFile}} -keystore trust.p12 -storepass changeit

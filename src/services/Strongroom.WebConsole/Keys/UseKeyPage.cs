@@ -13,7 +13,11 @@ internal static class UseKeyPage
     public static async Task<Reply> ShowAsync(Visit visit) => new Page(Section, Section, await CardsAsync(visit));
 
     public static async Task<Reply> DownloadAuthorityAsync(Visit visit) =>
-        new Download(Snippets.AuthorityFile, "application/x-pem-file", await File.ReadAllBytesAsync(new EndpointFiles(visit.Site.Layout).Authority, visit.Cancel));
+        new Download(
+            Snippets.AuthorityFile,
+            "application/x-pem-file",
+            await File.ReadAllBytesAsync(new EndpointFiles(visit.Site.Layout).Authority, visit.Cancel)
+        );
 
     public static async Task<Html> CardsAsync(Visit visit)
     {
@@ -22,7 +26,14 @@ internal static class UseKeyPage
         {
             var found = await visit.KmsAsync(
                 "ListKeyDetails",
-                new() { ["OnlyUsable"] = true, ["Text"] = visit["text"].OrNull(), ["SortBy"] = "Name", ["Offset"] = page.Offset, ["Limit"] = PageSize }
+                new()
+                {
+                    ["OnlyUsable"] = true,
+                    ["Text"] = visit["text"].OrNull(),
+                    ["SortBy"] = "Name",
+                    ["Offset"] = page.Offset,
+                    ["Limit"] = PageSize,
+                }
             );
             var (keys, count) = (found.Items("Keys"), (int)found.Number("Count"));
             chosen = Array.Find(keys, key => key.Text("KeyId") == visit.Id) ?? keys.FirstOrDefault();

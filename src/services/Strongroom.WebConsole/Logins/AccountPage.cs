@@ -14,10 +14,7 @@ internal static class AccountPage
             ("Logged in", Below(Time(session.Began), $"with {session.Method}")),
             ("Region", visit.Region)
         );
-        var body = Join(
-            Card("This session", facts),
-            person.SessionName is null ? Card("Password and authenticator app", LoginForm(visit)) : null
-        );
+        var body = Join(Card("This session", facts), person.SessionName is null ? Card("Password and authenticator app", LoginForm(visit)) : null);
         return Task.FromResult<Reply>(new Page("Account", person.Name, body) { Commands = ["aws sts get-caller-identity"] });
     }
 
@@ -30,7 +27,13 @@ internal static class AccountPage
         }
 
         PasswordLogins.RequireStrong(password);
-        if (NeedsCurrent(visit) && !await LoginPages.IsRightAsync(visit, session.Person.Id, visit.Exact("current"), visit["current-code"]))
+        if (
+            NeedsCurrent(visit)
+            && !(
+                visit.Site.Attempts.TryCount(session.Person.Id, "")
+                && await LoginPages.IsRightAsync(visit, session.Person.Id, visit.Exact("current"), visit["current-code"])
+            )
+        )
         {
             throw LoginPages.Refuse(visit, BrowserSession.ByPassword, LoginPages.WrongLogin, session.Person.Arn);
         }
@@ -38,7 +41,10 @@ internal static class AccountPage
         visit.Site.Passwords.Set(session.Person.Id, password, visit.IsSet("code") ? session.NewTotpKey : null, visit["code"]);
         session.NewTotpKey = Totp.NewKey();
         await visit.Site.Sessions.EndAsync(other => other.Person == session.Person && other != session);
-        return new Done("account", $"Your password is set. Your app's key is {(visit.IsSet("code") ? "the new one" : "unchanged")}. Your other sessions have ended.");
+        return new Done(
+            "account",
+            $"Your password is set. Your app's key is {(visit.IsSet("code") ? "the new one" : "unchanged")}. Your other sessions have ended."
+        );
     }
 
     // A one-time address is also the way to replace a forgotten password.
@@ -47,9 +53,15 @@ internal static class AccountPage
     private static Html LoginForm(Visit visit)
     {
         var (person, key) = (visit.Session.Person, Totp.TextOf(visit.Session.NewTotpKey));
-        var (hasLogin, address) = (visit.Site.Passwords.Has(person.Id), $"otpauth://totp/Strongroom:{Uri.EscapeDataString(person.Name)}?secret={key}&issuer=Strongroom");
+        var (hasLogin, address) = (
+            visit.Site.Passwords.Has(person.Id),
+            $"otpauth://totp/Strongroom:{Uri.EscapeDataString(person.Name)}?secret={key}&issuer=Strongroom"
+        );
         var app = Join(
-            Facts(("Scan this code with your authenticator app", QrImage(address)), ("Or type this key", H($"{Id(key)}<p>{Link(address, "Open it in an app on this device")}</p>"))),
+            Facts(
+                ("Scan this code with your authenticator app", QrImage(address)),
+                ("Or type this key", H($"{Id(key)}<p>{Link(address, "Open it in an app on this device")}</p>"))
+            ),
             Field.OneTimeCode("Code from the new key", "code", required: !hasLogin)
         );
         return Form.Of(

@@ -1,14 +1,19 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Strongroom.WebConsole.Logins;
 
 /// <summary>The login by a one-time address. Fetching the address changes nothing, because chats and mail scanners fetch links. Its form logs in.</summary>
 internal static class AddressLogin
 {
+    private static readonly byte[] Key = RandomNumberGenerator.GetBytes(32);
+
     public static Task<Reply> ShowAsync(Visit visit)
     {
         var person = PersonOf(visit, Addresses(visit).Find(visit["code"])) ?? throw Unusable(visit);
         if (IsScript(visit))
         {
-            Cookies.Session.Write(visit, $"{Secrets.New()}.{visit["code"]}");
+            Cookies.Session.Write(visit, CookieOf(Secrets.New(), visit["code"]));
         }
 
         var form = Form.Of("login/once", Form.Submit("Log in"), Field.Hidden("code", visit["code"]), Hint("This address works once."));
@@ -27,18 +32,28 @@ internal static class AddressLogin
     /// </summary>
     public static async Task ContinueScriptAsync(Visit visit)
     {
-        if (IsScript(visit) && Cookies.Session.Read(visit.Site, visit.Http) is { } cookie && cookie.Split('.') is [_, var code]
-            && PersonOf(visit, Addresses(visit).Use(code)) is { } person)
+        if (
+            IsScript(visit)
+            && Cookies.Session.Read(visit.Site, visit.Http) is { } cookie
+            && cookie.Split('.') is [var random, var code, _]
+            && Secrets.Hash(cookie) == Secrets.Hash(CookieOf(random, code))
+            && PersonOf(visit, Addresses(visit).Use(code)) is { } person
+        )
         {
             visit.Session = await LoginPages.BeginAsync(visit, person, BrowserSession.ByAddress, cookie: cookie);
         }
     }
 
+    // The cookie becomes the session's secret. So a client must not choose it, and an earlier reader of the address must not get the same one.
+    private static string CookieOf(string random, string code) =>
+        $"{random}.{code}.{Convert.ToHexString(HMACSHA256.HashData(Key, Encoding.UTF8.GetBytes(random)))}";
+
     private static bool IsScript(Visit visit) => !visit.Http.Request.Headers.ContainsKey("Sec-Fetch-Site");
 
     private static LoginAddresses Addresses(Visit visit) => new(visit.Site.Files, visit.Site.Time);
 
-    private static Person? PersonOf(Visit visit, string? id) => Array.Find(visit.Site.Identities.Read().Record.Users, user => user.Id == id) is { } found ? Person.Of(found) : null;
+    private static Person? PersonOf(Visit visit, string? id) =>
+        Array.Find(visit.Site.Identities.Read().Record.Users, user => user.Id == id) is { } found ? Person.Of(found) : null;
 
     private static RefusedException Unusable(Visit visit) =>
         LoginPages.Refuse(visit, BrowserSession.ByAddress, "This address was already used, or has expired. To get a new one, run: strongroom console");

@@ -10,7 +10,8 @@ internal static class Claims
         claims is not JsonObject members
             ? null
             : members[path]
-                ?? members.Where(member => path.StartsWith(member.Key + ".", StringComparison.Ordinal))
+                ?? members
+                    .Where(member => path.StartsWith(member.Key + ".", StringComparison.Ordinal))
                     .Select(member => Find(member.Value, path[(member.Key.Length + 1)..]))
                     .FirstOrDefault(found => found is not null);
 
@@ -50,7 +51,9 @@ internal static class Claims
         var name =
             claim is null ? (claims.Flag("email_verified") ? claims.Text("email").OrNull() : null) ?? claims.Text("sub")
             : Values(claims, claim) is [{ Length: > 0 } chosen] ? chosen
-            : throw new RefusedException($"The identity provider did not send your name in the claim '{claim}'. An operator must check --name-claim and --scopes.");
+            : throw new RefusedException(
+                $"The identity provider did not send your name in the claim '{claim}'. An operator must check --name-claim and --scopes."
+            );
         var plain = string.Concat(
             name.Select(letter => char.IsAsciiLetterOrDigit(letter) || "_+=,.@-".Contains(letter, StringComparison.Ordinal) ? letter : '-')
         );

@@ -9,8 +9,7 @@ namespace Strongroom.WebConsole.Logins;
 /// </summary>
 internal static class CompanyLogin
 {
-    private const int 
-        MaxNext = 1000;
+    private const int MaxNext = 1000;
 
     public static async Task<Reply> BeginAsync(Visit visit)
     {
@@ -82,7 +81,10 @@ internal static class CompanyLogin
         }
 
         // A provider may send the claims of the scopes only from UserInfo (OpenID Connect Core 5.4).
-        if (found.UserInfoEndpoint is { Length: > 0 } address && (Claims.Find(claims, settings.GroupsClaim) is null || Claims.Find(claims, settings.NameClaim ?? "sub") is null))
+        if (
+            found.UserInfoEndpoint is { Length: > 0 } address
+            && (Claims.Find(claims, settings.GroupsClaim) is null || Claims.Find(claims, settings.NameClaim ?? "sub") is null)
+        )
         {
             Claims.Add(claims, await provider.GetAsync(address, tokens.Access, visit.Cancel));
         }

@@ -21,9 +21,9 @@ internal sealed class Cookies(string purpose)
         {
             HttpOnly = true,
             Secure = true,
-            
-// Links from other sites keep the login. Forms are protected by the check of their origin.
-SameSite = SameSiteMode.Lax,
+
+            // Links from other sites keep the login. Forms are protected by the check of their origin.
+            SameSite = SameSiteMode.Lax,
             Path = site.Settings.PublicAddress.AbsolutePath,
         };
 

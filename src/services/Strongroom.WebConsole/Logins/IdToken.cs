@@ -9,7 +9,13 @@ namespace Strongroom.WebConsole.Logins;
 internal static class IdToken
 {
     /// <returns>The claims, which count only if there is no fault.</returns>
-    public static async Task<(JsonObject Claims, string? Fault)> ReadAsync(string token, OpenIdConnectConfiguration provider, ProviderSettings settings, string nonce, DateTimeOffset now)
+    public static async Task<(JsonObject Claims, string? Fault)> ReadAsync(
+        string token,
+        OpenIdConnectConfiguration provider,
+        ProviderSettings settings,
+        string nonce,
+        DateTimeOffset now
+    )
     {
         SecurityKey[] shared = settings.ClientSecret is { Length: > 0 } secret ? [new SymmetricSecurityKey(Encoding.UTF8.GetBytes(secret))] : [];
         var skew = TokenValidationParameters.DefaultClockSkew;
@@ -24,7 +30,10 @@ internal static class IdToken
             SignatureValidator = string.IsNullOrEmpty(provider.JwksUri) ? (text, _) => new JsonWebToken(text) : null,
         };
         var result = await new JsonWebTokenHandler().ValidateTokenAsync(token, rules);
-        if (result is not { IsValid: true, SecurityToken: JsonWebToken valid } || Provider.Parse(Base64UrlEncoder.Decode(valid.EncodedPayload)) is not { } claims)
+        if (
+            result is not { IsValid: true, SecurityToken: JsonWebToken valid }
+            || Provider.Parse(Base64UrlEncoder.Decode(valid.EncodedPayload)) is not { } claims
+        )
         {
             return ([], Explain(result.Exception));
         }

@@ -26,8 +26,7 @@ public sealed class LoginAddresses(ConsoleFiles files, TimeProvider time)
     internal string? Find(string code) => Read(code, File.ReadAllText);
 
     /// <summary>Like <see cref="Find"/>, but uses the code up.</summary>
-    internal string? Use(string code) =>
-        Read(code, file =>
+    internal string? Use(string code) => Read(code, file =>
         {
             // Only one of several requests can rename the file.
             var taken = Path.Combine(_folder, Secrets.New());

@@ -59,12 +59,14 @@ internal static class LoginPages
 
         if (!await IsRightAsync(visit, user?.Id, visit.Exact("password"), visit["code"]))
         {
-            // Logged after the answer, so that its time does not show which names exist. An unknown name could be a password.
+            // The answer does not wait for this event, so that its time does not show which names exist. An unknown name could be a password.
             if (person is not null)
             {
                 var calls = visit.CallsOf(NewSession(visit, person, BrowserSession.ByPassword, TimeSpan.Zero));
                 var outcome = Task.FromResult(new ActOutcome("ConsoleLogin", [], "LoginRefused", "The password or the code is wrong, or the user must wait."));
-                visit.Http.Response.OnCompleted(() => calls.ActAsync("signin:ConsoleLogin", null, new() { ["Method"] = BrowserSession.ByPassword }, visit.Site.Region, () => outcome));
+                _ = Task.Run(() =>
+                    calls.ActAsync("signin:ConsoleLogin", null, new() { ["Method"] = BrowserSession.ByPassword }, visit.Site.Region, () => outcome)
+                );
             }
 
             throw Refuse(visit, BrowserSession.ByPassword, WrongLogin, person?.Arn);
@@ -108,7 +110,7 @@ internal static class LoginPages
         await visit.CallsOf(session).CallAsync("signin:ConsoleLogin", new() { ["Method"] = method }, session.Region, visit.Cancel);
         await visit.Site.Sessions.EndAsync(previous => visit.IsLoggedIn && previous == visit.Session);
         Cookies.Session.Write(visit, await visit.Site.Sessions.BeginAsync(session, cookie));
-return session;
+        return session;
     }
 
     public static RefusedException Refuse(Visit visit, string method, string message, string? user = null)
@@ -125,5 +127,6 @@ return session;
             ? wanted.AbsoluteUri
             : own.AbsoluteUri;
 
-    private static BrowserSession NewSession(Visit visit, Person person, string method, TimeSpan life) => new(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region, Client = visit.Client };
+    private static BrowserSession NewSession(Visit visit, Person person, string method, TimeSpan life) =>
+        new(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region, Client = visit.Client };
 }

@@ -16,7 +16,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     // The longest password still fits into the login form, which has a few kilobytes.
     private const int MaxPassword = 512;
 
-private const int MinUnpredictable = 7;
+    private const int MinUnpredictable = 7;
 
     // OWASP's number for PBKDF2-HMAC-SHA-512.
     private const int Iterations = 210_000,
@@ -51,7 +51,8 @@ private const int MinUnpredictable = 7;
         Replace(userId, old =>
             step != 0 && (totpKey ?? old?.TotpKey) is { } key
                 ? new Login(userId, salt, Iterations, hash, key, step ?? old!.LastStep, 0, default)
-                : throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock."));
+                : throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock.")
+        );
     }
 
     /// <summary>Refuses repetitions and sequences, as SP 800-63B 5.1.1.2 asks.</summary>
@@ -65,7 +66,9 @@ private const int MinUnpredictable = 7;
         // A character is predictable if it forms a known sequence with the two before it.
         const string Known = "ABCDEFGHIJKLMNOPQRSTUVWXYZ 01234567890 09876543210 QWERTYUIOP ASDFGHJKL ZXCVBNM PASSWORD STRONGROOM";
         var text = password.ToUpperInvariant();
-        var predictable = Enumerable.Range(2, text.Length - 2).Count(end => $"{Known}\n{text[..end]}".Contains(text[(end - 2)..(end + 1)], StringComparison.Ordinal));
+        var predictable = Enumerable
+            .Range(2, text.Length - 2)
+            .Count(end => $"{Known}\n{text[..end]}".Contains(text[(end - 2)..(end + 1)], StringComparison.Ordinal));
         if (text.Length - predictable < MinUnpredictable)
         {
             throw new RefusedException("This password is easy to guess, because it consists of repetitions or sequences. Choose several unrelated words.");

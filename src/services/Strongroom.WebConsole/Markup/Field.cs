@@ -4,7 +4,11 @@ namespace Strongroom.WebConsole.Markup;
 internal static class Field
 {
     public static Html Text(string label, string name, string value = "", string hint = "", bool required = true, string autocomplete = "off") =>
-        Labelled(label, hint, $"""<input name="{name}" value="{value}" autocomplete="{autocomplete}" autocapitalize="none" spellcheck="false"{When(required, $" required")}>""");
+        Labelled(
+            label,
+            hint,
+            $"""<input name="{name}" value="{value}" autocomplete="{autocomplete}" autocapitalize="none" spellcheck="false"{When(required, $" required")}>"""
+        );
 
     public static Html OneTimeCode(string label, string name, bool required = true) =>
         Labelled(label, "", $"""<input name="{name}" inputmode="numeric" autocomplete="one-time-code"{When(required, $" required")}>""");
@@ -27,7 +31,11 @@ internal static class Field
 
     /// <summary>A text area for a policy. The script adds line numbers.</summary>
     public static Html Editor(string label, string name, string value, int rows, string hint = "") =>
-        Labelled(label, hint, $"<span class=\"editor\"><span aria-hidden=\"true\"></span><textarea name=\"{name}\" rows=\"{rows}\" spellcheck=\"false\">\n{value}</textarea></span>");
+        Labelled(
+            label,
+            hint,
+            $"<span class=\"editor\"><span aria-hidden=\"true\"></span><textarea name=\"{name}\" rows=\"{rows}\" spellcheck=\"false\">\n{value}</textarea></span>"
+        );
 
     /// <summary>A small text file. The script sends its content as the field's value.</summary>
     public static Html File(string label, string name, string hint = "") => Labelled(label, hint, $"""<input type="file" name="{name}" required>""");

@@ -15,7 +15,8 @@ internal static class Form
         $"""<button data-needs="{action}" class="{style}"{When(action is not null, $" formaction=\"{action}\"")}>{text}</button>""";
 
     /// <summary>A button that acts at once. For acts that are easy to undo.</summary>
-    public static Html Button(string text, string action) => $"""<form method="post" action="{action}" class="single"><button data-needs="">{text}</button></form>""";
+    public static Html Button(string text, string action) =>
+        $"""<form method="post" action="{action}" class="single"><button data-needs="">{text}</button></form>""";
 
     /// <summary>A link to a page whose form is sent to the page's own address.</summary>
     public static Html OnPage(string text, string address) => $"""<a data-needs="{address}" class="button primary" href="{address}">{text}</a>""";

@@ -1,5 +1,5 @@
-using System.Text.RegularExpressions;
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace Strongroom.WebConsole.Markup;
 
@@ -73,10 +73,15 @@ internal static partial class Parts
         $"""<div class="id block"><pre><code>{text}</code></pre><button type="button" class="copy" aria-label="Copy this text"></button></div>""";
 
     /// <summary>A time in UTC. The script replaces it by the time in the reader's zone.</summary>
-    /// <param name="style">Empty, seconds, or clock for the time of day alone.</param>
+    /// <param name="style">Empty, seconds, or clock to leave out the date.</param>
     public static Html? Time(DateTimeOffset? time, string style = "")
     {
-        var format = style switch { "seconds" => "yyyy-MM-dd HH:mm:ss", "clock" => "HH:mm", _ => "yyyy-MM-dd HH:mm" };
+        var format = style switch
+        {
+            "seconds" => "yyyy-MM-dd HH:mm:ss",
+            "clock" => "HH:mm",
+            _ => "yyyy-MM-dd HH:mm",
+        };
         return When(time is not null, $"""<time class="{style}" datetime="{Print("yyyy-MM-ddTHH:mm:ssZ")}">{Print(format)} UTC</time>""");
 
         string? Print(string form) => time?.UtcDateTime.ToString(form, CultureInfo.InvariantCulture);

@@ -7,8 +7,13 @@ internal static class Attention
 {
     public static async Task<Html?> OfAsync(Visit visit, OverviewData seen)
     {
-        var problems = Find(visit, seen, seen.Keys is null ? null : await RulesPage.SummarizeAsync(visit)).DistinctBy(one => one.Text).OrderByDescending(one => one.IsFault);
-        Html[] items = [.. problems.Select(one => H($"""<li class="{(one.IsFault ? "bad" : "warn")}"><span>{one.Text}</span>{Link(one.Address, one.Link)}</li>"""))];
+        var problems = Find(visit, seen, seen.Keys is null ? null : await RulesPage.SummarizeAsync(visit))
+            .DistinctBy(one => one.Text)
+            .OrderByDescending(one => one.IsFault);
+        Html[] items =
+        [
+            .. problems.Select(one => H($"""<li class="{(one.IsFault ? "bad" : "warn")}"><span>{one.Text}</span>{Link(one.Address, one.Link)}</li>""")),
+        ];
         return Join(
             seen.Outage is { } outage ? Refusal(outage) : null,
             items.Length > 0
@@ -21,7 +26,7 @@ internal static class Attention
     {
         // The HSM of a new cluster does not serve yet, and that is normal.
         var clusters = seen.Clusters ?? [];
-        foreach (var finding in seen.Report.Items("Findings").Where(one => !clusters.Any(cluster => cluster.IsNew && cluster.Id == one.Text("Cluster"))))
+        foreach (var finding in seen.Report.Items("Findings").Where(one => !clusters.Any(cluster => cluster.IsNew && cluster.Id == one.Text("NewCluster"))))
         {
             yield return (finding.Flag("IsFault"), finding.Text("Summary"), "See what to do", "health");
         }

@@ -18,7 +18,14 @@ internal static class DeploymentPicture
         Html?[] tiers =
         [
             Tier("Servers", [.. seen.PartsOf("server").Select(server => Node(server))]),
-            Tier("Clusters", [.. clusters.Select(cluster => Cluster(cluster, seen)), .. others.Select(id => OtherCluster(id, seen))]),
+            Tier(
+                "Clusters",
+                [
+                    .. seen.Clusters is [] ? [Link("clusters", "There are no clusters yet for your account in this region.")] : Array.Empty<Html>(),
+                    .. clusters.Select(cluster => Cluster(cluster, seen)),
+                    .. others.Select(id => OtherCluster(id, seen)),
+                ]
+            ),
             Tier("Regions", [.. regions]),
         ];
         return $"""<div class="picture">{tiers}</div>""";
@@ -37,7 +44,9 @@ internal static class DeploymentPicture
 
     private static Html Cluster(ShownCluster cluster, OverviewData seen)
     {
-        var zones = cluster.Hsms.GroupBy(hsm => hsm.Text("AvailabilityZone")).OrderBy(zone => zone.Key, StringComparer.Ordinal)
+        var zones = cluster
+            .Hsms.GroupBy(hsm => hsm.Text("AvailabilityZone"))
+            .OrderBy(zone => zone.Key, StringComparer.Ordinal)
             .Select(zone => H($"""<div class="zone">{Quiet("Zone " + zone.Key)}{zone.Select(Hsm)}</div>"""));
         return Box(
             Join(Link(cluster.Address(), cluster.Name), Badge(cluster.State)),

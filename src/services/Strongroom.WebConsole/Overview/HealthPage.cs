@@ -21,7 +21,10 @@ internal static class HealthPage
     private static Html Problem(JsonNode finding) =>
         Card(
             finding.Text("Summary"),
-            Join(H($"<p>{finding.Text("Text")}</p>"), When(finding["Remedy"] is not null, Join(Hint("On the deployment's machine:"), Code(finding.Text("Remedy"))))),
+            Join(
+                H($"<p>{finding.Text("Text")}</p>"),
+                When(finding["Remedy"] is not null, Join(Hint("On the deployment's machine:"), Code(finding.Text("Remedy"))))
+            ),
             finding.Flag("IsFault") ? Badge("Fault", "bad") : Badge("Warning")
         );
 }

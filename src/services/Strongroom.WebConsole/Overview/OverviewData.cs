@@ -13,7 +13,14 @@ internal sealed record OverviewData(JsonNode? Report, ShownCluster[]? Clusters, 
         RefusedException? outage = null;
         var (report, clusters) = (OrNullAsync(visit.CallAsync("strongroom", "DescribeDeployment", [])), OrNullAsync(ShownCluster.ListAsync(visit)));
         var stores = (await visit.TryAsync("kms", "DescribeCustomKeyStores", []))?.Items("CustomKeyStores");
-        return new(await report, await clusters, stores, await CountKeysAsync(visit, visit.Region), await CountKeysAsync(visit, visit.Region, "PendingDeletion"), outage);
+        return new(
+            await report,
+            await clusters,
+            stores,
+            await CountKeysAsync(visit, visit.Region),
+            await CountKeysAsync(visit, visit.Region, "PendingDeletion"),
+            outage
+        );
 
         async Task<T?> OrNullAsync<T>(Task<T> reading)
             where T : class
@@ -35,7 +42,20 @@ internal sealed record OverviewData(JsonNode? Report, ShownCluster[]? Clusters, 
     }
 
     public static async Task<int?> CountKeysAsync(Visit visit, string region, string? state = null) =>
-        (int?)(await visit.TryAsync("kms", "ListKeyDetails", new() { ["KeyState"] = state, ["SortBy"] = "Name", ["Offset"] = int.MaxValue }, region))?.Number("Count");
+        (int?)
+            (
+                await visit.TryAsync(
+                    "kms",
+                    "ListKeyDetails",
+                    new()
+                    {
+                        ["KeyState"] = state,
+                        ["SortBy"] = "Name",
+                        ["Offset"] = int.MaxValue,
+                    },
+                    region
+                )
+            )?.Number("Count");
 
     /// <param name="kind">server, hsm, store, member or backups.</param>
     public IEnumerable<JsonNode> PartsOf(string kind) => Report.Items("Parts").Where(part => part.Text("Kind") == kind);

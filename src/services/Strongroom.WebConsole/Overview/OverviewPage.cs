@@ -13,8 +13,13 @@ internal static class OverviewPage
         var body = Join(
             await Attention.OfAsync(visit, seen),
             When(seen.Report is not null || seen.Clusters is not null, Join(Tiles(seen), Card("Deployment", await DeploymentPicture.OfAsync(visit, seen)))),
-            seen.Report is { } report ? Join(Card("The last hour", LoadCharts.Of(report.Items("Load"), visit.Site.Time.GetUtcNow())), Card("This month", Usage(report.Items("Usage"))))
-            : seen.Outage is null ? await UseKeyPage.CardsAsync(visit) : null
+            seen.Report is { } report
+                    ? Join(
+                        Card("The last hour", LoadCharts.Of(report.Items("Load"), visit.Site.Time.GetUtcNow())),
+                        Card("This month", Usage(report.Items("Usage")))
+                    )
+                : seen.Outage is null ? await UseKeyPage.CardsAsync(visit)
+                : null
         );
         return new Page(Section, Section, body) { Commands = seen.Report is null ? [] : ["strongroom status", "strongroom doctor", "strongroom usage"] };
     }
@@ -25,8 +30,13 @@ internal static class OverviewPage
         Html?[] tiles =
         [
             Tile("Clusters", "clusters", clusters?.Length, $"{clusters?.Count(cluster => cluster.State == "ACTIVE")} active"),
-            Tile("HSMs", clusters is [var only] ? only.Address() : "clusters", hsms?.Length, "in " + Count(hsms?.DistinctBy(hsm => hsm.Text("AvailabilityZone")).Count() ?? 0, "zone")),
-            Tile("KMS keys", "keys", seen.Keys, $"{Count(seen.EndingKeys ?? 0)} pending deletion"),
+            Tile(
+                "HSMs",
+                clusters is [var only] ? only.Address() : "clusters",
+                hsms?.Length,
+                "in " + Count(hsms?.DistinctBy(hsm => hsm.Text("AvailabilityZone")).Count() ?? 0, "zone")
+            ),
+            Tile("KMS keys", "keys", seen.Keys, seen.EndingKeys is > 0 and int ending ? $"{Count(ending)} pending deletion" : "in this region"),
             Tile("Key stores", "stores", stores?.Length, $"{stores?.Count(store => store.Text("ConnectionState") == "CONNECTED")} connected"),
         ];
         return $"""<div class="tiles">{tiles}</div>""";

@@ -44,7 +44,13 @@ internal static class IdentityPage
             Parent = (kind + "s", To("people", ("kind", kind))),
             Actions =
             [
-                When(kind != "Group", LinkButton(To("activity", ("user", kind == "Role" ? $":{visit.Session.Person.Account}:assumed-role/{name}/" : shown.Text("Arn"))), "Activity")),
+                When(
+                    kind != "Group",
+                    LinkButton(
+                        To("activity", ("user", kind == "Role" ? $":{visit.Session.Person.Account}:assumed-role/{name}/" : shown.Text("Arn"))),
+                        "Activity"
+                    )
+                ),
                 Form.Danger(
                     $"Delete {word}",
                     $"Delete the {word} {name}?",

@@ -9,7 +9,7 @@ internal static class Assets
     {
         Read("console.css", "text/css; charset=utf-8"),
         Read("activity.css", "text/css; charset=utf-8"),
-Read("keys.css", "text/css; charset=utf-8"),
+        Read("keys.css", "text/css; charset=utf-8"),
         Read("overview.css", "text/css; charset=utf-8"),
         Read("console.js", "text/javascript; charset=utf-8"),
         Read("icon.svg", "image/svg+xml"),

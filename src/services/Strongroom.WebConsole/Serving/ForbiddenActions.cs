@@ -22,7 +22,10 @@ internal static partial class ForbiddenActions
             form = needs.Success ? form : found.Groups["form"].Value;
             replacements.Enqueue(
                 needs.Success && visit.IsInRegion && await ReasonAsync(visit, WebUtility.HtmlDecode(needs.Value.OrNull() ?? form), known) is { } reason
-                    ? H($"""<span class="forbidden" tabindex="0"><button disabled>{WebUtility.HtmlDecode(text)}</button><span role="note">{reason}</span></span>""").ToString()
+                    ? H(
+                            $"""<span class="forbidden" tabindex="0"><button disabled>{WebUtility.HtmlDecode(text)}</button><span role="note">{reason}</span></span>"""
+                        )
+                        .ToString()
                     : found.Value.Replace($" data-needs=\"{needs.Value}\"", "", StringComparison.Ordinal)
             );
         }

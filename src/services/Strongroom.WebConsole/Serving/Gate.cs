@@ -157,9 +157,7 @@ internal sealed class Gate(Site site)
         switch (reply)
         {
             case Page page:
-                return IsWatching(http)
-                    ? WriteAsync(http, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(page.Watch))
-                    : WritePageAsync(visit, page);
+                return IsWatching(http) ? WriteAsync(http, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(page.Watch)) : WritePageAsync(visit, page);
             case Fragment fragment:
                 headers["Console-Fragment"] = "1";
                 return WriteHtmlAsync(visit, fragment.Body);

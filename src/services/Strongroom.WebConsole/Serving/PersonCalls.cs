@@ -21,7 +21,8 @@ internal sealed class PersonCalls(Site site, BrowserSession session, string addr
     /// <summary>Returns the refusal that a call would certainly get, or else null. Nothing is logged.</summary>
     /// <param name="resource">Only the member that names the resource.</param>
     public async Task<RefusedException?> ForecastAsync(string permission, JsonObject resource, string region, CancellationToken cancel) =>
-        await DelegationSocket.AskAsync(site.Files.Socket, CallOf(permission, resource, region) with { Kind = DelegatedKind.Forecast }, null, cancel) is { Output: null } answer
+        await DelegationSocket.AskAsync(site.Files.Socket, CallOf(permission, resource, region) with { Kind = DelegatedKind.Forecast }, null, cancel)
+            is { Output: null } answer
             ? new RefusedException(answer.Message, answer.Code)
             : null;
 

@@ -1,8 +1,8 @@
-using Strongroom.WebConsole.Overview;
 using Strongroom.WebConsole.Activity;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.WebConsole.Keys;
 using Strongroom.WebConsole.Logins;
+using Strongroom.WebConsole.Overview;
 using Strongroom.WebConsole.People;
 using Strongroom.Wire;
 using static Strongroom.WebConsole.Serving.RouteAccess;
@@ -26,7 +26,7 @@ internal static class Routes
         Get("login", LoginPages.ShowAsync, Open(Login)),
         Post("login", LoginPages.WithPasswordAsync, Open(Login)),
         Get("login/once", AddressLogin.ShowAsync, Open(Login)),
-Post("login/once", AddressLogin.UseAsync, Open(Login)),
+        Post("login/once", AddressLogin.UseAsync, Open(Login)),
         Get("login/company", CompanyLogin.BeginAsync, Open(Login)),
         Get("login/callback", CompanyLogin.FinishAsync, Open(Login)),
         Get("login/finish", CompanyLogin.FinishAsync, Open(Login)),

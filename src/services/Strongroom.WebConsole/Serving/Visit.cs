@@ -22,7 +22,11 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
 
     public bool IsLoggedIn => session is not null;
 
-    public BrowserSession Session { get => session ?? throw new InvalidOperationException($"The route {path} is open to everybody, so it has no session."); set => session = value; }
+    public BrowserSession Session
+    {
+        get => session ?? throw new InvalidOperationException($"The route {path} is open to everybody, so it has no session.");
+        set => session = value;
+    }
 
     /// <summary>The request's address, relative to the console's public address. The path of an unknown route could look like another site.</summary>
     public string Address => (access is null || path.Length == 0 ? "./" : "") + path + http.Request.QueryString;
@@ -127,7 +131,9 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
         try
         {
             // The KMS logs refusals, and the person has not asked for this call. A KMS that does not serve would also let it wait for seconds.
-            var isHopeless = api == "kms" && await Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = input.Text("KeyId").OrNull() }, region ?? Region, Cancel) is not null;
+            var isHopeless =
+                api == "kms"
+                && await Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = input.Text("KeyId").OrNull() }, region ?? Region, Cancel) is not null;
             return isHopeless ? null : await CallAsync(api, operation, input, region);
         }
         catch (RefusedException)

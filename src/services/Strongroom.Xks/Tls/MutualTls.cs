@@ -1,7 +1,7 @@
-using Strongroom.Aws.Serving;
 using System.IO.Pipelines;
 using System.Net.Security;
 using Microsoft.AspNetCore.Connections;
+using Strongroom.Aws.Serving;
 
 namespace Strongroom.Xks.Tls;
 

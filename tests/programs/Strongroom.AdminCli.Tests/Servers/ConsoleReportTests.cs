@@ -29,7 +29,8 @@ public sealed class ConsoleReportTests
     [InlineData("kms", "everything", true)]
     [InlineData("console", "everything", true)]
     [InlineData("kms", "an old part", false)]
-    [InlineData("console", "an old part", false)]
+    [InlineData("console", "an old part", true)]
+    [InlineData("kms", "the compression", true)]
     public async Task Verification_keeps_reporting_that_verified_calls_are_gone(string log, string removed, bool isBroken)
     {
         using var folder = new TemporaryDirectory();
@@ -44,10 +45,14 @@ public sealed class ConsoleReportTests
             File.WriteAllLines(parts[^1], File.ReadAllLines(parts[^1])[..^1]);
         }
 
+        Array.ForEach(removed == "the compression" ? parts[..1] : [], part => File.Move(part, part + ".gz"));
         Array.ForEach(removed == "everything" ? parts : [], File.Delete);
         await AppendAsync();
         Array.ForEach(removed == "an old part" ? parts : [], File.Delete);
-        Assert.Equal((isBroken, isBroken, removed == "an old part"), (Verify()["Break"] is not null, Verify()["Break"] is not null, (bool)Verify()["LacksOldest"]!));
+        Assert.Equal(
+            (isBroken, isBroken, removed == "an old part"),
+            (Verify()["Break"] is not null, Verify()["Break"] is not null, (bool)Verify()["LacksOldest"]!)
+        );
 
         string In(string name) => Path.Combine(folder.Path, name);
 

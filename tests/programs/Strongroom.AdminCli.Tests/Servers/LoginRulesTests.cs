@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using Microsoft.IdentityModel.JsonWebTokens;
-using Microsoft.IdentityModel.Tokens;
-using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using System.Text.Json.Nodes;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
 using Strongroom.Deployment;
 using Strongroom.WebConsole;
 using Strongroom.WebConsole.Logins;
@@ -114,7 +114,8 @@ public sealed class LoginRulesTests : IDisposable
 
         static SigningCredentials Signer(ECDsa key) => new(new ECDsaSecurityKey(key), SecurityAlgorithms.EcdsaSha256);
 
-        async Task<string?> FaultAsync(string token, OpenIdConnectConfiguration provider) => (await IdToken.ReadAsync(token, provider, Provider, "n", _clock.Now)).Fault;
+        async Task<string?> FaultAsync(string token, OpenIdConnectConfiguration provider) =>
+            (await IdToken.ReadAsync(token, provider, Provider, "n", _clock.Now)).Fault;
     }
 
     [Fact]
@@ -137,14 +138,23 @@ public sealed class LoginRulesTests : IDisposable
     [InlineData("""{"a":{"b":["x"]}}""", "a.b")]
     [InlineData("""{"https://example.com/groups":"x"}""", "https://example.com/groups")]
     [InlineData("""{"access":{"my":1,"my.app":{"roles":["x"]}}}""", "access.my.app.roles")]
-    public void Claim_is_found_by_a_path_whose_names_contain_dots(string claims, string path) => Assert.Equal(["x"], Claims.Values(JsonNode.Parse(claims)!.AsObject(), path));
+    public void Claim_is_found_by_a_path_whose_names_contain_dots(string claims, string path) =>
+        Assert.Equal(["x"], Claims.Values(JsonNode.Parse(claims)!.AsObject(), path));
 
     [Fact]
     public void UserInfo_cannot_name_another_person_or_verify_another_address()
     {
         var claims = new JsonObject { ["sub"] = "17", ["email"] = "boss@example.com" };
         Assert.Throws<RefusedException>(() => Claims.Add(claims, new() { ["sub"] = "18" }));
-        Claims.Add(claims, new() { ["sub"] = "17", ["email"] = "erin@example.com", ["email_verified"] = true });
+        Claims.Add(
+            claims,
+            new()
+            {
+                ["sub"] = "17",
+                ["email"] = "erin@example.com",
+                ["email_verified"] = true,
+            }
+        );
         Assert.Equal("erin@example.com", Claims.NameOf(claims));
     }
 
@@ -169,7 +179,10 @@ public sealed class LoginRulesTests : IDisposable
         }
 
         _clock.Advance(TimeSpan.FromSeconds(30));
-        Assert.Equal((false, true, true), (attempts.TryCount("DORA", "2001:db8::9"), attempts.TryCount("dora", "192.0.2.1"), Passwords.Check("AIDA", Password, Code)));
+        Assert.Equal(
+            (false, true, true),
+            (attempts.TryCount("DORA", "2001:db8::9"), attempts.TryCount("dora", "192.0.2.1"), Passwords.Check("AIDA", Password, Code))
+        );
         _clock.Advance(TimeSpan.FromMinutes(5));
         Assert.True(attempts.TryCount("dora", "2001:db8::9"));
     }

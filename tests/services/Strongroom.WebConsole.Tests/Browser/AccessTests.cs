@@ -164,7 +164,9 @@ public sealed class AccessTests(ServedConsole console)
         using var admin = await HttpPerson.LogInAsync(console);
         await admin.PostAsync("account/region", $"region={West}");
         var replica = await admin.GetAsync($"key?id={key}");
-        foreach (var route in Routes.All.Where(route => route.Method == "GET" && route.Access.Kind != RouteAccess.Guard.Open && route.Path != "activity"))
+        foreach (
+            var route in Routes.All.Where(route => route.Method == "GET" && route.Access.Kind != RouteAccess.Guard.Open && route.Path is not ("activity" or ""))
+        )
         {
             var addresses = Regex.Matches(await admin.GetAsync($"{route.Path}?id={key}"), "(?<!<link [^>]*|<base )(href|action)=\"(?!otpauth:)([^\"#]*)\"");
             Assert.All(addresses, address => Assert.Contains($"region={West}", address.Value, StringComparison.Ordinal));

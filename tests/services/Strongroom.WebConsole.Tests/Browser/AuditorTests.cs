@@ -17,7 +17,10 @@ public sealed class AuditorTests(ShopConsole shop)
         var before = await WidthsAsync();
         await tab.PressAsync("GenerateDataKey");
         Assert.Equal(before, await WidthsAsync());
-        Assert.Equal((await tab.Page.Locator(".event").First.BoundingBoxAsync())!.Width, (await tab.Page.Locator(".details td").First.BoundingBoxAsync())!.Width);
+        Assert.Equal(
+            (await tab.Page.Locator(".event").First.BoundingBoxAsync())!.Width,
+            (await tab.Page.Locator(".details td").First.BoundingBoxAsync())!.Width
+        );
         await tab.CheckAsync("event");
 
         var request = await tab.TextAsync("[data-label='Request id'] code");

@@ -60,7 +60,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         // The timeline has the HSM's events between the calls, and none of the first account.
         await tab.GoAsync("activity");
         var timeline = await tab.TextAsync("table");
-        Assert.Matches(@"admin\s+CreateUser hsm-\w+\s+carol[\s\S]*operator\s+ConnectCustomKeyStore kms", timeline);
+        Assert.Matches(@"cluster admin\s+CreateUser\s+carol[\s\S]*IAM operator\s+ConnectCustomKeyStore", timeline);
         await tab.CheckAsync("activity");
         await tab.GoAsync("activity?user=user/admin&show=all");
         await tab.SeeAsync("No events match");
@@ -164,8 +164,8 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await tab.FollowAsync("Key rules");
         File.Delete(rules);
         var findings = await tab.TextAsync("table");
-        Assert.Matches(@"needs only one admin[\s\S]*web server[\s\S]*second_approver\s+Violated\s+its owner can manage it", findings);
-        Assert.DoesNotMatch("rotate_within_days|non_extractable", findings);
+        Assert.Matches(@"needs only one admin[\s\S]*web server[\s\S]*Second approver\s+Violated\s+its owner can manage it", findings);
+        Assert.DoesNotMatch("Rotation|Only in the HSMs", findings);
     }
 
     // The KMS uses its key in the cluster, at one of the two HSMs.

@@ -104,7 +104,13 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
     }
 
     private void Issue(string name, params string[] more) =>
-        Programs.Run("openssl", [.. $"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN={name} -keyout {name}.key -out {name}.crt".Split(' '), .. more], folder: _files.Folder).MustSucceed();
+        Programs
+            .Run(
+                "openssl",
+                [.. $"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN={name} -keyout {name}.key -out {name}.crt".Split(' '), .. more],
+                folder: _files.Folder
+            )
+            .MustSucceed();
 
     private void AddRole()
     {
@@ -139,7 +145,9 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
     private void Connect(params string[] more)
     {
         string[] client = ["--client-id", "console", "--client-secret-file", _files.Write("secret", "s3cret\n"), "--scopes", "openid email profile"];
-        console.Deployment.Strongroom(["console", "oidc", "--issuer", $"http://127.0.0.1:{_providerPort}", "--role", "cn=security=auditor", .. client, .. more]).MustSucceed();
+        console
+            .Deployment.Strongroom(["console", "oidc", "--issuer", $"http://127.0.0.1:{_providerPort}", "--role", "cn=security=auditor", .. client, .. more])
+            .MustSucceed();
     }
 
     private void StartProvider(string authentication, string claims)

@@ -9,8 +9,22 @@ public sealed class ForbiddenActionTests(ShopConsole shop)
 
     private string[] Pages =>
         [
-            "keys", "keys/new", Key, Key + "&tab=policy", "key?id=alias/staging/payments&tab=grants", Key + "&tab=try", "stores", "clusters", "backups", $"cluster?id={shop.Cluster}",
-            $"cluster?id={shop.Cluster}&tab=users", "people", "people?kind=Role", "person?id=dana", "sessions", "activity",
+            "keys",
+            "keys/new",
+            Key,
+            Key + "&tab=policy",
+            "key?id=alias/staging/payments&tab=grants",
+            Key + "&tab=try",
+            "stores",
+            "clusters",
+            "backups",
+            $"cluster?id={shop.Cluster}",
+            $"cluster?id={shop.Cluster}&tab=users",
+            "people",
+            "people?kind=Role",
+            "person?id=dana",
+            "sessions",
+            "activity",
         ];
 
     [Fact]
@@ -60,9 +74,17 @@ public sealed class ForbiddenActionTests(ShopConsole shop)
     [InlineData("people", "Create user", "Allow", "arn:aws:iam::*:user/ci-*", null, true)]
     [InlineData("people", "Create user", "Deny", "arn:aws:iam::*:user/ci-*", null, true)]
     [InlineData("people", "Create user", "Deny", "*", null, false)]
-    public async Task Action_is_disabled_only_if_no_input_could_pass(string page, string button, string effect, string resource, string? condition, bool isEnabled)
+    public async Task Action_is_disabled_only_if_no_input_could_pass(
+        string page,
+        string button,
+        string effect,
+        string resource,
+        string? condition,
+        bool isEnabled
+    )
     {
-        var rule = $"'Effect':'{effect}','Action':['kms:Schedule*','kms:CreateKey','iam:CreateUser'],'Resource':'{resource}'{(condition is null ? "" : $",'Condition':{condition}")}";
+        var rule =
+            $"'Effect':'{effect}','Action':['kms:Schedule*','kms:CreateKey','iam:CreateUser'],'Resource':'{resource}'{(condition is null ? "" : $",'Condition':{condition}")}";
         var others = effect == "Deny" ? "'*'" : "['kms:List*','kms:Describe*','iam:List*']";
         var policy = $$"""{'Statement':[{'Effect':'Allow','Action':{{others}},'Resource':'*'},{{{rule}}}]}""".Replace('\'', '"');
         shop.AddUser("intern");

@@ -57,7 +57,10 @@ public sealed class OfficerTests(ShopConsole shop)
     {
         await using var tab = await shop.LogInAsync("olivia");
         await tab.GoAsync("key?id=alias/staging/payments&tab=policy");
-        Assert.Matches(@"user/checkout-service\s+Policies\s+Decrypt, Encrypt, GenerateDataKey\s+user/dana\s+A grant\s+Encrypt, Decrypt", await tab.TextAsync("table"));
+        Assert.Matches(
+            @"user/checkout-service\s+Policies\s+Decrypt, Encrypt, GenerateDataKey\s+user/dana\s+A grant\s+Encrypt, Decrypt",
+            await tab.TextAsync("table")
+        );
         var policy = await tab.Page.GetByLabel("Policy in JSON").InputValueAsync();
 
         await tab.FillAsync(("Policy in JSON", "\n{\n  oops\n}"));
@@ -112,7 +115,18 @@ public sealed class OfficerTests(ShopConsole shop)
         await tab.GoAsync("key?id=alias/prod/releases");
         using var key = ECDsa.Create();
         key.ImportFromPem(await tab.DownloadAsync("Download public key"));
-        var signed = await shop.KmsAsync("olivia", "Sign", new() { ["KeyId"] = "alias/prod/releases", ["Message"] = "aGk=", ["SigningAlgorithm"] = "ECDSA_SHA_256" });
-        Assert.True(key.VerifyData("hi"u8, Convert.FromBase64String(signed.Text("Signature")), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence));
+        var signed = await shop.KmsAsync(
+            "olivia",
+            "Sign",
+            new()
+            {
+                ["KeyId"] = "alias/prod/releases",
+                ["Message"] = "aGk=",
+                ["SigningAlgorithm"] = "ECDSA_SHA_256",
+            }
+        );
+        Assert.True(
+            key.VerifyData("hi"u8, Convert.FromBase64String(signed.Text("Signature")), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence)
+        );
     }
 }

@@ -62,11 +62,11 @@ public sealed class PeoplePageTests(ServedConsole console)
     {
         console.AddUser("nobody");
         await using var tab = await console.LogInAsync("nobody");
-        await tab.SeeAsync("strongroom:DescribeDeployment");
+        await tab.SeeAsync("You can't use a key in this region yet");
         (string Page, string Permission)[] pages =
         [
             ("clusters", "cloudhsm:DescribeClusters"),
-            ("keys", "kms:ListKeys"),
+            ("keys/export", "kms:ListKeys"),
             ("stores", "kms:DescribeCustomKeyStores"),
             ("activity", "cloudtrail:LookupEvents"),
             ("person?id=admin", "iam:GetUser"),

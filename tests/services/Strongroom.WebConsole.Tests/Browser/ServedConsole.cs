@@ -121,7 +121,7 @@ public class ServedConsole : IAsyncLifetime
         finally
         {
             Deployment.Dispose();
-GC.SuppressFinalize(this);
+            GC.SuppressFinalize(this);
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
 using Strongroom.WebConsole.Serving;
@@ -33,12 +34,29 @@ public sealed class ShopConsole : ServedConsole
         await base.InitializeAsync();
         var developer = AddUser("dana", "kms:ListAliases");
         AddUser("olivia", "kms:*", "cloudhsm:*", "iam:*", "cloudtrail:*", "strongroom:*");
-        AddUser("aaron", [.. from api in (string[])["kms", "cloudhsm", "iam", "strongroom"] from verb in (string[])["List*", "Get*", "Describe*"] select $"{api}:{verb}", "cloudtrail:*"]);
+        AddUser(
+            "aaron",
+            [
+                .. from api in (string[])["kms", "cloudhsm", "iam", "strongroom"] from verb in (string[])["List*", "Get*", "Describe*"] select $"{api}:{verb}",
+                "cloudtrail:*",
+            ]
+        );
         AddUser("checkout-service", "kms:Encrypt", "kms:Decrypt", "kms:GenerateDataKey");
-        foreach (var (stage, (name, description, team, spec, usage)) in from stage in (string[])["prod", "staging", "test"] from one in Purposes select (stage, one))
+        foreach (
+            var (stage, (name, description, team, spec, usage)) in from stage in (string[])["prod", "staging", "test"]
+            from one in Purposes
+            select (stage, one)
+        )
         {
             var tags = new JsonArray(new JsonObject { ["TagKey"] = "team", ["TagValue"] = team });
-            var input = new JsonObject { ["Description"] = description, ["KeySpec"] = spec, ["KeyUsage"] = usage, ["Tags"] = tags, ["MultiRegion"] = name == "backups" };
+            var input = new JsonObject
+            {
+                ["Description"] = description,
+                ["KeySpec"] = spec,
+                ["KeyUsage"] = usage,
+                ["Tags"] = tags,
+                ["MultiRegion"] = name == "backups",
+            };
             var id = Keys[$"{stage}/{name}"] = (await KmsAsync("olivia", "CreateKey", input))!["KeyMetadata"].Text("KeyId");
             await KmsAsync("olivia", "CreateAlias", new() { ["AliasName"] = $"alias/{stage}/{name}", ["TargetKeyId"] = id });
             if (stage == "prod" && usage == "ENCRYPT_DECRYPT")
@@ -49,7 +67,16 @@ public sealed class ShopConsole : ServedConsole
 
         foreach (var (name, operations) in new[] { ("payments", "Encrypt Decrypt"), ("releases", "Sign Verify"), ("webhooks", "GenerateMac") })
         {
-            await KmsAsync("olivia", "CreateGrant", new() { ["KeyId"] = Keys["staging/" + name], ["GranteePrincipal"] = developer, ["Operations"] = operations.Split(' ').ToJson() });
+            await KmsAsync(
+                "olivia",
+                "CreateGrant",
+                new()
+                {
+                    ["KeyId"] = Keys["staging/" + name],
+                    ["GranteePrincipal"] = developer,
+                    ["Operations"] = operations.Split(' ').ToJson(),
+                }
+            );
         }
 
         await KmsAsync("olivia", "ReplicateKey", new() { ["KeyId"] = Keys["prod/backups"], ["ReplicaRegion"] = "xx-west-1" });
@@ -64,16 +91,18 @@ public sealed class ShopConsole : ServedConsole
     // The charts of the pictures need many minutes of calls.
     private async Task UseKeysAsync(int minutes)
     {
-        var (random, end) = (new Random(1), DateTime.UtcNow.AddMinutes(minutes));
+        var end = DateTime.UtcNow.AddMinutes(minutes);
         for (var call = 0; call < 20 || DateTime.UtcNow < end; call++)
         {
             var input = new JsonObject { ["KeyId"] = $"alias/prod/{Purposes[call % 5].Name}", ["KeySpec"] = "AES_256" };
             await (
-                call == 17 || random.Next(100) == 0
+                call == 17 || RandomNumberGenerator.GetInt32(100) == 0
                     ? Assert.ThrowsAsync<KmsClientException>(() => KmsAsync("dana", "GenerateDataKey", input))
                     : (Task)KmsAsync("checkout-service", "GenerateDataKey", input)
             );
-            await RealTime.PassAsync(TimeSpan.FromSeconds(minutes == 0 ? 0 : random.NextDouble() * (1.2 + (0.5 * Math.Sin(call / 400.0)))));
+            await RealTime.PassAsync(
+                TimeSpan.FromSeconds(minutes == 0 ? 0 : RandomNumberGenerator.GetInt32(100) / 100.0 * (1.2 + (0.5 * Math.Sin(call / 400.0))))
+            );
         }
     }
 }

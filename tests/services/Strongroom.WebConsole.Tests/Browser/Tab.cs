@@ -120,7 +120,9 @@ public sealed class Tab : IAsyncDisposable
             await Page.SetViewportSizeAsync(width, 900);
             if (folder is not null)
             {
-                var height = await Page.EvaluateAsync<int>("scrollTo(0, 0), document.querySelector('dialog[open]') ? 900 : document.documentElement.scrollHeight");
+                var height = await Page.EvaluateAsync<int>(
+                    "scrollTo(0, 0), document.querySelector('dialog[open]') ? 900 : document.documentElement.scrollHeight"
+                );
                 await Page.SetViewportSizeAsync(width, Math.Min(height, 1700));
                 await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}-{width}-{theme}.png") });
             }
