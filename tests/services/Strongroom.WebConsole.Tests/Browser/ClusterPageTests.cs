@@ -91,8 +91,9 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await tab.GoAsync("backups");
         await tab.Page.Locator("main[data-watch='']").WaitForAsync();
         await tab.DoAsync("Copy", null, ("Destination", "xx-west-1"));
-        await tab.GoAsync("account");
-        await tab.DoAsync("Change region", null, ("Region", "xx-west-1"));
+        await tab.Page.Locator(".regions summary").ClickAsync();
+        await tab.FillAsync(("Another region", "xx-west-1"));
+        await tab.SubmitAsync("Change region");
         await tab.GoAsync("backups");
         await tab.Page.Locator("main[data-watch=''] tr:has-text('copied from xx-central-1') .badge.good").WaitForAsync();
         await tab.CheckAsync("backups");
