@@ -1709,7 +1709,7 @@ typedef struct sr_finish_key_import_request {
     sr_bytes request;
     sr_bytes key;
     sr_bytes import_token;
-    sr_bytes algorithm; /* WrappingAlgorithm as in AWS's API */
+    sr_bytes algorithm; /* WrappingAlgorithm as in AWS's API, or NONE for a test key that is not wrapped and has no import token */
     sr_bytes wrapped;
     sr_bytes spec;
     sr_bytes usage;

@@ -9,7 +9,7 @@ namespace Strongroom.Migration;
 /// </summary>
 internal static class MigrationLock
 {
-    public static IDisposable Take(string target)
+    public static IDisposable Take(string target, string refusal = "Another migration is running for the same crypto user or KMS region.")
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
@@ -20,11 +20,7 @@ internal static class MigrationLock
         catch (SocketException taken) when (taken.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {
             socket.Dispose();
-            throw new RefusalException(
-                "Another migration is running for the same crypto user or KMS region.",
-                "Wait until it ends, and repeat the command.",
-                taken
-            );
+            throw new RefusalException(refusal, "Wait until it ends, and repeat the command.", taken);
         }
     }
 }

@@ -10,7 +10,7 @@ namespace Strongroom.Migration;
 /// <summary>Opens the source, locks the target, and runs a migration. For PKCS#11 tokens, see <see cref="ModuleMigration"/>.</summary>
 public static class Migrations
 {
-    private const int MaxSeedSize = 4 << 20;
+    internal const int MaxSeedSize = 4 << 20;
 
     /// <summary>Imports the private keys and certificates of files into the HSM.</summary>
     /// <param name="askPassphrase">Gets the path of an encrypted file, and returns the forms of its passphrase in UTF-8. The result is cleared.</param>
@@ -79,7 +79,7 @@ public static class Migrations
     private static MoveResult ResultOf(SkippedEntry entry) =>
         new(entry.IsUnsupported ? MoveOutcome.Stays : MoveOutcome.Failed, string.Join(' ', entry.Remedy.Select(ShellEnvironment.Quote).Prepend(entry.Reason)));
 
-    private static void RequireFile(string path, int maxSize, string kind)
+    internal static void RequireFile(string path, int maxSize, string kind)
     {
         if (new FileInfo(path) is var file && (!file.Exists || file.Length > maxSize))
         {

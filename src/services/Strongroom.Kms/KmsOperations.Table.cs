@@ -23,13 +23,14 @@ internal static class KmsOperations
         KeyStoreConnector connector,
         LastUses uses,
         PassedTime passed,
-        TimeProvider time
+        TimeProvider time,
+        bool isDevelopment
     )
     {
         var state = records.State;
         var symmetric = new SymmetricEncryption(fleet, connections);
         var inStores = new KeyStoreKeyCreation(records, state, changes, connections, time);
-        var creation = new KeyCreation(records, state, inStores, fleet, time);
+        var creation = new KeyCreation(records, state, inStores, fleet, time, isDevelopment);
         var reading = new KeyReading(state, access, uses, creation);
         var switches = new KeySwitches(changes);
         var deletion = new KeyDeletion(state, access, changes, fleet, passed, time);

@@ -204,7 +204,11 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         await using var connections = new KeyStoreConnections(records, fleet, known.Clusters, known.Proxies);
         using var connector = new KeyStoreConnector(records, connections, known.Clusters, log);
         var uses = new LastUses(time);
-        var (state, access, events) = (records.State, new KeyAccess(records.State, uses, time), new OwnEvents(trail, time));
+        var (state, access, events) = (
+            records.State,
+            new KeyAccess(records.State, uses, time) { IsForTests = known.IsDevelopment || known.Seed is not null },
+            new OwnEvents(trail, time)
+        );
         var changes = new KeyChange(records, access);
         var rotating = new Rotating(changes, fleet, events, time);
         var check = new KeyCheck(known.Folder);
@@ -247,7 +251,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         _serving.TrySetResult(
             (
                 new KmsApi(
-                    KmsOperations.Create(records, access, changes, rotating, fleet, connections, connector, uses, passed, time),
+                    KmsOperations.Create(records, access, changes, rotating, fleet, connections, connector, uses, passed, time, known.IsDevelopment),
                     records,
                     time,
                     new CallQuotas(known.Quotas, time),

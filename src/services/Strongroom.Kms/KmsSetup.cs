@@ -34,6 +34,9 @@ public sealed record KmsSetup(string Folder, HsmClientOptions Hsms)
     /// <summary>The keys of a test environment; null if this is not a test environment.</summary>
     public SeedPlan? Seed { get; init; }
 
+    /// <summary>Whether the deployment is in the development mode. Only then can LocalStack's tags choose a key's id and material.</summary>
+    public bool IsDevelopment { get; init; }
+
     /// <summary>How many calls per second an account can make, by operation. * applies to every other operation.</summary>
     public IReadOnlyDictionary<string, double> Quotas { get; init; } = new Dictionary<string, double>();
 

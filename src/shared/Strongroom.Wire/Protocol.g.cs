@@ -4827,7 +4827,7 @@ public readonly record struct BeginKeyImportReply(ReadOnlyMemory<byte> ImportTok
 }
 
 /// <summary>Unwraps imported key material and returns it as a key token.</summary>
-/// <param name="Algorithm">WrappingAlgorithm as in AWS's API</param>
+/// <param name="Algorithm">WrappingAlgorithm as in AWS's API, or NONE for a test key that is not wrapped and has no import token</param>
 public readonly record struct FinishKeyImportRequest(string Request, string Key, ReadOnlyMemory<byte> ImportToken, string Algorithm, ReadOnlyMemory<byte> Wrapped, string Spec, string Usage) : IWireRequest<FinishKeyImportRequest, FinishKeyImportReply>
 {
     public const int FieldCount = 7;

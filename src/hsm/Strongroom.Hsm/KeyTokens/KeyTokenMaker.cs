@@ -47,7 +47,7 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
 
     /// <summary>Unwraps imported key material and returns it as a token.</summary>
     /// <param name="importToken">The token from <see cref="BeginImport"/>.</param>
-    /// <param name="algorithm">The wrapping algorithm, with AWS's name.</param>
+    /// <param name="algorithm">The wrapping algorithm, with AWS's name. NONE for a test key, which is not wrapped and has no import token.</param>
     /// <param name="wrapped">The wrapped key material from the customer.</param>
     public Outcome<MadeToken> FinishImport(
         KmsKeyId id,
@@ -58,6 +58,12 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
         string usage
     )
     {
+        // This gives a KMS server no new right: it can also wrap any material that it knows.
+        if (algorithm == "NONE" && importToken.IsEmpty)
+        {
+            return Import(kind => KeyImport.FromUnwrapped(kind.Class, kind.Type, wrapped.Span, mode));
+        }
+
         Outcome<KeyMaterial> opened = OpenImport(id, importToken);
         if (!opened.IsOk)
         {
@@ -65,17 +71,20 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
         }
 
         using KeyMaterial under = opened.Value;
-        return Find(spec, usage)
-            .Then(kind =>
-                Unwrap(kind, under, algorithm, wrapped.Span)
-                    .Then(key =>
-                    {
-                        using (key)
+        return Import(kind => Unwrap(kind, under, algorithm, wrapped.Span));
+
+        Outcome<MadeToken> Import(Func<KeySpec, Outcome<KeyMaterial>> read) =>
+            Find(spec, usage)
+                .Then(kind =>
+                    read(kind)
+                        .Then(key =>
                         {
-                            return kind.Fits(key) ? Seal(id, kind, usage, key) : (Outcome<MadeToken>)Refusals.KmsImportWrong;
-                        }
-                    })
-            );
+                            using (key)
+                            {
+                                return kind.Fits(key) ? Seal(id, kind, usage, key) : (Outcome<MadeToken>)Refusals.KmsImportWrong;
+                            }
+                        })
+                );
     }
 
     /// <summary>Returns the SubjectPublicKeyInfo of a key pair; empty for symmetric and HMAC keys.</summary>

@@ -38,7 +38,9 @@ internal static class KmsCiphertext
     {
         Span<byte> name = stackalloc byte[SaltAt];
         WriteName(token, name);
-        if (sealedData.Length < Overhead || !sealedData.StartsWith(name))
+
+        // The material id is not compared, because other clusters have other ids for the same material. The tag authenticates it.
+        if (sealedData.Length < Overhead || !sealedData.StartsWith(name[..MaterialAt]))
         {
             return null;
         }

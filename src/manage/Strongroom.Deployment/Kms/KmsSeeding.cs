@@ -2,7 +2,6 @@ using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
 using Strongroom.Kms.Seeds;
 
 namespace Strongroom.Deployment.Kms;
@@ -11,6 +10,7 @@ namespace Strongroom.Deployment.Kms;
 public static class KmsSeeding
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(3);
 
     /// <summary>
     /// Returns where the test keys come from. Returns null if the deployment has no endpoint, or if its HSMs have a
@@ -28,11 +28,10 @@ public static class KmsSeeding
         return new SeedPlan(new KmsFiles(layout).SeedFile, identities.Read().Record.Accounts[0], served.Region);
     }
 
-    /// <summary>Passes a seed file to the KMS, and waits until its keys exist. Returns their number.</summary>
-    public static async Task<int> CreateKeysAsync(Layout layout, string path, TimeProvider time, CancellationToken cancel)
+    /// <summary>Returns the cluster of the KMS. Refuses if it is not for tests.</summary>
+    public static DeployedCluster RequireTestCluster(Layout layout)
     {
-        var files = new KmsFiles(layout);
-        var made = files.Require();
+        var made = new KmsFiles(layout).Require();
         if (!IsForTests(layout, made))
         {
             throw new RefusalException(
@@ -41,45 +40,41 @@ public static class KmsSeeding
             );
         }
 
-        var text = await SavedText.ReadFileAsync(path, cancel);
-        int count;
-        try
+        return new ClusterControl(layout).Find(made.Cluster);
+    }
+
+    /// <summary>Creates the missing accounts of the keys, and writes the file that the KMS reads.</summary>
+    public static void Place(Layout layout, SeedFile seed)
+    {
+        if (seed.Keys.Select(key => key.Account).OfType<string>().ToArray() is [_, ..] accounts)
         {
-            var keys = SeedFile.Parse(text).Keys;
             using var identities = new IdentityStore(new EndpointFiles(layout).Folder);
-            if (
-                keys.Select(key => key.Account).FirstOrDefault(account => account is not null && !identities.Read().Record.Accounts.Contains(account)) is
-                { } missing
-            )
-            {
-                throw new RefusalException($"There is no account {missing}.", OwnCommand.In(layout, $"iam account create --number {missing}"));
-            }
-
-            count = keys.Length;
-        }
-        catch (FormatException wrong)
-        {
-            throw new RefusalException($"{path}: {wrong.Message}");
+            identities.Change(record => accounts.Except(record.Accounts).Aggregate(record, (changed, account) => changed.WithAccount(account)));
         }
 
+        var files = new KmsFiles(layout);
+        Directory.CreateDirectory(files.Folder, PrivateFile.OwnerOnlyDirectory);
         File.Delete(SeedPlan.ResultOf(files.SeedFile));
-        PrivateFile.Write(files.SeedFile, text);
-        await new SupervisorControl(layout, time).StartAsync(cancel);
-        for (var poll = new PollTimer(Within, time); !File.Exists(SeedPlan.ResultOf(files.SeedFile)); await poll.PauseAsync(cancel))
+        PrivateFile.Write(files.SeedFile, seed.ToJson());
+    }
+
+    /// <summary>Waits until the KMS has the keys from <see cref="Place"/>.</summary>
+    /// <param name="source">The name of the user's file, for errors.</param>
+    public static async Task WaitAsync(Layout layout, string source, CancellationToken cancel)
+    {
+        var file = SeedPlan.ResultOf(new KmsFiles(layout).SeedFile);
+        for (var poll = new PollTimer(Within); !File.Exists(file); await Task.Delay(Pause, cancel))
         {
             if (poll.IsOver)
             {
-                throw new RefusalException("The KMS does not serve, so the keys are not made yet.", OwnCommand.In(layout, "status"));
+                throw new RefusalException($"The KMS has not created the keys of {source} within a minute.", OwnCommand.In(layout, "status"));
             }
         }
 
-        var result = await File.ReadAllTextAsync(SeedPlan.ResultOf(files.SeedFile), cancel);
-        if (result != SeedPlan.Done)
+        if (await File.ReadAllTextAsync(file, cancel) is not SeedPlan.Done and var cause)
         {
-            throw new RefusalException($"Not all keys could be made: {result}");
+            throw new RefusalException($"{source}: {cause}");
         }
-
-        return count;
     }
 
     private static bool IsForTests(Layout layout, KmsRecord kms)

@@ -25,6 +25,9 @@ internal sealed record SeedEntry(string List, JsonObject Entry)
         return [.. lists.SelectMany(list => (list.Value as JsonArray ?? []).OfType<JsonObject>(), (list, entry) => new SeedEntry(list.Key, entry))];
     }
 
+    public static string AliasNameOf(JsonObject alias) =>
+        alias.Field("AliasName") is var name && name.StartsWith("alias/", StringComparison.Ordinal) ? name : $"alias/{name}";
+
     // The material must not appear in a log.
     public override string ToString() => Id;
 }

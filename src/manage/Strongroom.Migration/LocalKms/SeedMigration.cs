@@ -40,8 +40,7 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         var present = await kms.AliasesAsync();
         foreach (var alias in report.Track((seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>(), "Aliases"))
         {
-            var (name, id) = (alias.Field("AliasName"), alias.TargetKeyId());
-            name = name.StartsWith("alias/", StringComparison.Ordinal) ? name : $"alias/{name}";
+            var (name, id) = (SeedEntry.AliasNameOf(alias), alias.TargetKeyId());
             var other = present[name].FirstOrDefault();
             var result =
                 !usable.Contains(id) ? MoveResult.Stays("its key was not moved")

@@ -1,13 +1,13 @@
-using Strongroom.Deployment.Kms;
+using Strongroom.Migration.Seeds;
 
 namespace Strongroom.AdminCli.Kms;
 
 /// <summary><c>strongroom kms seed</c> creates keys with known ids and known key material, for test environments.</summary>
 internal static class KmsSeedCommand
 {
-    private static readonly Option<string> Seed = new("--file")
+    private static readonly Option<string> SeedFile = new("--file")
     {
-        Description = "the keys, JSON; docs/use/kms.md has an example",
+        Description = "a seed file of Strongroom or local-kms; see docs/reference/seeds.md",
         HelpName = "FILE",
         Required = true,
     };
@@ -19,13 +19,33 @@ internal static class KmsSeedCommand
             "strongroom kms seed --file keys.json",
             RunAsync,
             CommandLineOptions.Directory,
-            Seed
+            SeedFile
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var count = await KmsSeeding.CreateKeysAsync(parsed.Layout(), parsed.GetValue(Seed)!, TimeProvider.System, cancel);
-        Screen.Done($"the KMS has all keys of {parsed.GetValue(Seed)}: {count}");
+        var (layout, path) = (parsed.Layout(), parsed.GetValue(SeedFile)!);
+        var seed = await Seed.ReadAsync(path, cancel);
+        await seed.ApplyAsync(layout, () => Credentials(layout), cancel);
+        Screen.Done($"the KMS has all keys of {path}: {seed.KmsKeyCount}");
+        if (seed.HasHsmSection)
+        {
+            Screen.Done($"the HSM has all users and keys of {path}");
+        }
+
         return 0;
+    }
+
+    private static (byte[] AdminPassword, string Pin) Credentials(Layout layout)
+    {
+        var pin =
+            Environment.GetEnvironmentVariable("STRONGROOM_PIN") is { } given && given.Contains(':', StringComparison.Ordinal)
+                ? given
+                : throw new RefusalException(
+                    "The section hsm needs STRONGROOM_PIN.",
+                    "Source DIR/env, or set STRONGROOM_PIN to user:password of a crypto user."
+                );
+        var stored = Path.Combine(layout.Customer, "admin.password");
+        return (SecretInput.Read(File.Exists(stored) ? stored : null, "Password of admin", confirm: false), pin);
     }
 }

@@ -13,6 +13,11 @@ namespace Strongroom.Kms.Access;
 /// </summary>
 internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time)
 {
+    /// <summary>Whether the deployment can have seeded keys.</summary>
+    public bool IsForTests { get; init; }
+
+    public KmsKeyReference Parse(string name, AwsCall call, bool takesAlias) => KmsKeyReference.Parse(name, call, takesAlias, IsForTests ? state : null);
+
     /// <summary>Returns the key that the request's member KeyId names, for the request's own operation.</summary>
     public KnownKey Require(AwsCall call, EncryptionContext? context = null) => Require(call, call.Operation, call.Input.Text("KeyId"), context);
 
@@ -41,7 +46,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     public KnownKey RequireWithoutPolicy(AwsCall call) => Named(call, OperationRule.Of(call.Operation), call.Input.Text("KeyId")).Key;
 
     /// <summary>Returns the key that a request names, for conditions that compare keys. This does not check whether the caller can use the key.</summary>
-    public KnownKey? Find(AwsCall call, string name) => Find(KmsKeyReference.Parse(name, call, takesAlias: true), call.Region);
+    public KnownKey? Find(AwsCall call, string name) => Find(Parse(name, call, takesAlias: true), call.Region);
 
     /// <summary>Checks whether the caller has permission for an operation on a key.</summary>
     /// <param name="operation">The name of an operation in <see cref="OperationRule"/>.</param>
@@ -156,7 +161,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
     private (KnownKey Key, string? Alias) Named(AwsCall call, OperationRule rule, string name)
     {
-        var reference = KmsKeyReference.Parse(name, call, rule.TakesAlias);
+        var reference = Parse(name, call, rule.TakesAlias);
         var key = Find(reference, call.Region);
         if (reference.Account != call.Caller.AccountId && (key is null || !rule.OtherAccounts))
         {

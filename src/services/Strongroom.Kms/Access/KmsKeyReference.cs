@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Security.Cryptography;
+using System.Text;
 
 namespace Strongroom.Kms.Access;
 
@@ -8,6 +10,8 @@ namespace Strongroom.Kms.Access;
 /// <param name="Alias">The alias: alias/…</param>
 internal sealed record KmsKeyReference(string Account, string? Id, string? Alias)
 {
+    public const string NameRule = "must have 1 to 256 printable characters, and must not begin with alias/ or arn:";
+
     private const string KeyPrefix = "key/",
         AliasPrefix = "alias/",
         MultiRegionPrefix = "mrk-";
@@ -15,9 +19,10 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
     private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789abcdef"),
         DigitsAndDash = SearchValues.Create("0123456789abcdef-");
 
+    /// <param name="seeded">The keys that can also be found by <see cref="IdOfName"/>. Null in production.</param>
     /// <exception cref="AwsException">The text names a key of another region, is not the name of a key, or is an alias that the operation
     /// does not accept.</exception>
-    public static KmsKeyReference Parse(string text, AwsCall call, bool takesAlias)
+    public static KmsKeyReference Parse(string text, AwsCall call, bool takesAlias, KmsState? seeded)
     {
         var (account, resource) = (call.Caller.AccountId, text);
         if (text.StartsWith("arn:", StringComparison.Ordinal))
@@ -47,8 +52,22 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
 
         return resource.StartsWith(AliasPrefix, StringComparison.Ordinal) ? new KmsKeyReference(account, null, resource)
             : IsId(resource) ? new KmsKeyReference(account, resource, null)
+            : seeded?.Key(new KeyName(call.Region, IdOfName(resource))) is { } key ? new KmsKeyReference(account, key.Record.Id, null)
             : throw KmsErrors.NotFound($"Invalid keyId '{resource}'");
     }
+
+    /// <summary>Whether a test can choose this text as a key's id.</summary>
+    public static bool IsName(string? text) =>
+        text is { Length: > 0 and <= 256 }
+        && !text.Any(char.IsControl)
+        && !text.StartsWith(AliasPrefix, StringComparison.Ordinal)
+        && !text.StartsWith("arn:", StringComparison.Ordinal);
+
+    /// <summary>
+    /// Emulators accept any text as a key id, but the HSMs need 16 bytes. Committed ciphertexts contain the result, so this function must never change.
+    /// </summary>
+    public static string IdOfName(string name) =>
+        IsId(name) ? name : new Guid(SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan(0, 16), bigEndian: true).ToString();
 
     public static string NewId(bool isMultiRegion) => isMultiRegion ? $"{MultiRegionPrefix}{Guid.NewGuid():N}" : Guid.NewGuid().ToString();
 

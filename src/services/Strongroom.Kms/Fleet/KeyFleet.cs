@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
 using Strongroom.Crypto;
@@ -260,6 +261,23 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         catch (Exception failed) when (ErrorOf(failed) is { } error)
         {
             throw error;
+        }
+    }
+
+    /// <summary>Imports the material of a test key, and wipes it. Only TLS protects it, because an RSA key for each import would delay the start.</summary>
+    public async Task<Material> SeedAsync(string request, KeyRecord key, byte[] material, CancellationToken cancel)
+    {
+        try
+        {
+            return await FinishImportAsync(request, key, importToken: default, "NONE", material, cancel);
+        }
+        catch (AwsException refused) when (refused.Code == KmsErrors.InvalidCiphertext.Code)
+        {
+            throw KmsErrors.Invalid($"The key material is not a key of spec {key.Spec}.");
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(material);
         }
     }
 

@@ -135,8 +135,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
     }
 
     private GrantRecord FindById(AwsCall call, string key, string id) =>
-        state.GrantsOf(new KeyName(call.Region, Access.KmsKeyReference.Parse(key, call, takesAlias: false).Id!)).ById.GetValueOrDefault(id)
-        ?? throw NoGrant(id);
+        state.GrantsOf(new KeyName(call.Region, access.Parse(key, call, takesAlias: false).Id!)).ById.GetValueOrDefault(id) ?? throw NoGrant(id);
 
     private GrantRecord Read(AwsCall call, KeyRecord key)
     {

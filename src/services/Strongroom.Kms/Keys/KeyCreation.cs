@@ -1,5 +1,6 @@
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
 
 namespace Strongroom.Kms.Keys;
@@ -8,7 +9,7 @@ namespace Strongroom.Kms.Keys;
 /// CreateKey, and the keys of services, which are created when a client first asks for them. Also CreateKeyWithId, which AWS does not have:
 /// a migration uses it to keep a key's ARN.
 /// </summary>
-internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreKeyCreation inStores, KeyFleet fleet, TimeProvider time)
+internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreKeyCreation inStores, KeyFleet fleet, TimeProvider time, bool isDevelopment)
 {
     private const int MaxKeys = 100_000;
 
@@ -23,15 +24,18 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
             call.Rights.Require("kms:TagResource", "*");
         }
 
-        if (call.Input.OptionalText("NewKeyId") is { } id)
+        var id = call.Input.OptionalText("NewKeyId");
+        if (id is not null)
         {
             call.Rights.Require("kms:CreateKeyWithId", "*");
-            key = await WithIdAsync(key, id, cancel);
         }
+
+        id ??= isDevelopment ? LocalStackTags.IdOf(key) : null;
+        key = id is null ? key : await WithIdAsync(key, id, cancel);
 
         // This comes after the permission checks, so that callers who can't create keys learn nothing about the key stores.
         key = KeyPolicies.Apply(call, inStores.Check(call, key));
-        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, cancel), state) };
+        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(await MakeAsync(call, key, isChosen: id is not null, cancel), state) };
     }
 
     /// <summary>Returns the key of alias/aws/SERVICE in the caller's account. The key is created if it does not exist.</summary>
@@ -82,14 +86,22 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         : await fleet.KnowsEndAsync(id, cancel) ? throw new AwsException("AlreadyExistsException", $"The key id {id} belonged to a deleted key.")
         : key with { Id = id };
 
-    private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
+    private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, bool isChosen, CancellationToken cancel)
     {
         if (state.KeysOf(key.Region, key.Account).Count >= MaxKeys)
         {
             throw KmsErrors.Limit($"An account has at most {MaxKeys} keys in a region.");
         }
 
-        if (key.Origin == KeyRecord.FromKms)
+        if (isDevelopment && LocalStackTags.MaterialOf(key) is { } material)
+        {
+            key = key with
+            {
+                Materials = [await fleet.SeedAsync(call.RequestId, key, material, cancel)],
+                Tags = Array.FindAll(key.Tags, tag => tag.Key != LocalStackTags.Material),
+            };
+        }
+        else if (key.Origin == KeyRecord.FromKms)
         {
             key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
         }
@@ -99,7 +111,6 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
             return await inStores.MakeAsync(call, key, cancel);
         }
 
-        var isChosen = call.Input.ContainsKey("NewKeyId");
         return await (isChosen ? records.ChangeInTurnAsync(key.Id, Put, cancel) : records.ChangeAsync(Put, cancel));
 
         KeyRecord Put(ChangeSet set)

@@ -1,18 +1,13 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
-using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
 
 namespace Strongroom.Kms.Seeds;
 
-/// <summary>
-/// Creates the keys of a seed file. This happens once each time the file is written. The keys are imported in the same way as those
-/// of a customer. So their material is in plaintext in this process for a moment.
-/// </summary>
+/// <summary>Creates the keys of a seed file. This happens once each time the file is written.</summary>
 internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet fleet, TimeProvider time, SeedPlan plan, ILogger log)
 {
-    private const int AesKeySize = 32;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromMinutes(1);
 
@@ -38,18 +33,19 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
 
     private async Task<bool> SeedAsync(CancellationToken cancel)
     {
-        var result = SeedPlan.Done;
+        var (result, place) = (SeedPlan.Done, "");
         try
         {
             foreach (var key in SeedFile.Parse(await File.ReadAllTextAsync(plan.File, cancel)).Keys)
             {
+                place = $"key '{key.Id}': ";
                 await SeedAsync(key, cancel);
             }
         }
         catch (Exception failed) when (failed is AwsException or FormatException or IOException or CryptographicException)
         {
-            result = failed.Message;
-            log.WorkFailed(plan.File, failed.Message);
+            result = place + failed.Message;
+            log.WorkFailed(plan.File, result);
         }
 
         DurableFile.Replace(SeedPlan.ResultOf(plan.File), System.Text.Encoding.UTF8.GetBytes(result), UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -59,76 +55,48 @@ internal sealed class Seeding(RecordStore records, KmsState state, KeyFleet flee
     private async Task SeedAsync(SeedKey seed, CancellationToken cancel)
     {
         var now = time.GetUtcNow();
-        var (account, region) = (seed.Account ?? plan.Account, seed.Region ?? plan.Region);
-        if (state.Key(new KeyName(region, seed.Id)) is null)
+        var (key, request) = (seed.ToRecord(plan, now), Guid.NewGuid().ToString());
+        var isNew = state.Key(key.Name) is null;
+        if (isNew && await fleet.KnowsEndAsync(key.Id, cancel))
         {
-            var key = new KeyRecord
+            throw KmsErrors.Invalid("This id belonged to a deleted key. Use another id, or a new deployment.");
+        }
+
+        List<Material> materials = [];
+        foreach (var material in seed.Read())
+        {
+            materials.Add(await fleet.SeedAsync(request, key, material, cancel));
+        }
+
+        var given = materials.ConvertAll(material => material.Id);
+        if (isNew && materials is [] && key.Origin == KeyRecord.FromKms)
+        {
+            materials.Add(await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel));
+        }
+
+        key = key with
+        {
+            Materials = [.. materials.Where((one, at) => given.LastIndexOf(one.Id) <= at).Select((one, at) => one with { Rotated = at > 0 ? now : null })],
+        };
+        await records.ChangeInTurnAsync(key.Id, Put, cancel);
+
+        bool Put(ChangeSet set)
+        {
+            if (set.Key(key.Name) is not { } old)
             {
-                Account = account,
-                Region = region,
-                Id = seed.Id,
-                Created = now,
-                Spec = seed.Spec,
-                Usage = seed.Usage,
-                Origin = KeyRecord.Imported,
-                Description = seed.Description,
-                Policy = KeyPolicies.Default(account),
-            };
-            key = key with { Materials = [await ImportAsync(key, seed, cancel)] };
-            await records.ChangeAsync(
-                set =>
-                {
-                    set.Put(key);
-                    return true;
-                },
-                cancel
-            );
-        }
+                set.Put(isNew ? key : throw KmsErrors.Invalid("This key has just been deleted."));
+            }
+            else if ((old.Account, old.Spec, old.Usage) != (key.Account, key.Spec, key.Usage) || given.Except(old.Materials.Select(one => one.Id)).Any())
+            {
+                throw KmsErrors.Invalid("The KMS has this id with another account, spec, usage or material. Use another id, or a new deployment.");
+            }
 
-        foreach (var alias in (seed.Aliases ?? []).Where(alias => state.Alias(region, account, alias)?.Key != seed.Id))
-        {
-            await records.ChangeAsync(
-                set =>
-                {
-                    set.Put(new AliasRecord(account, region, alias, seed.Id, now, now));
-                    return true;
-                },
-                cancel
-            );
-        }
-    }
+            foreach (var alias in (seed.Aliases ?? []).Distinct().Where(alias => set.Alias(key.Region, key.Account, alias)?.Key != key.Id))
+            {
+                set.Put(new AliasRecord(key.Account, key.Region, alias, key.Id, now, now));
+            }
 
-    private async Task<Material> ImportAsync(KeyRecord key, SeedKey seed, CancellationToken cancel)
-    {
-        var request = Guid.NewGuid().ToString();
-        var begun = await fleet.BeginImportAsync(request, key.Id, "RSA_2048", cancel);
-        using var wrapping = RSA.Create();
-        wrapping.ImportSubjectPublicKeyInfo(begun.PublicKey.Span, out _);
-        var material = seed.Read();
-        try
-        {
-            return KeyKinds.IsAsymmetric(key.Spec)
-                ? await fleet.FinishImportAsync(request, key, begun.ImportToken, "RSA_AES_KEY_WRAP_SHA_256", WrapTwice(wrapping, material), cancel)
-                : await fleet.FinishImportAsync(
-                    request,
-                    key,
-                    begun.ImportToken,
-                    "RSAES_OAEP_SHA_256",
-                    wrapping.Encrypt(material, RSAEncryptionPadding.OaepSHA256),
-                    cancel
-                );
+            return true;
         }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(material);
-        }
-    }
-
-    // A private key is too long for RSA. So an AES key wraps it, and RSA wraps the AES key.
-    private static byte[] WrapTwice(RSA wrapping, byte[] material)
-    {
-        using var aes = Aes.Create();
-        aes.Key = RandomNumberGenerator.GetBytes(AesKeySize);
-        return [.. wrapping.Encrypt(aes.Key, RSAEncryptionPadding.OaepSHA256), .. aes.EncryptKeyWrapPadded(material)];
     }
 }

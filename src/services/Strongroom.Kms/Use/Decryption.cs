@@ -13,6 +13,22 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
     private const string Unknown =
         "The ciphertext refers to a customer master key that does not exist, does not exist in this region, or you are not allowed to access.";
 
+    /// <summary>The materials to try if <see cref="Material"/> does not decrypt the ciphertext.</summary>
+    private Material[] Others { get; init; } = [];
+
+    /// <summary>Decrypts with each possible material until one fits. Returns that material too.</summary>
+    public async Task<(ReadOnlyMemory<byte> Result, Material? Material)> RunAsync(Func<Decryption, Task<ReadOnlyMemory<byte>>> decrypt)
+    {
+        for (var attempt = this; ; attempt = attempt with { Material = attempt.Others[0], Others = attempt.Others[1..] })
+        {
+            try
+            {
+                return (await decrypt(attempt), attempt.Material);
+            }
+            catch (AwsException refused) when (attempt.Others.Length > 0 && refused.Code == KmsErrors.InvalidCiphertext.Code) { }
+        }
+    }
+
     public KeyFleet.Sealed Sealed(AwsCall call) => new(call, Key.Record, Material ?? Key.Record.Current!);
 
     /// <summary>Returns the key with which a request decrypts, for conditions that compare keys; null if the key can't be found.</summary>
@@ -60,14 +76,15 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
 
         var key = access.Require(call, operation, named ?? state.Key(new KeyName(call.Region, name!.Key))!.Arn, context, name?.Key);
         _ = UseRequest.AlgorithmOf(call, key, $"{prefix}EncryptionAlgorithm");
-        return name is null
-            ? throw KmsErrors.InvalidCiphertext
-            : new Decryption(
-                key,
-                Array.Find(key.Record.Materials, material => material.Id == name.Material) ?? throw KmsErrors.InvalidCiphertext,
-                algorithm,
-                context,
-                ciphertext
-            );
+        if (Array.Find(key.Record.Materials, material => material.Id == name?.Material) is { } own)
+        {
+            return new Decryption(key, own, algorithm, context, ciphertext);
+        }
+
+        // Each cluster gives the same material another id. So a ciphertext from another deployment does not show which material it needs.
+        var canBeElsewhere = name is not null && key.Record.Store is null && (key.Record.Origin == KeyRecord.Imported || access.IsForTests);
+        return canBeElsewhere && Array.FindAll(key.Record.Materials, material => material is { IsThere: true, IsPending: false }) is [var first, .. var others]
+            ? new Decryption(key, first, algorithm, context, ciphertext) { Others = others }
+            : throw KmsErrors.InvalidCiphertext;
     }
 }

@@ -30,7 +30,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
     {
         var from = Decryption.Begin(access, state, call, call.Operation, "");
         EndQuestion(from);
-        var plaintext = await DecryptAsync(call, from, cancel);
+        var (plaintext, material) = await from.RunAsync(attempt => DecryptAsync(call, attempt, cancel));
         UseRequest.EndDryRun(call);
         uses.Note(call, from.Key);
         return Members.Compact(
@@ -39,7 +39,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
                 ["KeyId"] = from.Key.Arn,
                 ["Plaintext"] = Convert.ToBase64String(plaintext.Span),
                 ["EncryptionAlgorithm"] = from.Algorithm,
-                ["KeyMaterialId"] = from.Key.Record.ShownId(from.Material),
+                ["KeyMaterialId"] = from.Key.Record.ShownId(material),
             }
         );
     }
@@ -54,7 +54,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
         var key = access.Require(call, "ReEncryptTo", call.Input.Text("DestinationKeyId"), context);
         var algorithm = UseRequest.AlgorithmOf(call, key, "DestinationEncryptionAlgorithm");
         EndQuestion(source);
-        var ciphertext = await ReEncryptAsync(call, source, key, algorithm, context, cancel);
+        var (ciphertext, material) = await source.RunAsync(attempt => ReEncryptAsync(call, attempt, key, algorithm, context, cancel));
         UseRequest.EndDryRun(call);
         uses.Note(call, source.Key);
         uses.Note(call, key);
@@ -66,7 +66,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
                 ["KeyId"] = key.Arn,
                 ["SourceEncryptionAlgorithm"] = source.Algorithm,
                 ["DestinationEncryptionAlgorithm"] = algorithm,
-                ["SourceKeyMaterialId"] = source.Key.Record.ShownId(source.Material),
+                ["SourceKeyMaterialId"] = source.Key.Record.ShownId(material),
                 ["DestinationKeyMaterialId"] = algorithm == KeyKinds.Symmetric ? key.Record.ShownId(key.Record.Current) : null,
             }
         );

@@ -1,0 +1,99 @@
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Migration.Seeds;
+
+/// <summary>Creates one key of a seed file in the HSM, unless it exists.</summary>
+internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, CancellationToken cancel)
+{
+    private static readonly byte[] Exponent = [1, 0, 1];
+    private static readonly byte[] Ed25519 = [6, 3, 0x2B, 0x65, 0x70];
+
+    private ulong Class => key.SecretLength is null ? Cko.PrivateKey : Cko.SecretKey;
+
+    private WireAttribute Label => new(Cka.Label, Encoding.UTF8.GetBytes(key.Label));
+
+    private WireAttribute Size =>
+        key.SecretLength is { } length ? Number(Cka.ValueLen, (ulong)length)
+        : key.Row!.RsaBits is { } bits ? Number(Cka.ModulusBits, (ulong)bits)
+        : new(Cka.EcParams, key.Row.Curve?.Oid ?? Ed25519);
+
+    public async Task RunAsync()
+    {
+        var material = key.Read();
+        try
+        {
+            WireAttribute[] template = [.. Names(Class), Flag(Cka.Token), .. key.Kind.Uses.Select(Flag)];
+            var handle =
+                await session.FindAsync([Number(Cka.Class, Class), Label, Flag(Cka.Token)], cancel) is [var found, ..] ? await RequireSameAsync(found, material)
+                : material is null ? await GenerateAsync(template)
+                : await ImportAsync(material, template);
+            if (Class == Cko.PrivateKey)
+            {
+                await EnsurePublicKeyAsync(handle);
+            }
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(material);
+        }
+    }
+
+    private static WireAttribute Flag(ulong type) => new(type, new byte[] { 1 });
+
+    private static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
+
+    private WireAttribute[] Names(ulong objectClass) => [Number(Cka.Class, objectClass), Number(Cka.KeyType, key.Kind.Type), Label, new(Cka.Id, key.IdBytes)];
+
+    private WireAttribute[] PublicTemplate() => [.. Names(Cko.PublicKey), Flag(Cka.Token), .. key.Kind.PublicUses.Select(Flag)];
+
+    private async Task<WireAttribute[]> ReadAsync(ulong handle, params ulong[] types) =>
+        [.. types.Zip(await session.GetAttributesAsync(handle, types, cancel), (type, read) => new WireAttribute(type, read.Value ?? default))];
+
+    // Given material is compared through a copy that ends with the session.
+    private async Task<ulong> RequireSameAsync(ulong existing, byte[]? material)
+    {
+        var expected = material is null
+            ? [Size]
+            : await ReadAsync(await ImportAsync(material, Names(Class)), Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo);
+        return (await session.FindAsync([.. Names(Class), .. expected], cancel)).Contains(existing)
+            ? existing
+            : throw new RefusalException(
+                $"The HSM has the key {key} with another spec, id or material than the seed file.",
+                "Delete that key, or use another label."
+            );
+    }
+
+    private async Task<ulong> GenerateAsync(WireAttribute[] template)
+    {
+        var mechanism = new WireMechanism(key.Kind.Generation, 0);
+        WireAttribute[] size = key.Kind.Type == Ckk.Rsa ? [Size, new(Cka.PublicExponent, Exponent)] : [Size];
+        return Class == Cko.SecretKey
+            ? await session.GenerateKeyAsync(mechanism, [.. template, .. size], cancel)
+            : (await session.GenerateKeyPairAsync(mechanism, [.. PublicTemplate(), .. size], template, cancel)).PrivateHandle;
+    }
+
+    // The HSM reads PKCS#8 only when it unwraps a key.
+    private async Task<ulong> ImportAsync(byte[] material, WireAttribute[] template)
+    {
+        using var aes = Aes.Create();
+        var transport = await session.CreateObjectAsync(
+            [Number(Cka.Class, Cko.SecretKey), Number(Cka.KeyType, Ckk.Aes), new(Cka.Value, aes.Key), Flag(Cka.Unwrap)],
+            cancel
+        );
+        var handle = await session.UnwrapKeyAsync(new(Ckm.AesKeyWrapKwp, 0), transport, aes.EncryptKeyWrapPadded(material), template, cancel);
+        await session.DestroyObjectAsync(transport, cancel);
+        return handle;
+    }
+
+    private async Task EnsurePublicKeyAsync(ulong privateKey)
+    {
+        var values = await ReadAsync(privateKey, key.Kind.Type == Ckk.Rsa ? [Cka.Modulus, Cka.PublicExponent] : [Cka.EcParams, Cka.EcPoint]);
+        if (await session.FindAsync([.. Names(Cko.PublicKey), .. values], cancel) is [])
+        {
+            await session.CreateObjectAsync([.. PublicTemplate(), .. values], cancel);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Deployment.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.Migration.Seeds;
+
+/// <summary>The section <c>hsm</c> of a seed file.</summary>
+internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys = null)
+{
+    private const int MaxEntries = 1000;
+    private const string CryptoUser = "crypto-user";
+    private static readonly StringComparer Names = StringComparer.OrdinalIgnoreCase;
+
+    internal sealed record User(string Name, string Password, string Role = CryptoUser)
+    {
+        public override string ToString() => Name;
+    }
+
+    /// <exception cref="FormatException">The message says what is wrong.</exception>
+    public void Check()
+    {
+        var (users, keys) = (Users ?? [], Keys ?? []);
+        var fault =
+            users.Length + keys.Length > MaxEntries ? $"there are more than {MaxEntries} users and keys"
+            : users.Any(user => user is not { Name.Length: > 0, Password.Length: > 0 }) ? "each user needs \"name\" and \"password\""
+            : keys.Any(key => key is not { Label.Length: > 0, Spec: not null }) ? "each key needs \"label\" and \"spec\""
+            : users.FirstOrDefault(user => !RoleName.Creatable.Contains(user.Role)) is { } other ? $"the role of {other} must be admin or {CryptoUser}"
+            : users.GroupBy(user => user.Name, Names).FirstOrDefault(same => same.Count() > 1) is { } name ? $"two users have the name {name.Key}"
+            : keys.GroupBy(key => (key.Owner, key.Label)).FirstOrDefault(same => same.Count() > 1) is { } label
+                ? $"two keys of one owner have the label {label.Key.Label}"
+            : keys.Select(key => key.FindFault()).FirstOrDefault(found => found is not null);
+        if (fault is not null)
+        {
+            throw new FormatException($"hsm: {fault}");
+        }
+    }
+
+    public async Task ApplyAsync(string path, Func<Task<HsmClient>> connect, ReadOnlyMemory<byte> adminPassword, string defaultPin, CancellationToken cancel)
+    {
+        var (users, pin, place) = (Users ?? [], defaultPin.Split(':', 2), "the login of admin");
+        var owned = (Keys ?? []).ToLookup(key => key.Owner ?? pin[0], Names);
+        var everyone = users.Append(new(pin[0], pin[^1])).DistinctBy(user => user.Name, Names).ToArray();
+        if (owned.FirstOrDefault(keys => !everyone.Any(user => user.Role == CryptoUser && Names.Equals(user.Name, keys.Key))) is { } stray)
+        {
+            throw new RefusalException($"{path}: the owner of the key {stray.First()} must be {pin[0]} or a crypto user of the file, not {stray.Key}.");
+        }
+
+        try
+        {
+            User[] missing = [];
+            if (users is not [])
+            {
+                await using var admin = await connect();
+                await admin.LoginAsync(UserType.So, "admin", adminPassword, cancel);
+                missing = [.. users.ExceptBy((await admin.ListUsersAsync(cancel)).Select(user => user.Name), user => user.Name, Names)];
+                foreach (var user in missing)
+                {
+                    place = $"the user {user}";
+                    await admin.CreateUserAsync(user.Name, RoleName.Parse(user.Role), Encoding.UTF8.GetBytes(user.Password), cancel);
+                }
+            }
+
+            // For an existing user, the login also shows that the password and role are those of the file.
+            foreach (var user in users.Except(missing).Union(everyone.Where(user => owned.Contains(user.Name))))
+            {
+                place = $"the login of the existing user {user}";
+                await using var client = await connect();
+                await client.LoginAsync(user.Role == CryptoUser ? UserType.User : UserType.So, user.Name, Encoding.UTF8.GetBytes(user.Password), cancel);
+                await using var session = await client.OpenSessionAsync(readWrite: true, cancel);
+                foreach (var key in owned[user.Name])
+                {
+                    place = $"the key {key}";
+                    await new HsmKeySeeding(session, key, cancel).RunAsync();
+                }
+            }
+        }
+        catch (HsmRefusedException refused)
+        {
+            throw new RefusalException($"{path}: the HSM refused {place}: {refused.Cause}.", "Correct the file, and repeat the command.", refused);
+        }
+    }
+}

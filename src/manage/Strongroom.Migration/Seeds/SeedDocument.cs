@@ -1,0 +1,58 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Strongroom.Files;
+using Strongroom.Kms.Seeds;
+using Strongroom.Migration.LocalKms;
+
+namespace Strongroom.Migration.Seeds;
+
+/// <summary>The content of a seed file. docs/reference/seeds.md describes it.</summary>
+internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null)
+{
+    /// <summary>Reads and checks JSON or YAML, in Strongroom's layout or in those of local-kms.</summary>
+    /// <exception cref="FormatException">The message says what is wrong.</exception>
+    public static SeedDocument Parse(string text)
+    {
+        var document = Read(text);
+        if (document.Keys is [_, ..] || document.Hsm is null)
+        {
+            new SeedFile(document.Keys ?? []).Check();
+        }
+
+        document.Hsm?.Check();
+        return document;
+    }
+
+    private static SeedDocument Read(string text)
+    {
+        var isJson = text.AsSpan().TrimStart() is ['{' or '/', ..];
+        try
+        {
+            var tree = (isJson ? SavedJson.ParseNode(text) : YamlTree.Parse(text)) as JsonObject ?? [];
+            return tree.ContainsKey("Keys") && !tree.ContainsKey("keys")
+                ? Bind(new JsonObject { ["hsm"] = tree["hsm"]?.DeepClone() }.ToJsonString()) with
+                {
+                    Keys = LocalSeedKeys.Read(tree),
+                }
+                : Bind(isJson ? text : tree.ToJsonString());
+        }
+        catch (JsonException wrong)
+        {
+            throw new FormatException(wrong.Message, wrong);
+        }
+        catch (Exception wrong) when (isJson && wrong is ArgumentException or InvalidOperationException)
+        {
+            throw new FormatException("an object has the same member twice, or a text is not valid Unicode", wrong);
+        }
+    }
+
+    private static SeedDocument Bind(string json) => SavedJson.Parse(json, SeedDocumentJson.Default.SeedDocument) ?? new();
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    NumberHandling = JsonNumberHandling.AllowReadingFromString
+)]
+[JsonSerializable(typeof(SeedDocument))]
+internal sealed partial class SeedDocumentJson : JsonSerializerContext;

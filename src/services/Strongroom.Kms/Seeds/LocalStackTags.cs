@@ -1,0 +1,51 @@
+using System.Security.Cryptography;
+using Strongroom.Crypto;
+using Strongroom.Kms.Access;
+
+namespace Strongroom.Kms.Seeds;
+
+/// <summary>The tags with which LocalStack's users choose the id and the material of a new key. Only the development mode reads them.</summary>
+internal static class LocalStackTags
+{
+    public const string Id = "_custom_id_",
+        Material = "_custom_key_material_";
+
+    /// <summary>Returns the chosen id, or null.</summary>
+    public static string? IdOf(KeyRecord key) =>
+        ValueOf(key, Id)?.Trim() is not { } name ? null
+        : !KmsKeyReference.IsName(name) ? throw KmsErrors.Tag($"The tag {Id} {KmsKeyReference.NameRule}.")
+        : KmsKeyReference.IsId(name, isMultiRegion: true) != key.IsMultiRegion
+            ? throw KmsErrors.Tag($"The tag {Id} must be mrk- and 32 hexadecimal digits for a multi-Region key, and only for such a key.")
+        : KmsKeyReference.IdOfName(name);
+
+    /// <summary>Returns the chosen material, or null.</summary>
+    public static byte[]? MaterialOf(KeyRecord key)
+    {
+        if (ValueOf(key, Material) is not { } text)
+        {
+            return null;
+        }
+
+        var spec = key.Store is null ? KmsKeySpec.Find(key.Spec)! : throw KmsErrors.Tag($"A key in a custom key store can't have the tag {Material}.");
+        try
+        {
+            var given = Convert.FromBase64String(text);
+            return spec.SecretLength switch
+            {
+                null => SeedMaterial.Read(spec, null, PemEncoding.WriteString("PRIVATE KEY", given)),
+                { } length when given.Length == length => given,
+
+                // LocalStack also takes shorter keys. HMAC pads its key with zeros (RFC 2104), so the MACs are the same.
+                { } length when given.Length > 0 && given.Length < length => [.. given, .. new byte[length - given.Length]],
+                _ => throw new FormatException(),
+            };
+        }
+        catch (FormatException)
+        {
+            var expected = spec.SecretLength is { } length ? $"1 to {length} bytes" : $"a private key of spec {spec.Name} in DER";
+            throw KmsErrors.Tag($"The tag {Material} must be {expected}, encoded as Base64.");
+        }
+    }
+
+    private static string? ValueOf(KeyRecord key, string name) => Array.Find(key.Tags, tag => tag.Key == name)?.Value;
+}
