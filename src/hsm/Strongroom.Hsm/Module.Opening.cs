@@ -42,7 +42,7 @@ public sealed partial class Module
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
-        (IReadOnlyList<Change> changes, string code) = await CreatedCluster.DrawAsync(mode, options.Clock.GetUtcNow(), cancel);
+        (IReadOnlyList<Change> changes, string code) = await CreatedCluster.DrawAsync(mode, options.Passwords, options.Clock.GetUtcNow(), cancel);
         CommitResult<bool> created = await store.Committer.CommitAsync(
             _ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false),
             cancel

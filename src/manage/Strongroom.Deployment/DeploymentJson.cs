@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using System.Text.Json.Serialization;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
@@ -13,6 +14,7 @@ namespace Strongroom.Deployment;
 [JsonSerializable(typeof(DeploymentRecord))]
 [JsonSerializable(typeof(ClientConfiguration))]
 [JsonSerializable(typeof(EndpointRecord))]
+[JsonSerializable(typeof(DevelopmentRecord))]
 [JsonSerializable(typeof(KmsRecord))]
 [JsonSerializable(typeof(RegionRecord))]
 [JsonSerializable(typeof(PoolRecord))]

@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Development;
 using System.Net.Sockets;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Backups;
@@ -22,6 +23,7 @@ OwnCommand.Program = CalledCommand.Program;
 var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourself.")
 {
     QuickstartCommand.Create(),
+    DevCommand.Create(),
     InitCommand.Create(),
     ApplyCommand.Create(),
     ApproveCommand.Create(),

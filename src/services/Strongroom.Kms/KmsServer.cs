@@ -166,7 +166,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public void Dispose() => _wake.Dispose();
 
     /// <summary>Does all work now that is due by the clock.</summary>
-    internal async Task DoDueAsync(CancellationToken cancel) => await (await _serving.Task).Work.DoDueAsync(cancel);
+    public async Task DoDueAsync(CancellationToken cancel) => await (await _serving.Task.WaitAsync(cancel)).Work.DoDueAsync(cancel);
 
     private async Task<JsonObject> WaitAndAnswerAsync(AwsCall call, CancellationToken cancel)
     {

@@ -1,3 +1,4 @@
+using Strongroom.ServiceHost.Development;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
@@ -31,6 +32,9 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
 
     // Written by the loop, and read by the console's calls.
     private volatile IAwsApi? _clusters;
+
+    /// <summary>Null except in development mode, which has a listener of its own.</summary>
+    internal DevelopmentRun? Development { get; init; }
 
     /// <summary>The APIs that are served now, without STS.</summary>
     public IEnumerable<IAwsApi> Apis => _clusters is { } clusters ? [clusters, .. apis] : apis;
@@ -97,7 +101,8 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
             clusters,
             async () =>
             {
-                await using var server = ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins);
+                using var handler = Development?.Serve(unknown => new ApiHandler(identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, unknown));
+await using var server = handler is not null ? null : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins);
                 _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
                 _log.EndpointServes(endpoint.Url);
                 _clusters = clusters;

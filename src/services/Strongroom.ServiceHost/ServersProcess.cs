@@ -1,3 +1,4 @@
+using Strongroom.ServiceHost.Development;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
@@ -27,9 +28,14 @@ public static class ServersProcess
 {
     public static async Task RunAsync(Layout layout, ILoggerFactory loggers, TimeProvider time, CancellationToken stop)
     {
-        var (clusters, calls) = (new ClusterControl(layout), new CallCounters());
         using var kms = new KmsServer(new KmsConfiguration(layout, time).ReadAsync, loggers.CreateLogger("kms"), time);
-        using var endpoint = new EndpointService(layout, [kms], loggers, time, calls);
+        await RunAsync(layout, kms, null, loggers, time, stop);
+    }
+
+    internal static async Task RunAsync(Layout layout, KmsServer kms, DevelopmentRun? development, ILoggerFactory loggers, TimeProvider time, CancellationToken stop)
+    {
+        var (clusters, calls) = (new ClusterControl(layout), new CallCounters());
+        using var endpoint = new EndpointService(layout, [kms], loggers, time, calls) { Development = development };
         var xks = new XksServer(
             XksSetup.FileOf(layout),
             (cluster, cancel) => clusters.ClientOptionsAsync(clusters.Find(cluster), cancel),
@@ -54,7 +60,7 @@ public static class ServersProcess
             xks.RunAsync(stop),
             vault.RunAsync(stop),
             new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync(stop),
-            metrics.RunAsync(stop),
+            development is null ? metrics.RunAsync(stop) : Task.CompletedTask, // its port is fixed
             new ConsoleCalls(layout, () => endpoint.Apis, calls, loggers.CreateLogger("console"), time).RunAsync(stop),
             new HsmAddresses(layout).RunAsync(loggers.CreateLogger("addresses"), stop)
         );

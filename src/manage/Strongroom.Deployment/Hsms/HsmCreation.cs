@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Provisioning;
 
@@ -12,6 +13,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
     /// </summary>
     public async Task<HsmRecord> RunAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
     {
+        DevelopmentMode.RequireSame(layout, cluster.Cluster);
         var (hsm, id) = (wanted.Id ?? HsmId.New(), ClusterId.Parse(cluster.Cluster));
         var taken = DeploymentFile.Read(layout).Hsms.Select(known => known.Address).ToHashSet();
         if (wanted.Address is not null)
@@ -30,6 +32,11 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
         {
             Ceremony = wanted.Ceremony == layout.Ceremony ? null : wanted.Ceremony,
         };
+        if (record.RootOfTrust != RootsOfTrust.InFile)
+{
+DevelopmentMode.Refuse(layout);
+}
+
         layout.Create();
         var draft = new HsmDraft(layout, hsm);
         try

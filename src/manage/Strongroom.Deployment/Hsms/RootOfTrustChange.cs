@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
@@ -17,6 +18,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
     /// <param name="options">The options of <c>strongroom-hsm set-root-of-trust</c>.</param>
     public async Task RunAsync(string? clusterId, string? hsmId, string[] options, CancellationToken cancel)
     {
+        DevelopmentMode.Refuse(layout);
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = _clusters.Find(clusterId);
         var wanted = hsmId is { } id ? HsmId.Parse(id).Value : null;

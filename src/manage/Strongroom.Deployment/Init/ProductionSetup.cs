@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using System.Net;
 using System.Security.Cryptography;
 using Strongroom.Client;
@@ -152,6 +153,7 @@ public sealed class ProductionSetup(
 
     private async Task<(DeployedCluster Cluster, HsmRunState State)> CreateClusterAsync(CancellationToken cancel)
     {
+        DevelopmentMode.Refuse(layout);
         var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(answers.Mode!, time);
         var hsm = await _provisioner.FindOrCreateFirstAsync(
             cluster,

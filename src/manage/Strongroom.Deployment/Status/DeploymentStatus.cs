@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 
@@ -8,6 +9,9 @@ namespace Strongroom.Deployment.Status;
 /// <param name="Hsms">The HSMs, in the order of strongroom.json.</param>
 public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmStatus[] Hsms)
 {
+    /// <summary>Whether <c>strongroom dev</c> has made the deployment.</summary>
+    public bool IsDevelopment => Hsms.Any(hsm => DevelopmentMode.IsOf(hsm.Cluster));
+
     /// <summary>The endpoint for AWS's APIs. Null if the deployment has none.</summary>
     public EndpointStatus? Endpoint { get; init; }
 

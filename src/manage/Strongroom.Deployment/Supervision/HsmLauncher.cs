@@ -11,10 +11,11 @@ internal static class HsmLauncher
     /// <summary>The folders in which programs are searched.</summary>
     public const string ProgramPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-    public static ChildProgram Program(Layout layout, HsmId hsm) =>
-        new(hsm.Value, InstalledPrograms.Hsm, ["run", "--state", layout.Hsm(hsm)], CleanEnvironment(), layout.HsmLog(hsm))
+    public static ChildProgram Program(Layout layout, HsmId hsm, bool endsWithParent = false) =>
+        new(hsm.Value, InstalledPrograms.Hsm, ["run", "--state", layout.Hsm(hsm), .. endsWithParent ? ["--exit-with-parent"] : Array.Empty<string>()], CleanEnvironment(), layout.HsmLog(hsm))
         {
-            Socket = layout.ControlSocket(hsm),
+            EndsWithParent = endsWithParent,
+Socket = layout.ControlSocket(hsm),
         };
 
     public static IReadOnlyDictionary<string, string> CleanEnvironment()

@@ -19,6 +19,9 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
+    /// <summary>Whether the wait for a single HSM also ends when that HSM keeps failing.</summary>
+    internal bool GivesUp { get; init; }
+
     public async Task<DeploymentStatus> StartAsync(CancellationToken cancel)
     {
         InstalledPrograms.Link(layout);
@@ -58,7 +61,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
 
             if (
                 status.Hsms.All(hsm =>
-                    hsm.State is not (HsmRunState.Down or HsmRunState.Starting) || (only is null && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)
+                    hsm.State is not (HsmRunState.Down or HsmRunState.Starting) || ((only is null || GivesUp) && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)
                 ) || poll.IsOver
             )
             {

@@ -17,7 +17,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     // shell is needed because .NET can't start a program whose output goes to a file, and because the .NET runtime passes copies of this process's descriptors
     // on to the program. The variables that `env -u` removes were added by the shell.
     private const string Script = """
-        exec </dev/null >>"$0" 2>&1 || exec >/dev/null 2>&1
+        exec >>"$0" 2>&1 || exec >/dev/null 2>&1
         [ "$1" = 0 ] || echo "$1" >/proc/self/oom_score_adj
         shift
         for f in /proc/self/fd/*; do f=${f##*/}; [ "$f" -gt 2 ] && eval "exec $f>&-"; done
@@ -139,8 +139,10 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
     private ProcessStartInfo StartInfo()
     {
-        var start = new ProcessStartInfo("/bin/bash", ["-c", Script, program.LogFile, program.IsReplaceable ? "500" : "0", program.File, .. program.Arguments])
+        var (input, command) = program.EndsWithParent ? ("", (string[])["setsid", program.File]) : ("exec </dev/null; ", [program.File]);
+        var start = new ProcessStartInfo("/bin/bash", ["-c", input + Script, program.LogFile, program.IsReplaceable ? "500" : "0", .. command, .. program.Arguments])
         {
+            RedirectStandardInput = program.EndsWithParent,
             WorkingDirectory = "/",
         };
         start.Environment.Clear();

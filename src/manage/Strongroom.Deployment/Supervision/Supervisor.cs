@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Etcd;
@@ -28,8 +29,29 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     // Why strongroom.json could not be applied; null if it could. Written under _lock.
     private volatile string? _trouble;
 
+    private volatile string _cause = "its program ends";
+
+    /// <summary>For <c>strongroom dev</c>, which runs the servers in this process. Its HSMs end with this process.</summary>
+    public bool IsEmbedded { get; init; }
+
     /// <summary>Supervises until a signal arrives. Returns false if another supervisor already runs for this DIR.</summary>
     public async Task<bool> RunAsync()
+    {
+        using var stop = new CancellationTokenSource();
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
+        return await RunAsync(stop.Token);
+
+        void Stop(PosixSignalContext context)
+        {
+            (context.Cancel, _cause) = (true, context.Signal.ToString());
+            stop.Cancel();
+        }
+    }
+
+    /// <summary>Supervises until it is cancelled. Its socket listens when this method returns its task.</summary>
+    public async Task<bool> RunAsync(CancellationToken cancellation)
     {
         using var pidFile = PidFile.TryTake(layout, time);
         if (pidFile is null)
@@ -38,20 +60,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             return false;
         }
 
-        using var stop = new CancellationTokenSource();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         using var stopEtcd = new CancellationTokenSource();
         var ends = new Ends(stop.Token, stopEtcd.Token);
-        var cause = "";
-        void Stop(PosixSignalContext context)
-        {
-            context.Cancel = true;
-            cause = context.Signal.ToString();
-            stop.Cancel();
-        }
-
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
-        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
 
         log.SupervisorStarted(Environment.ProcessId, layout.Root);
         Reload(ends);
@@ -64,7 +75,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             stop.Token
         );
         await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token);
-        log.SupervisorStops(cause);
+        log.SupervisorStops(_cause);
         await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]);
 
         // HSMs write until they end, so their etcd must end after them.
@@ -76,7 +87,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         {
             if (!pidFile.IsInPlace())
             {
-                cause = $"{layout.Root} was removed";
+                _cause = $"{layout.Root} was removed";
                 await stop.CancelAsync();
                 return;
             }
@@ -139,13 +150,18 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     // Called under _lock. Everything that can fail is done first, so that an invalid file changes nothing.
     private void Follow(DeploymentRecord record, Ends ends)
     {
+        if (!IsEmbedded)
+{
+DevelopmentMode.Refuse(layout);
+}
+
         ClusterId[] shared = [.. record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1).Select(cluster => ClusterId.Parse(cluster.Key))];
         var etcd = OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()).ToArray();
         ChildProgram[] programs =
         [
             .. etcd,
-            .. record.Hsms.Select(hsm => HsmLauncher.Program(layout, HsmId.Parse(hsm.Hsm))),
-            ServersProgram.Program(layout),
+            .. record.Hsms.Select(hsm => HsmLauncher.Program(layout, HsmId.Parse(hsm.Hsm), endsWithParent: IsEmbedded)),
+            .. IsEmbedded ? Array.Empty<ChildProgram>() : [ServersProgram.Program(layout)],
             .. ConsoleProgram.IfWanted(layout),
         ];
         var named = programs.Select(program => program.Name).ToHashSet();

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using System.Diagnostics;
 using Strongroom.Deployment.Etcd;
 
@@ -190,7 +191,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             }
         }
 
-        if (children is null || children.Any(child => child.Name == ServersProgram.Name))
+        if (children is null || DevelopmentMode.IsOn(layout) || children.Any(child => child.Name == ServersProgram.Name))
         {
             throw new DeploymentException($"{string.Join(", ", hsms)}: not stopped within {StopWithin.TotalSeconds} s.");
         }
@@ -251,6 +252,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     // fork and exec.
     private Process Launch()
     {
+        DevelopmentMode.Refuse(layout);
         const string Script =
             """exec </dev/null >>"$1" 2>&1; for f in /proc/self/fd/*; do f=${f##*/}; [ "$f" -gt 2 ] && eval "exec $f>&-"; done; shift; exec "$0" "$@" """;
         return Process.Start(

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Ceremony;
@@ -60,6 +61,7 @@ internal static class QuickstartCommand
             throw new RefusalException($"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs, not {wanted}.");
         }
 
+        DevelopmentMode.Refuse(layout);
         layout.Create();
         Screen.Heading($"Strongroom in {layout.Root}");
         using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);

@@ -24,7 +24,8 @@ internal sealed record PrintedStatus(
     ServerStatus[] Servers,
     EtcdStatus[] Etcd,
     HsmDescription[] Elsewhere,
-    BackupStatus[] Backups
+    BackupStatus[] Backups,
+bool IsDevelopment
 )
 {
     /// <summary>The certificates that have expired or expire within 90 days. <c>certificate list</c> shows all.</summary>
@@ -41,6 +42,6 @@ internal sealed record PrintedStatus(
             status.Servers,
             status.Etcd,
             status.Elsewhere,
-            status.Backups
+            status.Backups, status.IsDevelopment
         );
 }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using System.Globalization;
 using System.Text.Json;
 using Strongroom.AdminCli.Clusters;
@@ -35,6 +36,11 @@ internal static class StatusCommand
         var withoutSupervisor = goesOn ? "no supervisor runs. The HSMs go on, but nothing starts them again when they fail. Next:" : "not running";
         var supervision = status.SupervisorPid != 0 ? $"supervisor {status.SupervisorPid}" : withoutSupervisor;
         Screen.Line($"{status.Directory}: {supervision}");
+        if (status.IsDevelopment)
+{
+Screen.Line(DevelopmentMode.Warning);
+}
+
         if (status.SupervisorPid == 0 && goesOn)
         {
             Screen.Command(OwnService.StartCommand(status.Directory));

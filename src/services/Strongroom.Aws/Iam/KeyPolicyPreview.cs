@@ -81,7 +81,7 @@ internal static class KeyPolicyPreview
                 ["Gains"] = Names(gains),
                 ["Loses"] = Names(loses),
             };
-        var stranger = new Caller("000000000000", "arn:aws:iam::000000000000:user/stranger", "AIDASTRANGER");
+        var stranger = new Caller("999999999999", "arn:aws:iam::999999999999:user/stranger", "AIDASTRANGER");
         return new JsonObject
         {
             ["Changes"] = Members.Array(changes),

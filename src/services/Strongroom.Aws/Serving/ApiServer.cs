@@ -1,25 +1,22 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
-using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Sts;
 
 namespace Strongroom.Aws.Serving;
 
 /// <summary>
-/// One listener for all AWS-style APIs. The headers select the protocol: Smithy-Protocol for CBOR, X-Amz-Target for JSON, and neither for
-/// STS's query protocol.
+/// One listener for all AWS-style APIs.
 /// The web server starts when the first client connects. Starting takes half a second of processor time and 25 MB of memory, which
 /// deployments without AWS clients do not need.
 /// </summary>
 public sealed class ApiServer : IAsyncDisposable
 {
     private readonly LazyWebServer _server;
-    private readonly AccessKeyUses _uses;
+    private readonly ApiHandler _handler;
 
-    private ApiServer(LazyWebServer server, AccessKeyUses uses, string scheme) =>
-        (_server, _uses, Url) = (server, uses, new Uri($"{scheme}://{server.EndPoint}"));
+    private ApiServer(LazyWebServer server, ApiHandler handler, string scheme) =>
+        (_server, _handler, Url) = (server, handler, new Uri($"{scheme}://{server.EndPoint}"));
 
     /// <summary>The address for clients.</summary>
     public Uri Url { get; }
@@ -48,79 +45,13 @@ public sealed class ApiServer : IAsyncDisposable
             throw new ArgumentException($"{endPoint} is not a loopback address, so it needs a certificate.", nameof(certificate));
         }
 
-        var uses = new AccessKeyUses(identities.Folder, time);
-        var (authentication, services) = (new Authentication(identities, uses, time), new ServedServices(apis));
-        var (json, sts, log) = (
-            new JsonProtocol(apis, services, authentication, time),
-            new StsProtocol(services, authentication, time),
-            loggers.CreateLogger("api")
-        );
-        var cbor = new CborProtocol(apis, sts, services, authentication, time);
-        var watched = new WatchedServer(
-            ServedCall.Unknown,
-            calls ?? new CallCounters(),
-            WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time),
-            (http, call) => AnswerAsync(http, call, json, cbor, sts, log)
-        );
-        var answer = new WebOrigins(origins ?? (() => []), watched.AnswerAsync);
-        return new ApiServer(LazyWebServer.Start(endPoint, certificate, answer.AnswerAsync, loggers), uses, certificate is null ? "http" : "https");
+        var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null);
+        return new ApiServer(LazyWebServer.Start(endPoint, certificate, handler.AnswerAsync, loggers), handler, certificate is null ? "http" : "https");
     }
 
     public async ValueTask DisposeAsync()
     {
         await _server.DisposeAsync();
-        _uses.Dispose();
-    }
-
-    private static async Task<Trouble?> FindTroubleAsync(IdentityStore identities, IReadOnlyList<IAwsApi> apis, CancellationToken cancel)
-    {
-        try
-        {
-            identities.Read();
-        }
-        catch (Exception failed) when (failed is IdentityException or IOException or UnauthorizedAccessException)
-        {
-            return new Trouble("users and access keys can't be read", failed.Message);
-        }
-
-        foreach (var api in apis)
-        {
-            if (await api.FindTroubleAsync(cancel) is { } trouble && trouble != Trouble.Absent)
-            {
-                return trouble;
-            }
-        }
-
-        return null;
-    }
-
-    private static async Task AnswerAsync(HttpContext http, ServedCall call, JsonProtocol json, CborProtocol cbor, StsProtocol sts, ILogger log)
-    {
-        var requestId = RequestId.Next();
-        http.Response.Headers["x-amzn-RequestId"] = requestId;
-        var isCbor = CborProtocol.IsMeant(http.Request);
-        try
-        {
-            await (
-                isCbor ? cbor.AnswerAsync(http, call, requestId)
-                : http.Request.Headers.ContainsKey(JsonProtocol.TargetHeader) ? json.AnswerAsync(http, call, requestId)
-                : sts.AnswerAsync(http, call, requestId)
-            );
-        }
-        catch (Exception) when (http.RequestAborted.IsCancellationRequested)
-        {
-            // The client has disconnected, so no response is needed.
-        }
-#pragma warning disable CA1031 // For every failure, the client gets one of AWS's errors, and the log gets the cause.
-        catch (Exception failure)
-#pragma warning restore CA1031
-        {
-            log.RequestFailed(failure, requestId);
-            call.Error = JsonProtocol.Failure;
-            if (!http.Response.HasStarted)
-            {
-                await (isCbor ? cbor.WriteFailureAsync(http) : json.WriteFailureAsync(http));
-            }
-        }
+        _handler.Dispose();
     }
 }

@@ -19,6 +19,9 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
     /// <param name="Identities">The identities at the time when the signature was checked.</param>
     public sealed record Authenticated(Caller Caller, string AccessKeyId, bool IsSession, string Region, byte[] Body, KnownIdentities Identities);
 
+    /// <summary>Null except in development mode.</summary>
+    public UnknownCallers? UnknownCallers { get; init; }
+
     public SessionTokens Sessions => _sessions;
 
     /// <summary>
@@ -29,6 +32,11 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
     /// <exception cref="AwsException">The body is too large.</exception>
     public async ValueTask<Authenticated> RunAsync(HttpRequest http, string service, bool mayBePresigned)
     {
+        if (UnknownCallers?.Admit(http, mayBePresigned, identities.Read(), _sessions) is var (admin, region))
+        {
+            return new Authenticated(admin.Caller, admin.AccessKeyId, false, region, await ReadBodyAsync(http), identities.Read());
+        }
+
         var request = SignedRequest.Of(http);
         var authorization = Authorization.Read(request, mayBePresigned);
         var known = identities.Read();

@@ -34,7 +34,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         {
             var source = call.Input.OptionalText("SourceBackupId") is { } backup ? SharedBackups.FindForRestore(record, call, backup) : null;
             made = new ClusterEntry(
-                source?.Content ?? ClusterId.New().Value,
+                source?.Content ?? fleet.NewClusterId(),
                 call.Caller.AccountId,
                 call.Region,
                 type,

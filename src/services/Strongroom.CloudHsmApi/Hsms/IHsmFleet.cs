@@ -49,4 +49,6 @@ internal interface IHsmFleet
     /// <summary>Deletes what remains of a cluster without HSMs.</summary>
     /// <exception cref="DeploymentException"><see cref="Problem.LastHsm"/>: the cluster was not deleted, because it has an HSM again.</exception>
     Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel);
+
+    string NewClusterId() => ClusterId.New().Value;
 }

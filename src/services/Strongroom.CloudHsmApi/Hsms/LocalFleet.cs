@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Development;
 using System.Collections.Concurrent;
 using System.Net;
 using Strongroom.Client;
@@ -344,4 +345,6 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         var choice = new NewHsm(RootOfTrust, wanted.Zone, Ceremony(Hsms(cluster.Cluster)), address) { Id = id };
         return _provisioner.CreateAsync(cluster.DeployedIn(layout), choice, cancel);
     }
+
+    public string NewClusterId() => DevelopmentMode.NewClusterId(layout);
 }

@@ -1,11 +1,10 @@
 using System.Diagnostics;
-using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Supervision;
 
-namespace Strongroom.CloudHsmApi.Hsms;
+namespace Strongroom.Deployment.Provisioning;
 
-/// <summary>Runs <c>strongroom-hsm</c> without input and output. The API uses the program only to create HSMs.</summary>
-internal sealed class UnattendedHsmCommands : IHsmCommands
+/// <summary>Runs <c>strongroom-hsm</c> without input and output, to create HSMs.</summary>
+public sealed class UnattendedHsmCommands : IHsmCommands
 {
     public SecretSource Source => SecretSource.None;
 

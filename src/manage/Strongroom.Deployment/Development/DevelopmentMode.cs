@@ -1,0 +1,47 @@
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Development;
+
+/// <summary>
+/// Keeps the deployments of <c>strongroom dev</c> apart from all others. The mode is part of each cluster's id, to which its records, certificates
+/// and backups are bound. So editing a file can't change the mode of a cluster.
+/// </summary>
+public static class DevelopmentMode
+{
+    public const string Warning = "DEVELOPMENT MODE: every unknown access key is the admin. Use it only for tests.";
+
+    // Other ids have 11 characters after the hyphen, so none of them has this form by chance.
+    private const string Prefix = "cluster-devonly";
+    private const int RandomLength = 9;
+
+    public static bool IsOn(Layout layout) => DevelopmentRecord.Exists(layout) || DeploymentFile.Read(layout).Clusters.Any(cluster => IsOf(cluster.Cluster));
+
+    public static bool IsOf(string cluster) => cluster.Length == Prefix.Length + RandomLength && cluster.StartsWith(Prefix, StringComparison.Ordinal);
+
+    public static string NewClusterId(Layout layout) => IsOn(layout) ? Prefix + ResourceName.Draw()[..RandomLength] : ClusterId.New().Value;
+
+    /// <summary>For commands that would run such a deployment in another way, or make it look secure.</summary>
+    public static void Refuse(Layout layout)
+    {
+        if (IsOn(layout))
+        {
+            throw new RefusalException(
+                $"{layout.Root} is in development mode, and can't become another kind of deployment.",
+                $"Choose another --dir. To start this one, run: {OwnCommand.Program} dev --dir {ShellEnvironment.Quote(layout.Root)}"
+            );
+        }
+    }
+
+    /// <summary>Keeps a backup or a new HSM from moving a cluster between the modes.</summary>
+    public static void RequireSame(Layout layout, string cluster)
+    {
+        if (IsOn(layout) != IsOf(cluster))
+        {
+            throw new DeploymentException(
+                IsOf(cluster)
+                    ? $"{cluster} was made in development mode, so {layout.Root} can't have it. Create a new cluster."
+                    : $"{layout.Root} is in development mode, so it takes only clusters that its own CloudHSM API has created. Choose another --dir."
+            );
+        }
+    }
+}

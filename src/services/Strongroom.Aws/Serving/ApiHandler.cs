@@ -1,0 +1,92 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Sts;
+
+namespace Strongroom.Aws.Serving;
+
+/// <summary>
+/// Answers the requests for all AWS-style APIs. The headers select the protocol: Smithy-Protocol for CBOR, X-Amz-Target for JSON, and neither for
+/// STS's query protocol.
+/// </summary>
+public sealed class ApiHandler : IDisposable
+{
+    private readonly AccessKeyUses _uses;
+    private readonly WebOrigins _origins;
+
+    /// <param name="unknown">Null except in development mode.</param>
+    public ApiHandler(IdentityStore identities, IReadOnlyList<IAwsApi> apis, ILoggerFactory loggers, TimeProvider time, CallCounters? calls, Func<IReadOnlyList<string>>? origins, UnknownCallers? unknown)
+    {
+        _uses = new AccessKeyUses(identities.Folder, time);
+        var (authentication, services) = (new Authentication(identities, _uses, time) { UnknownCallers = unknown }, new ServedServices(apis));
+        var (json, sts, log) = (
+            new JsonProtocol(apis, services, authentication, time),
+            new StsProtocol(services, authentication, time),
+            loggers.CreateLogger("api")
+        );
+        var cbor = new CborProtocol(apis, sts, services, authentication, time);
+        var watched = new WatchedServer(
+            ServedCall.Unknown,
+            calls ?? new CallCounters(),
+            WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time),
+            (http, call) => AnswerAsync(http, call, json, cbor, sts, log)
+        );
+        _origins = new WebOrigins(origins ?? (() => []), watched.AnswerAsync);
+    }
+
+    public Task AnswerAsync(HttpContext http) => _origins.AnswerAsync(http);
+
+    public void Dispose() => _uses.Dispose();
+
+    private static async Task<Trouble?> FindTroubleAsync(IdentityStore identities, IReadOnlyList<IAwsApi> apis, CancellationToken cancel)
+    {
+        try
+        {
+            identities.Read();
+        }
+        catch (Exception failed) when (failed is IdentityException or IOException or UnauthorizedAccessException)
+        {
+            return new Trouble("users and access keys can't be read", failed.Message);
+        }
+
+        foreach (var api in apis)
+        {
+            if (await api.FindTroubleAsync(cancel) is { } trouble && trouble != Trouble.Absent)
+            {
+                return trouble;
+            }
+        }
+
+        return null;
+    }
+
+    private static async Task AnswerAsync(HttpContext http, ServedCall call, JsonProtocol json, CborProtocol cbor, StsProtocol sts, ILogger log)
+    {
+        var requestId = RequestId.Next();
+        http.Response.Headers["x-amzn-RequestId"] = requestId;
+        var isCbor = CborProtocol.IsMeant(http.Request);
+        try
+        {
+            await (
+                isCbor ? cbor.AnswerAsync(http, call, requestId)
+                : http.Request.Headers.ContainsKey(JsonProtocol.TargetHeader) ? json.AnswerAsync(http, call, requestId)
+                : sts.AnswerAsync(http, call, requestId)
+            );
+        }
+        catch (Exception) when (http.RequestAborted.IsCancellationRequested)
+        {
+            // The client has disconnected, so no response is needed.
+        }
+#pragma warning disable CA1031 // For every failure, the client gets one of AWS's errors, and the log gets the cause.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            log.RequestFailed(failure, requestId);
+            call.Error = JsonProtocol.Failure;
+            if (!http.Response.HasStarted)
+            {
+                await (isCbor ? cbor.WriteFailureAsync(http) : json.WriteFailureAsync(http));
+            }
+        }
+    }
+}

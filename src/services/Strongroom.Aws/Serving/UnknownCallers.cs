@@ -1,0 +1,26 @@
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Signatures;
+
+namespace Strongroom.Aws.Serving;
+
+/// <summary>Admits requests without a known access key as one user, unchecked. Only development mode may create this.</summary>
+/// <param name="user">A user of the first account.</param>
+/// <param name="region">For requests that name no valid region.</param>
+public sealed class UnknownCallers(string user, string region)
+{
+    /// <summary>Returns null if the request must be checked as usual. That includes disabled access keys and expired sessions.</summary>
+    internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities known, SessionTokens sessions)
+    {
+        // A web page can send an unsigned form to STS without asking, but it can't set this header.
+        var isUnsigned = http.Headers.Authorization.Count == 0 && http.Headers.ContainsKey(JsonProtocol.TargetHeader);
+        var signed = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
+        var users = known.Record.Users;
+        var isKnown = signed is not null
+            && (users.Any(one => one.Keys.Any(key => key.Id == signed.AccessKeyId)) || (signed.Token is { } token && sessions.Open(token, signed.AccessKeyId) is not null));
+        var keys = users.Where(one => one.Account == known.Record.Accounts[0] && one.Name == user).SelectMany(one => one.Keys);
+        return !isKnown && keys.Select(key => known.FindKey(key.Id)).FirstOrDefault(found => found is not null) is { } credential
+            ? (credential, signed is not null && RegionName.IsValid(signed.Region) ? signed.Region : region)
+            : null;
+    }
+}

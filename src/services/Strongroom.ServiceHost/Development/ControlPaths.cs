@@ -1,0 +1,102 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Endpoint;
+
+namespace Strongroom.ServiceHost.Development;
+
+/// <summary>The paths with which tests control development mode. They also answer under the prefixes of LocalStack and Floci.</summary>
+internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
+{
+    private const int MaxDaysAhead = 36_500;
+
+    private const string Paths = "GET health, POST state/reset, POST clock?days=N, POST users/NAME, GET hsm/ca.crt, GET hsm/config.json?ca=FILE";
+
+    public static bool IsMeant(HttpRequest request) => request.Path.Value?.Split('/') is [_, "_strongroom" or "_localstack" or "_floci", ..];
+
+    public async Task AnswerAsync(HttpContext http)
+    {
+        var (request, cancel) = (http.Request, http.RequestAborted);
+        try
+        {
+            // Any web page can send a form to localhost.
+            await ((request.Method, request.Path.Value!.Split('/')[2..]) switch
+            {
+                _ when request.Headers.Origin.Count > 0 => RefuseAsync(http, StatusCodes.Status403Forbidden, "Web pages may not use these paths."),
+                ("GET" or "HEAD", ["health"]) => HealthAsync(http),
+                ("POST", ["state", "reset"]) => reset(),
+                ("POST", ["clock"]) => MoveClockAsync(http),
+                ("POST", ["users", var name]) => PutUserAsync(http, name),
+                ("GET", ["hsm", "ca.crt"]) => http.Response.WriteAsync(await File.ReadAllTextAsync(new CustomerAuthority(run.Layout.Customer).CertificateFile, cancel), cancel),
+                ("GET", ["hsm", "config.json"]) => WriteAsync(http, HsmRelay.ConfigurationFor(run.Layout, request.Host, request.Query["ca"].FirstOrDefault() ?? "ca.crt")),
+                _ => RefuseAsync(http, StatusCodes.Status404NotFound, $"Unknown path or method. Below /_strongroom/ there are: {Paths}"),
+            });
+        }
+        catch (Exception wrong) when (wrong is IdentityException or RefusalException)
+        {
+            await RefuseAsync(http, StatusCodes.Status400BadRequest, wrong.Message);
+        }
+    }
+
+    private static Task RefuseAsync(HttpContext http, int status, string message) => WriteAsync(http, new JsonObject { ["message"] = message }, status);
+
+    private static Task WriteAsync(HttpContext http, JsonObject answer, int status = StatusCodes.Status200OK)
+    {
+        var body = JsonText.Bytes(answer);
+        (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, "application/json", body.Length);
+        return http.Response.Body.WriteAsync(body, http.RequestAborted).AsTask();
+    }
+
+    private async Task HealthAsync(HttpContext http)
+    {
+        var trouble = await WatchedServer.Check(run.Kms.FindTroubleAsync, TimeProvider.System).AskAsync();
+        var state = trouble is null ? "running" : "error";
+        var health = new JsonObject
+        {
+            ["mode"] = "development",
+            ["account"] = run.Values.Account,
+            ["region"] = run.Values.Region,
+            ["time"] = run.Clock.GetUtcNow(),
+            ["services"] = new JsonObject { ["kms"] = state, ["cloudhsmv2"] = "running", ["sts"] = "running" },
+            ["message"] = trouble?.Text,
+        };
+        await WriteAsync(http, Members.Compact(health), trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
+    }
+
+    private async Task MoveClockAsync(HttpContext http)
+    {
+        var query = http.Request.Query;
+        if (query.Count != 1 || !double.TryParse(query["days"], NumberStyles.Float, CultureInfo.InvariantCulture, out var days) || !(days >= 0 && days + run.Clock.Ahead.TotalDays <= MaxDaysAhead))
+        {
+            throw new RefusalException("Give only the parameter days, such as ?days=30 or ?days=0.5. The clock moves only forward, and at most 100 years in total.");
+        }
+
+        await run.MoveClockAsync(TimeSpan.FromDays(days), http.RequestAborted);
+        await WriteAsync(http, new JsonObject { ["time"] = run.Clock.GetUtcNow() });
+    }
+
+    // Creates the user if it is missing, and replaces its policies by the body. A repeated request returns the same access key.
+    private async Task PutUserAsync(HttpContext http, string name)
+    {
+        if (name.Equals(EndpointSetup.Administrator, StringComparison.OrdinalIgnoreCase))
+        {
+            throw new RefusalException("Unknown access keys use the user admin, so it keeps its policy. Choose another name.");
+        }
+
+        var (account, now) = (run.Values.Account, TimeProvider.System.GetUtcNow());
+        var policy = Encoding.UTF8.GetString(await RequestBody.ReadAsync(http.Request) ?? throw new RefusalException("The policy is too long."));
+        using var identities = new IdentityStore(new EndpointFiles(run.Layout).Folder);
+        var user = identities.Change(all =>
+        {
+            all = all.Users.Any(one => one.Account == account && one.Name == name) ? all : all.WithUser(account, name, now);
+            all = all.Find(account, name).Keys.Length > 0 ? all : all.WithKey(all.Find(account, name), UniqueId.AccessKey(now));
+            all = all.WithPolicies(all.Find(account, name), []);
+            return policy.Length == 0 ? all : all.WithPolicy(all.Find(account, name), new UserPolicy("test", policy));
+        }).Find(account, name);
+        await WriteAsync(http, new JsonObject { ["Arn"] = user.Arn, ["AccessKeyId"] = user.Keys[0].Id, ["SecretAccessKey"] = user.Keys[0].Secret });
+    }
+}

@@ -1,0 +1,94 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Kms;
+
+namespace Strongroom.ServiceHost.Development;
+
+/// <summary>Serves a deployment in development mode on one port. Requests wait while the deployment starts or is reset.</summary>
+public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
+{
+    /// <summary>LocalStack's port.</summary>
+    public const int DefaultPort = 4566;
+
+    // Only RunAsync replaces this. Requests read it.
+    private volatile Period _period = new();
+
+    /// <param name="ports">The first free one is used. With 0, the system chooses.</param>
+    /// <param name="ready">Called once, with the address for clients on this machine.</param>
+    public async Task RunAsync(IPAddress address, int[] ports, Action<IPEndPoint> ready, CancellationToken stop)
+    {
+        using var loggers = new FileLog(folder.Layout.ServersLog);
+        using var socket = Listen(address, ports);
+        var bound = (IPEndPoint)socket.LocalEndPoint!;
+        var local = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, bound.Port) : bound;
+        var relay = new HsmRelay(folder.Layout, () => _period.Started.Task);
+        await using var web = WebServer.Create(bound, null, AnswerAsync, loggers, socket, relay.AcceptAsync);
+        await web.StartAsync(stop);
+        try
+        {
+            for (var isFirst = true; ; isFirst = false)
+            {
+                await using (var run = new DevelopmentRun(folder.Layout, loggers))
+                {
+                    await run.StartAsync(local, seed, stop);
+                    _period.Started.SetResult(run);
+                    (isFirst ? ready : null)?.Invoke(local);
+                    _period = await Task.WhenAny(_period.Next.Task, run.Supervising).WaitAsync(stop) == run.Supervising
+                        ? throw new DeploymentException($"{folder.Layout.Root} was removed.")
+                        : await _period.Next.Task;
+                }
+
+                folder.Clear(DevelopmentRecord.Read(folder.Layout));
+            }
+        }
+        finally
+        {
+            _period.Started.TrySetCanceled(CancellationToken.None);
+            await web.StopAsync(new CancellationToken(canceled: true));
+        }
+    }
+
+    private static Socket Listen(IPAddress address, int[] ports)
+    {
+        var socket = address.Equals(IPAddress.IPv6Any) ? new Socket(SocketType.Stream, ProtocolType.Tcp) : new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(new IPEndPoint(address, ports[0]));
+            socket.Listen();
+            return socket;
+        }
+        catch (SocketException error)
+        {
+            socket.Dispose();
+            return ports.Length > 1
+                ? Listen(address, ports[1..])
+                : throw new RefusalException($"Can't listen on {new IPEndPoint(address, ports[0])}: {error.Message}", "Choose another --port or --address. With --port 0, the system chooses a port.");
+        }
+    }
+
+    private async Task AnswerAsync(HttpContext http)
+    {
+        var period = _period;
+        var run = await period.Started.Task.WaitAsync(http.RequestAborted);
+        http.Response.Headers["x-strongroom-mode"] = "development";
+        await (ControlPaths.IsMeant(http.Request) ? new ControlPaths(run, ResetAsync).AnswerAsync(http) : run.AnswerAsync(http));
+
+        // Requests that arrive together share one reset.
+        async Task ResetAsync()
+        {
+            period.Next.TrySetResult(new Period());
+            await (await period.Next.Task).Started.Task.WaitAsync(http.RequestAborted);
+        }
+    }
+
+    // The time between two resets.
+    private sealed class Period
+    {
+        public TaskCompletionSource<DevelopmentRun> Started { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource<Period> Next { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}
