@@ -17,6 +17,7 @@ public sealed class ReferenceTests
         ("shared", "Store.Etcd", "Store"),
         ("client", "Client", "Wire"),
         ("client", "AuditClient", "Audit Wire Client"),
+        ("client", "Testing", ""),
         ("hsm", "Hsm", "Audit Crypto Metrics Store"),
         ("hsm", "HsmHost", "Audit Crypto Metrics Store Store.Etcd Wire Client Hsm"),
         ("services", "Aws", "Metrics"),
@@ -97,6 +98,17 @@ public sealed class ReferenceTests
     [Fact]
     public void No_code_uses_a_sync_call_that_hides_failures() =>
         Assert.Empty(NamesOf(project => project.Calls().Any(call => call is "RandomAccess.FlushToDisk" or "FileStream.Flush(Boolean)")));
+
+    /// <summary>Each type on the way from <c>strongroom dev</c> to an unchecked request is created in one file.</summary>
+    [Theory]
+    [InlineData("UnknownCallers", "DevelopmentRun")]
+    [InlineData("DevelopmentRun", "DevelopmentServer")]
+    [InlineData("DevelopmentServer", "DevCommand")]
+    public void Only_strongroom_dev_can_admit_unknown_credentials(string type, string creator)
+    {
+        var sources = Directory.EnumerateFiles(Path.Combine(Repository.Folder, "src"), "*.cs", SearchOption.AllDirectories);
+        Assert.Equal([creator], sources.Where(file => File.ReadAllText(file).Contains($"new {type}(", StringComparison.Ordinal)).Select(Path.GetFileNameWithoutExtension));
+    }
 
     private static IEnumerable<string> NamesOf(Func<SourceProject, bool> matches) => SourceProject.All.Where(matches).Select(project => project.Name);
 }

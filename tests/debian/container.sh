@@ -41,6 +41,15 @@ secret() { # an HSM with a passphrase, which the engine mounts as a secret
     start eval 'execute strongroom status | grep -w blank' && stop
 }
 
+development() {
+    rm -rf ${dir:?}/* && install -D -m 444 "$1/examples/tests/seed.json" /init/seed.yaml || return
+    # shellcheck disable=SC2046
+    unshare --pid --mount --fork --kill-child --mount-proc setpriv --reuid strongroom --regid strongroom --init-groups env -i -C $dir $(words Env) \
+        STRONGROOM_MODE=dev STRONGROOM_DEV_PORT=0 $(words Entrypoint) >/tmp/log 2>&1 &
+    engine=$!
+    eventually grep 'Ready.*open to the network' /tmp/log && execute "$health" && eventually eval 'execute strongroom status | grep "KMS: 1 key"' && stop
+}
+
 check "the image is made" image "$1"
 check "an empty volume gets a deployment, and the container gets healthy" start eval 'execute strongroom status | grep "supervisor 1$" && execute "$health"'
 # The container is healthy as soon as an HSM serves. `status` succeeds only when the KMS serves too.
@@ -49,4 +58,5 @@ check "it stops when it is told to" stop
 check "a health check fails when nothing serves" eval '! execute "$health"'
 check "the container runs commands and programs instead" eval 'run doctor | grep "can be read and written" && run cloudhsm-cli --version && run ls | grep strongroom.json'
 check "a secret unseals the HSM" secret
+check "development mode listens on all addresses, and finds its seed" development "$1"
 finish

@@ -30,7 +30,7 @@ check_format() {
 }
 
 lint_scripts() {
-    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,runner}.sh tests/runbooks/{run,stories/*.sh} tests/Strongroom.Simulation/run
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/runbooks/{run,stories/*.sh} tests/Strongroom.Simulation/run
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.

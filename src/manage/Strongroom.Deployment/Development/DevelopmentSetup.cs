@@ -59,9 +59,9 @@ public sealed class DevelopmentSetup(Layout layout, TimeProvider time)
         var signed = _authority.SignCluster((await _clusters.GetCertificatesAsync(cluster, cancel)).ClusterCsr, default, time.GetUtcNow());
         await _clusters.InitializeAsync(cluster, signed, await File.ReadAllTextAsync(_authority.CertificateFile, cancel), cancel);
         await _clusters.ActivateAsync(cluster, Encoding.UTF8.GetBytes(created.ActivationCode), values.Password(), cancel);
-        await using var admin = await UserLogin.LoginAsync(_clusters, cluster, Role.Admin, "admin", [values.Password()], _ => throw new NotSupportedException(), cancel);
+        await using var admin = await UserLogin.LoginAsync(_clusters, cluster, Wire.Role.Admin, "admin", [values.Password()], _ => throw new NotSupportedException(), cancel);
         await Task.WhenAll(
-            admin.CreateUserAsync(values.Pin.Split(':')[0], Role.CryptoUser, values.Password(), cancel),
+            admin.CreateUserAsync(values.Pin.Split(':')[0], Wire.Role.CryptoUser, values.Password(), cancel),
             admin.ChangeSettingsAsync([new WireSetting("auto-join", "on")], cancel),
             new KmsFiles(layout).CreateAsync(cluster, admin, cancel),
             ClientFiles.WriteAsync(layout, cluster, values.Pin, cancel)
