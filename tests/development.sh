@@ -82,7 +82,7 @@ stays_development() {
     strongroom backup --dir kept --out dev.backup && refused 'development mode' strongroom hsm set-root-of-trust --dir kept --root-of-trust passphrase &&
         strongroom stop --dir kept && wait "$pid" && rm kept/development.json &&
         refused 'development mode' strongroom up --dir kept && refused 'development mode' strongroom quickstart --dir kept &&
-        refused 'made in development mode' strongroom restore --dir restored --from dev.backup --root-key kept/hsms/*/root.key
+        refused 'made in development mode' strongroom restore --dir restored --ceremony kept/ceremony --backup dev.backup --root-key kept/hsms/*/root.key
 }
 
 stays_production() {

@@ -30,7 +30,7 @@ public sealed class ReferenceTests
         ("manage", "Evidence", "Audit Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),
         ("services", "WebConsole", "Audit Crypto Wire Client AuditClient Aws Deployment"),
-        ("services", "ServiceHost", "Metrics Store Store.Etcd Wire Client Aws Kms Vault Xks Deployment CloudHsmApi WebConsole"),
+        ("services", "ServiceHost", "Metrics Store Store.Etcd Wire Client Aws Kms Vault Xks Deployment Migration CloudHsmApi WebConsole"),
         ("programs", "CloudHsmCli", "Audit KeyFiles Wire Client AuditClient"),
         ("programs", "AdminCli", "KeyFiles Store Store.Etcd Wire Client Aws Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"),
     ];
@@ -107,7 +107,10 @@ public sealed class ReferenceTests
     public void Only_strongroom_dev_can_admit_unknown_credentials(string type, string creator)
     {
         var sources = Directory.EnumerateFiles(Path.Combine(Repository.Folder, "src"), "*.cs", SearchOption.AllDirectories);
-        Assert.Equal([creator], sources.Where(file => File.ReadAllText(file).Contains($"new {type}(", StringComparison.Ordinal)).Select(Path.GetFileNameWithoutExtension));
+        Assert.Equal(
+            [creator],
+            sources.Where(file => File.ReadAllText(file).Contains($"new {type}(", StringComparison.Ordinal)).Select(Path.GetFileNameWithoutExtension)
+        );
     }
 
     private static IEnumerable<string> NamesOf(Func<SourceProject, bool> matches) => SourceProject.All.Where(matches).Select(project => project.Name);

@@ -24,7 +24,7 @@ public sealed class StrongroomBuilder : ContainerBuilder<StrongroomBuilder, Stro
     protected override IContainerConfiguration DockerResourceConfiguration { get; }
 
     /// <summary>Creates the keys and users of a seed file at each start and reset.</summary>
-    public StrongroomBuilder WithSeed(string file) => WithResourceMapping(File.ReadAllBytes(file), SeedPath);
+    public StrongroomBuilder WithSeed(string file) => WithResourceMapping(File.ReadAllBytes(file), FilePath.Of(SeedPath));
 
     public override StrongroomContainer Build()
     {
@@ -43,5 +43,6 @@ public sealed class StrongroomBuilder : ContainerBuilder<StrongroomBuilder, Stro
 
     protected override StrongroomBuilder Clone(IContainerConfiguration resourceConfiguration) => Merge(DockerResourceConfiguration, resourceConfiguration);
 
-    protected override StrongroomBuilder Merge(IContainerConfiguration oldValue, IContainerConfiguration newValue) => new(new ContainerConfiguration(oldValue, newValue));
+    protected override StrongroomBuilder Merge(IContainerConfiguration oldValue, IContainerConfiguration newValue) =>
+        new(new ContainerConfiguration(oldValue, newValue));
 }

@@ -24,7 +24,11 @@ public sealed class StrongroomProcess : IAsyncDisposable
     /// <param name="options">More options of <c>strongroom dev</c>, such as --seed and its file.</param>
     /// <param name="program">The path of the program, or its name if it is on PATH.</param>
     /// <exception cref="InvalidOperationException">The program does not start. The message has its reason.</exception>
-    public static async Task<StrongroomProcess> StartAsync(IEnumerable<string>? options = null, string program = "strongroom", CancellationToken cancel = default)
+    public static async Task<StrongroomProcess> StartAsync(
+        IEnumerable<string>? options = null,
+        string program = "strongroom",
+        CancellationToken cancel = default
+    )
     {
         var process = Launch(program, options ?? []);
         try
@@ -63,13 +67,15 @@ public sealed class StrongroomProcess : IAsyncDisposable
     {
         try
         {
-            return Process.Start(new ProcessStartInfo(program, ["dev", .. options, "--", "sh", "-c", Script])
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-                Environment = { ["STRONGROOM_DEV_PORT"] = "0" },
-            })!;
+            return Process.Start(
+                new ProcessStartInfo(program, ["dev", .. options, "--", "sh", "-c", Script])
+                {
+                    RedirectStandardInput = true,
+                    RedirectStandardOutput = true,
+                    RedirectStandardError = true,
+                    Environment = { ["STRONGROOM_DEV_PORT"] = "0" },
+                }
+            )!;
         }
         catch (Win32Exception error)
         {

@@ -13,7 +13,12 @@ public sealed record CreatedCluster(Module Module, string Code)
     private const int CodeLength = 32;
 
     /// <summary>Creates the first records: the properties of the cluster, and its unactivated admin.</summary>
-    internal static async ValueTask<(IReadOnlyList<Change> Changes, string Code)> DrawAsync(ClusterMode mode, PasswordCost cost, DateTimeOffset now, CancellationToken cancel)
+    internal static async ValueTask<(IReadOnlyList<Change> Changes, string Code)> DrawAsync(
+        ClusterMode mode,
+        PasswordCost cost,
+        DateTimeOffset now,
+        CancellationToken cancel
+    )
     {
         string code = DrawCode();
         byte[] hash = await PasswordHash.CreateAsync(System.Text.Encoding.ASCII.GetBytes(code), cost, mode == ClusterMode.Fips, cancel);

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Development;
 using System.Text.Json.Serialization;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Pool;

@@ -1,9 +1,9 @@
-using Strongroom.AdminCli.Development;
 using System.Net.Sockets;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Backups;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Development;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Init;
 using Strongroom.AdminCli.Kms;

@@ -1,4 +1,3 @@
-using Strongroom.ServiceHost.Development;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
@@ -7,6 +6,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.CloudHsmApi;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Supervision;
+using Strongroom.ServiceHost.Development;
 
 namespace Strongroom.ServiceHost;
 
@@ -102,7 +102,9 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
             async () =>
             {
                 using var handler = Development?.Serve(unknown => new ApiHandler(identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, unknown));
-await using var server = handler is not null ? null : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins);
+                await using var server = handler is not null
+                    ? null
+                    : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins);
                 _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
                 _log.EndpointServes(endpoint.Url);
                 _clusters = clusters;

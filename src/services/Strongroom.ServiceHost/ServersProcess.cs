@@ -1,4 +1,3 @@
-using Strongroom.ServiceHost.Development;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
@@ -12,6 +11,7 @@ using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Usage;
 using Strongroom.Kms;
 using Strongroom.ServiceHost.ConsoleApis;
+using Strongroom.ServiceHost.Development;
 using Strongroom.ServiceHost.KmsHosting;
 using Strongroom.ServiceHost.Monitoring;
 using Strongroom.Vault;
@@ -32,7 +32,14 @@ public static class ServersProcess
         await RunAsync(layout, kms, null, loggers, time, stop);
     }
 
-    internal static async Task RunAsync(Layout layout, KmsServer kms, DevelopmentRun? development, ILoggerFactory loggers, TimeProvider time, CancellationToken stop)
+    internal static async Task RunAsync(
+        Layout layout,
+        KmsServer kms,
+        DevelopmentRun? development,
+        ILoggerFactory loggers,
+        TimeProvider time,
+        CancellationToken stop
+    )
     {
         var (clusters, calls) = (new ClusterControl(layout), new CallCounters());
         using var endpoint = new EndpointService(layout, [kms], loggers, time, calls) { Development = development };

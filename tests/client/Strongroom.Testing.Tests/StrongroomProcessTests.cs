@@ -24,7 +24,9 @@ public sealed class StrongroomProcessTests
         await Assert.ThrowsAsync<NotFoundException>(() => kms.DescribeKeyAsync(id, Cancel));
         Assert.Equal([42], (await kms.DecryptAsync(new() { CiphertextBlob = encrypted.CiphertextBlob }, Cancel)).Plaintext.ToArray());
         var folder = strongroom.Variables["STRONGROOM_DIR"];
-        await using (var hsm = new HsmClient(HsmClientOptions.FromFile(await strongroom.Server.SaveHsmConfigurationAsync(Path.Combine(folder, "saved"), Cancel))))
+        await using (
+            var hsm = new HsmClient(HsmClientOptions.FromFile(await strongroom.Server.SaveHsmConfigurationAsync(Path.Combine(folder, "saved"), Cancel)))
+        )
         {
             Assert.Contains(await hsm.ListUsersAsync(Cancel), user => user.Name == "crypto_user");
         }

@@ -41,10 +41,15 @@ public sealed class DevelopmentFolder : IDisposable
             throw new RefusalException(fault);
         }
 
-        var layout = new Layout(directory ?? Path.Combine(Path.GetTempPath().Length <= MaxTemporaryPath ? Path.GetTempPath() : "/tmp", "strongroom-dev-" + ResourceName.Draw()));
+        var layout = new Layout(
+            directory ?? Path.Combine(Path.GetTempPath().Length <= MaxTemporaryPath ? Path.GetTempPath() : "/tmp", "strongroom-dev-" + ResourceName.Draw())
+        );
         if (DevelopmentRecord.Exists(layout) ? !DeploymentFile.Read(layout).Clusters.All(cluster => DevelopmentMode.IsOf(cluster.Cluster)) : !IsEmpty(layout))
         {
-            throw new RefusalException($"{layout.Root} has files that `strongroom dev` did not create. The mode of a deployment can't be changed.", "Choose a new or empty --dir.");
+            throw new RefusalException(
+                $"{layout.Root} has files that `strongroom dev` did not create. The mode of a deployment can't be changed.",
+                "Choose a new or empty --dir."
+            );
         }
 
         var folder = new DevelopmentFolder(layout, directory is null);
@@ -56,7 +61,10 @@ public sealed class DevelopmentFolder : IDisposable
             }
             else if (choose(stored) != stored)
             {
-                throw new RefusalException($"{layout.Root} keeps its account {stored.Account}, its region {stored.Region} and its PIN.", "Leave these options out, or choose another --dir.");
+                throw new RefusalException(
+                    $"{layout.Root} keeps its account {stored.Account}, its region {stored.Region} and its PIN.",
+                    "Leave these options out, or choose another --dir."
+                );
             }
 
             return folder;
@@ -94,5 +102,7 @@ public sealed class DevelopmentFolder : IDisposable
 
     private static bool IsEmpty(Layout layout) =>
         !Directory.Exists(layout.Root)
-        || new DirectoryInfo(layout.Root).EnumerateFileSystemInfos().All(entry => entry.Name == "lost+found" || entry.Name.TrimStart('.').StartsWith("development.", StringComparison.Ordinal));
+        || new DirectoryInfo(layout.Root)
+            .EnumerateFileSystemInfos()
+            .All(entry => entry.Name == "lost+found" || entry.Name.TrimStart('.').StartsWith("development.", StringComparison.Ordinal));
 }

@@ -14,7 +14,7 @@ public static class DevelopmentMode
     private const string Prefix = "cluster-devonly";
     private const int RandomLength = 9;
 
-    public static bool IsOn(Layout layout) => DevelopmentRecord.Exists(layout) || DeploymentFile.Read(layout).Clusters.Any(cluster => IsOf(cluster.Cluster));
+    public static bool IsOn(Layout layout) => DeploymentFile.Read(layout).Clusters is [var first, ..] ? IsOf(first.Cluster) : DevelopmentRecord.Exists(layout);
 
     public static bool IsOf(string cluster) => cluster.Length == Prefix.Length + RandomLength && cluster.StartsWith(Prefix, StringComparison.Ordinal);
 

@@ -15,7 +15,7 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
 
     /// <summary>False while the deployment is being created or reset. Its other files then have no value.</summary>
     [System.Text.Json.Serialization.JsonRequired]
-public bool IsComplete { get; init; }
+    public bool IsComplete { get; init; }
 
     /// <summary>How far the KMS's clock is ahead of the machine's.</summary>
     public TimeSpan ClockAhead { get; init; }
@@ -28,7 +28,9 @@ public bool IsComplete { get; init; }
     {
         try
         {
-            return SavedJson.Read(FileOf(layout), DeploymentJson.Default.DevelopmentRecord) is { Format: 1, Account: not null, Region: not null, Pin: not null } record
+            return
+                SavedJson.Read(FileOf(layout), DeploymentJson.Default.DevelopmentRecord)
+                    is { Format: 1, Account: not null, Region: not null, Pin: not null } record
                 ? record
                 : throw new JsonException("it is incomplete, or has a newer format");
         }
@@ -41,7 +43,8 @@ public bool IsComplete { get; init; }
     public string? FindFault() =>
         !IdentityChanges.IsAccount(Account) ? $"The account '{Account}' does not have 12 digits."
         : !RegionName.IsValid(Region) ? $"'{Region}' is not the name of a region, such as {Default.Region}."
-        : Pin.Split(':', 2) is not [{ Length: > 0 }, _] || Password().Length is < 8 or > 32 ? "The PIN must be USER:PASSWORD, and the password must have 8 to 32 bytes."
+        : Pin.Split(':', 2) is not [{ Length: > 0 }, _] || Password().Length is < 8 or > 32
+            ? "The PIN must be USER:PASSWORD, and the password must have 8 to 32 bytes."
         : null;
 
     public void Write(Layout layout) => PrivateFile.Write(FileOf(layout), JsonSerializer.Serialize(this, DeploymentJson.Default.DevelopmentRecord) + "\n");

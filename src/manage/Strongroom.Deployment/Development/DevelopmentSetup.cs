@@ -52,14 +52,25 @@ public sealed class DevelopmentSetup(Layout layout, TimeProvider time)
     private async Task CreateAsync(DevelopmentRecord values, int port, CancellationToken cancel)
     {
         var cluster = new DeployedCluster(DevelopmentMode.NewClusterId(layout), "NON_FIPS", time.GetUtcNow());
-        var starting = Task.Run(async () => await StartAsync(await _provisioner.CreateAsync(cluster, new NewHsm(RootsOfTrust.InFile, "a", layout.Ceremony), cancel), cancel), cancel);
+        var starting = Task.Run(
+            async () => await StartAsync(await _provisioner.CreateAsync(cluster, new NewHsm(RootsOfTrust.InFile, "a", layout.Ceremony), cancel), cancel),
+            cancel
+        );
         await Task.WhenAll(starting, Task.Run(() => CreateFiles(values, port), cancel));
         await _provisioner.CertifyAsync(await starting, layout.Ceremony, default, cancel);
         var created = await _clusters.CreateClusterAsync(cluster, cancel);
         var signed = _authority.SignCluster((await _clusters.GetCertificatesAsync(cluster, cancel)).ClusterCsr, default, time.GetUtcNow());
         await _clusters.InitializeAsync(cluster, signed, await File.ReadAllTextAsync(_authority.CertificateFile, cancel), cancel);
         await _clusters.ActivateAsync(cluster, Encoding.UTF8.GetBytes(created.ActivationCode), values.Password(), cancel);
-        await using var admin = await UserLogin.LoginAsync(_clusters, cluster, Wire.Role.Admin, "admin", [values.Password()], _ => throw new NotSupportedException(), cancel);
+        await using var admin = await UserLogin.LoginAsync(
+            _clusters,
+            cluster,
+            Wire.Role.Admin,
+            "admin",
+            [values.Password()],
+            _ => throw new NotSupportedException(),
+            cancel
+        );
         await Task.WhenAll(
             admin.CreateUserAsync(values.Pin.Split(':')[0], Wire.Role.CryptoUser, values.Password(), cancel),
             admin.ChangeSettingsAsync([new WireSetting("auto-join", "on")], cancel),

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Provisioning;
 
 namespace Strongroom.Deployment.Hsms;
@@ -33,9 +33,9 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
             Ceremony = wanted.Ceremony == layout.Ceremony ? null : wanted.Ceremony,
         };
         if (record.RootOfTrust != RootsOfTrust.InFile)
-{
-DevelopmentMode.Refuse(layout);
-}
+        {
+            DevelopmentMode.Refuse(layout);
+        }
 
         layout.Create();
         var draft = new HsmDraft(layout, hsm);

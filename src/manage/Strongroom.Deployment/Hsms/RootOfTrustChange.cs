@@ -1,7 +1,7 @@
-using Strongroom.Deployment.Development;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;

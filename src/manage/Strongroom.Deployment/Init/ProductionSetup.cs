@@ -1,10 +1,10 @@
-using Strongroom.Deployment.Development;
 using System.Net;
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;

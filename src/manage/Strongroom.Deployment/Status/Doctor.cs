@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
@@ -41,7 +41,9 @@ public static class Doctor
     /// <summary>Applies the rules that need only the status.</summary>
     public static IEnumerable<DoctorFinding> Check(DeploymentStatus status) =>
         [
-            .. status.IsDevelopment ? [new DoctorFinding(DevelopmentMode.Warning, "For production, run `strongroom init` with another --dir.")] : Array.Empty<DoctorFinding>(),
+            .. status.IsDevelopment
+                ? [new DoctorFinding(DevelopmentMode.Warning, "For production, run `strongroom init` with another --dir.")]
+                : Array.Empty<DoctorFinding>(),
             .. OfHsms(status),
             .. OfEtcd(status),
             .. OfRootsOfTrust(status),

@@ -12,10 +12,16 @@ internal static class HsmLauncher
     public const string ProgramPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     public static ChildProgram Program(Layout layout, HsmId hsm, bool endsWithParent = false) =>
-        new(hsm.Value, InstalledPrograms.Hsm, ["run", "--state", layout.Hsm(hsm), .. endsWithParent ? ["--exit-with-parent"] : Array.Empty<string>()], CleanEnvironment(), layout.HsmLog(hsm))
+        new(
+            hsm.Value,
+            InstalledPrograms.Hsm,
+            ["run", "--state", layout.Hsm(hsm), .. endsWithParent ? ["--exit-with-parent"] : Array.Empty<string>()],
+            CleanEnvironment(),
+            layout.HsmLog(hsm)
+        )
         {
             EndsWithParent = endsWithParent,
-Socket = layout.ControlSocket(hsm),
+            Socket = layout.ControlSocket(hsm),
         };
 
     public static IReadOnlyDictionary<string, string> CleanEnvironment()

@@ -61,7 +61,8 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
 
             if (
                 status.Hsms.All(hsm =>
-                    hsm.State is not (HsmRunState.Down or HsmRunState.Starting) || ((only is null || GivesUp) && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)
+                    hsm.State is not (HsmRunState.Down or HsmRunState.Starting)
+                    || ((only is null || GivesUp) && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)
                 ) || poll.IsOver
             )
             {

@@ -140,7 +140,10 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     private ProcessStartInfo StartInfo()
     {
         var (input, command) = program.EndsWithParent ? ("", (string[])["setsid", program.File]) : ("exec </dev/null; ", [program.File]);
-        var start = new ProcessStartInfo("/bin/bash", ["-c", input + Script, program.LogFile, program.IsReplaceable ? "500" : "0", .. command, .. program.Arguments])
+        var start = new ProcessStartInfo(
+            "/bin/bash",
+            ["-c", input + Script, program.LogFile, program.IsReplaceable ? "500" : "0", .. command, .. program.Arguments]
+        )
         {
             RedirectStandardInput = program.EndsWithParent,
             WorkingDirectory = "/",

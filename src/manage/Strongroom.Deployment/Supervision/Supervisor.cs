@@ -1,6 +1,6 @@
-using Strongroom.Deployment.Development;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Etcd;
 
 namespace Strongroom.Deployment.Supervision;
@@ -151,9 +151,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     private void Follow(DeploymentRecord record, Ends ends)
     {
         if (!IsEmbedded)
-{
-DevelopmentMode.Refuse(layout);
-}
+        {
+            DevelopmentMode.Refuse(layout);
+        }
 
         ClusterId[] shared = [.. record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1).Select(cluster => ClusterId.Parse(cluster.Key))];
         var etcd = OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()).ToArray();

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Development;
 using System.Diagnostics;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Etcd;
 
 namespace Strongroom.Deployment.Supervision;

@@ -2,7 +2,7 @@ using System.CommandLine.Parsing;
 using System.Net;
 using System.Runtime.InteropServices;
 using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Kms;
+using Strongroom.Migration.Seeds;
 using Strongroom.ServiceHost.Development;
 
 namespace Strongroom.AdminCli.Development;
@@ -12,13 +12,37 @@ internal static class DevCommand
 {
     private const int Interrupted = 130;
 
-    private static readonly Option<string?> Port = Text("--port", "PORT", "the port for all clients; 0 for any free one (default: 4566, or with a command any free one if that is taken)");
-    private static readonly Option<string?> Address = Text("--address", "IP", "the address to listen on; everybody who reaches it is the admin (default: 127.0.0.1)");
-    private static readonly Option<string?> SeedFile = Text("--seed", "FILE", "keys and users to create at each start and reset; also a seed file of local-kms");
-    private static readonly Option<string?> Directory = Text("--dir", "DIR", "keep the data in this folder, which must be empty at first (default: a temporary folder)");
+    private static readonly Option<string?> Port = Text(
+        "--port",
+        "PORT",
+        "the port for all clients; 0 for any free one (default: 4566, or with a command any free one if that is taken)"
+    );
+    private static readonly Option<string?> Address = Text(
+        "--address",
+        "IP",
+        "the address to listen on; everybody who reaches it is the admin (default: 127.0.0.1)"
+    );
+    private static readonly Option<string?> SeedFile = Text(
+        "--seed",
+        "FILE",
+        "keys and users to create at each start and reset; also a seed file of local-kms"
+    );
+    private static readonly Option<string?> Directory = Text(
+        "--dir",
+        "DIR",
+        "keep the data in this folder, which must be empty at first (default: a temporary folder)"
+    );
     private static readonly Option<string?> Account = Text("--account", "NUMBER", $"the AWS account (default: {DevelopmentRecord.Default.Account})");
-    private static readonly Option<string?> Region = Text("--region", "REGION", $"the region of the cluster and of seeds; the others work too (default: {DevelopmentRecord.Default.Region})");
-    private static readonly Option<string?> Pin = Text("--pin", "USER:PASSWORD", $"the crypto user of the HSM; its admin has the same password (default: {DevelopmentRecord.Default.Pin})");
+    private static readonly Option<string?> Region = Text(
+        "--region",
+        "REGION",
+        $"the region of the cluster and of seeds; the others work too (default: {DevelopmentRecord.Default.Region})"
+    );
+    private static readonly Option<string?> Pin = Text(
+        "--pin",
+        "USER:PASSWORD",
+        $"the crypto user of the HSM; its admin has the same password (default: {DevelopmentRecord.Default.Pin})"
+    );
 
     private static readonly Argument<string[]> Words = new("command")
     {
@@ -32,7 +56,13 @@ internal static class DevCommand
             "Run a KMS and an HSM for tests, until Ctrl-C. It uses plain HTTP, and every unknown access key is the admin. Each option has a variable, such as STRONGROOM_DEV_PORT.",
             "strongroom dev -- pytest",
             RunAsync,
-            Port, Address, SeedFile, Directory, Account, Region, Pin
+            Port,
+            Address,
+            SeedFile,
+            Directory,
+            Account,
+            Region,
+            Pin
         );
         command.Add(Words);
         return command;
@@ -43,8 +73,13 @@ internal static class DevCommand
     // Some options also take the variable of local-kms.
     private static string? Value(this ParseResult parsed, Option<string?> option, params string[] variables) =>
         parsed.GetValue(option) is { } given
-            ? given.Length > 0 ? given : throw new RefusalException($"{option.Name} is empty.")
-            : variables.Prepend("STRONGROOM_DEV_" + option.Name[2..].ToUpperInvariant()).Select(Environment.GetEnvironmentVariable).FirstOrDefault(value => value is { Length: > 0 });
+            ? given.Length > 0
+                ? given
+                : throw new RefusalException($"{option.Name} is empty.")
+            : variables
+                .Prepend("STRONGROOM_DEV_" + option.Name[2..].ToUpperInvariant())
+                .Select(Environment.GetEnvironmentVariable)
+                .FirstOrDefault(value => value is { Length: > 0 });
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -52,27 +87,38 @@ internal static class DevCommand
         var afterDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Count() - 1;
         if (afterDashes == 0 || words.Length > Math.Max(0, afterDashes))
         {
-            throw new RefusalException(words is [var unknown, ..] ? $"unknown option or word {unknown}" : "no command follows --", "Put a command after --, as in: strongroom dev -- pytest");
+            throw new RefusalException(
+                words is [var unknown, ..] ? $"unknown option or word {unknown}" : "no command follows --",
+                "Put a command after --, as in: strongroom dev -- pytest"
+            );
         }
 
-        var address = IPAddress.TryParse(parsed.Value(Address) ?? "127.0.0.1", out var ip) ? ip : throw new RefusalException($"'{parsed.Value(Address)}' is not an IP address.");
-        int[] ports =
-            parsed.Value(Port) is not { } named ? words.Length > 0 ? [DevelopmentServer.DefaultPort, 0] : [DevelopmentServer.DefaultPort]
-            : ushort.TryParse(named, out var port) ? [port]
-            : throw new RefusalException($"The port '{named}' is not a number from 0 to 65535.");
+        var address = IPAddress.TryParse(parsed.Value(Address) ?? "127.0.0.1", out var ip)
+            ? ip
+            : throw new RefusalException($"'{parsed.Value(Address)}' is not an IP address.");
+        int[] ports = parsed.Value(Port) is not { } named
+            ? words.Length > 0
+                ? [DevelopmentServer.DefaultPort, 0]
+                : [DevelopmentServer.DefaultPort]
+            : ushort.TryParse(named, out var port)
+                ? [port]
+                : throw new RefusalException($"The port '{named}' is not a number from 0 to 65535.");
         var seed = parsed.Value(SeedFile, "KMS_SEED_PATH") is { } file ? await Seed.ReadAsync(file, cancel) : null;
 
-        using CancellationTokenSource signalled = new(), stop = new();
+        using CancellationTokenSource signalled = new(),
+            stop = new();
         Task<int>? command = null;
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
-        using var folder = DevelopmentFolder.Open(parsed.Value(Directory), usual => usual with
-        {
-            Account = parsed.Value(Account, "KMS_ACCOUNT_ID") ?? usual.Account,
-            Region = parsed.Value(Region, "KMS_REGION") ?? usual.Region,
-            Pin = parsed.Value(Pin) ?? usual.Pin,
-        });
+        using var folder = DevelopmentFolder.Open(parsed.Value(Directory), usual =>
+            usual with
+            {
+                Account = parsed.Value(Account, "KMS_ACCOUNT_ID") ?? usual.Account,
+                Region = parsed.Value(Region, "KMS_REGION") ?? usual.Region,
+                Pin = parsed.Value(Pin) ?? usual.Pin,
+            }
+        );
         try
         {
             await new DevelopmentServer(folder, seed).RunAsync(address, ports, OnReady, stop.Token);
@@ -86,12 +132,16 @@ internal static class DevCommand
             await signalled.CancelAsync();
         }
 
-        return command is not null ? await command : words.Length > 0 ? Interrupted : 0;
+        return command is not null ? await command
+            : words.Length > 0 ? Interrupted
+            : 0;
 
         void OnReady(IPEndPoint local)
         {
             var reach = IPAddress.IsLoopback(address) ? "" : ", open to the network";
-            (words.Length > 0 ? Console.Error : Console.Out).WriteLine($"Ready. Strongroom serves http://{local} in DEVELOPMENT MODE{reach}. Variables: {folder.Layout.EnvironmentFile}");
+            (words.Length > 0 ? Console.Error : Console.Out).WriteLine(
+                $"Ready. Strongroom serves http://{local} in DEVELOPMENT MODE{reach}. Variables: {folder.Layout.EnvironmentFile}"
+            );
             command = words.Length > 0 ? UserCommand.RunAsync(folder.Layout, words, signalled.Token) : null;
             _ = command?.ContinueWith(_ => stop.Cancel(), TaskScheduler.Default);
         }

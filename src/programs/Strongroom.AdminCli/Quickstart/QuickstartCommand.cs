@@ -1,7 +1,7 @@
-using Strongroom.Deployment.Development;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;

@@ -25,7 +25,7 @@ internal sealed record PrintedStatus(
     EtcdStatus[] Etcd,
     HsmDescription[] Elsewhere,
     BackupStatus[] Backups,
-bool IsDevelopment
+    bool IsDevelopment
 )
 {
     /// <summary>The certificates that have expired or expire within 90 days. <c>certificate list</c> shows all.</summary>
@@ -42,6 +42,7 @@ bool IsDevelopment
             status.Servers,
             status.Etcd,
             status.Elsewhere,
-            status.Backups, status.IsDevelopment
+            status.Backups,
+            status.IsDevelopment
         );
 }

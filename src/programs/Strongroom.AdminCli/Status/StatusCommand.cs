@@ -1,8 +1,8 @@
-using Strongroom.Deployment.Development;
 using System.Globalization;
 using System.Text.Json;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
@@ -37,9 +37,9 @@ internal static class StatusCommand
         var supervision = status.SupervisorPid != 0 ? $"supervisor {status.SupervisorPid}" : withoutSupervisor;
         Screen.Line($"{status.Directory}: {supervision}");
         if (status.IsDevelopment)
-{
-Screen.Line(DevelopmentMode.Warning);
-}
+        {
+            Screen.Line(DevelopmentMode.Warning);
+        }
 
         if (status.SupervisorPid == 0 && goesOn)
         {

@@ -15,7 +15,15 @@ public sealed class ApiHandler : IDisposable
     private readonly WebOrigins _origins;
 
     /// <param name="unknown">Null except in development mode.</param>
-    public ApiHandler(IdentityStore identities, IReadOnlyList<IAwsApi> apis, ILoggerFactory loggers, TimeProvider time, CallCounters? calls, Func<IReadOnlyList<string>>? origins, UnknownCallers? unknown)
+    public ApiHandler(
+        IdentityStore identities,
+        IReadOnlyList<IAwsApi> apis,
+        ILoggerFactory loggers,
+        TimeProvider time,
+        CallCounters? calls,
+        Func<IReadOnlyList<string>>? origins,
+        UnknownCallers? unknown
+    )
     {
         _uses = new AccessKeyUses(identities.Folder, time);
         var (authentication, services) = (new Authentication(identities, _uses, time) { UnknownCallers = unknown }, new ServedServices(apis));

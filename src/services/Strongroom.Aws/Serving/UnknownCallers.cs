@@ -16,8 +16,12 @@ public sealed class UnknownCallers(string user, string region)
         var isUnsigned = http.Headers.Authorization.Count == 0 && http.Headers.ContainsKey(JsonProtocol.TargetHeader);
         var signed = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
         var users = known.Record.Users;
-        var isKnown = signed is not null
-            && (users.Any(one => one.Keys.Any(key => key.Id == signed.AccessKeyId)) || (signed.Token is { } token && sessions.Open(token, signed.AccessKeyId) is not null));
+        var isKnown =
+            signed is not null
+            && (
+                users.Any(one => one.Keys.Any(key => key.Id == signed.AccessKeyId))
+                || (signed.Token is { } token && sessions.Open(token, signed.AccessKeyId) is not null)
+            );
         var keys = users.Where(one => one.Account == known.Record.Accounts[0] && one.Name == user).SelectMany(one => one.Keys);
         return !isKnown && keys.Select(key => known.FindKey(key.Id)).FirstOrDefault(found => found is not null) is { } credential
             ? (credential, signed is not null && RegionName.IsValid(signed.Region) ? signed.Region : region)

@@ -1,4 +1,3 @@
-using Strongroom.Deployment.Development;
 using System.Collections.Concurrent;
 using System.Net;
 using Strongroom.Client;
@@ -6,6 +5,7 @@ using Strongroom.Deployment.Api.Backups;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Pool;

@@ -24,17 +24,25 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
         try
         {
             // Any web page can send a form to localhost.
-            await ((request.Method, request.Path.Value!.Split('/')[2..]) switch
-            {
-                _ when request.Headers.Origin.Count > 0 => RefuseAsync(http, StatusCodes.Status403Forbidden, "Web pages may not use these paths."),
-                ("GET" or "HEAD", ["health"]) => HealthAsync(http),
-                ("POST", ["state", "reset"]) => reset(),
-                ("POST", ["clock"]) => MoveClockAsync(http),
-                ("POST", ["users", var name]) => PutUserAsync(http, name),
-                ("GET", ["hsm", "ca.crt"]) => http.Response.WriteAsync(await File.ReadAllTextAsync(new CustomerAuthority(run.Layout.Customer).CertificateFile, cancel), cancel),
-                ("GET", ["hsm", "config.json"]) => WriteAsync(http, HsmRelay.ConfigurationFor(run.Layout, request.Host, request.Query["ca"].FirstOrDefault() ?? "ca.crt")),
-                _ => RefuseAsync(http, StatusCodes.Status404NotFound, $"Unknown path or method. Below /_strongroom/ there are: {Paths}"),
-            });
+            await (
+                (request.Method, request.Path.Value!.Split('/')[2..]) switch
+                {
+                    _ when request.Headers.Origin.Count > 0 => RefuseAsync(http, StatusCodes.Status403Forbidden, "Web pages may not use these paths."),
+                    ("GET" or "HEAD", ["health"]) => HealthAsync(http),
+                    ("POST", ["state", "reset"]) => reset(),
+                    ("POST", ["clock"]) => MoveClockAsync(http),
+                    ("POST", ["users", var name]) => PutUserAsync(http, name),
+                    ("GET", ["hsm", "ca.crt"]) => http.Response.WriteAsync(
+                        await File.ReadAllTextAsync(new CustomerAuthority(run.Layout.Customer).CertificateFile, cancel),
+                        cancel
+                    ),
+                    ("GET", ["hsm", "config.json"]) => WriteAsync(
+                        http,
+                        HsmRelay.ConfigurationFor(run.Layout, request.Host, request.Query["ca"].FirstOrDefault() ?? "ca.crt")
+                    ),
+                    _ => RefuseAsync(http, StatusCodes.Status404NotFound, $"Unknown path or method. Below /_strongroom/ there are: {Paths}"),
+                }
+            );
         }
         catch (Exception wrong) when (wrong is IdentityException or RefusalException)
         {
@@ -61,7 +69,12 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
             ["account"] = run.Values.Account,
             ["region"] = run.Values.Region,
             ["time"] = run.Clock.GetUtcNow(),
-            ["services"] = new JsonObject { ["kms"] = state, ["cloudhsmv2"] = "running", ["sts"] = "running" },
+            ["services"] = new JsonObject
+            {
+                ["kms"] = state,
+                ["cloudhsmv2"] = "running",
+                ["sts"] = "running",
+            },
             ["message"] = trouble?.Text,
         };
         await WriteAsync(http, Members.Compact(health), trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
@@ -70,9 +83,15 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
     private async Task MoveClockAsync(HttpContext http)
     {
         var query = http.Request.Query;
-        if (query.Count != 1 || !double.TryParse(query["days"], NumberStyles.Float, CultureInfo.InvariantCulture, out var days) || !(days >= 0 && days + run.Clock.Ahead.TotalDays <= MaxDaysAhead))
+        if (
+            query.Count != 1
+            || !double.TryParse(query["days"], NumberStyles.Float, CultureInfo.InvariantCulture, out var days)
+            || !(days >= 0 && days + run.Clock.Ahead.TotalDays <= MaxDaysAhead)
+        )
         {
-            throw new RefusalException("Give only the parameter days, such as ?days=30 or ?days=0.5. The clock moves only forward, and at most 100 years in total.");
+            throw new RefusalException(
+                "Give only the parameter days, such as ?days=30 or ?days=0.5. The clock moves only forward, and at most 100 years in total."
+            );
         }
 
         await run.MoveClockAsync(TimeSpan.FromDays(days), http.RequestAborted);
@@ -90,13 +109,23 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
         var (account, now) = (run.Values.Account, TimeProvider.System.GetUtcNow());
         var policy = Encoding.UTF8.GetString(await RequestBody.ReadAsync(http.Request) ?? throw new RefusalException("The policy is too long."));
         using var identities = new IdentityStore(new EndpointFiles(run.Layout).Folder);
-        var user = identities.Change(all =>
-        {
-            all = all.Users.Any(one => one.Account == account && one.Name == name) ? all : all.WithUser(account, name, now);
-            all = all.Find(account, name).Keys.Length > 0 ? all : all.WithKey(all.Find(account, name), UniqueId.AccessKey(now));
-            all = all.WithPolicies(all.Find(account, name), []);
-            return policy.Length == 0 ? all : all.WithPolicy(all.Find(account, name), new UserPolicy("test", policy));
-        }).Find(account, name);
-        await WriteAsync(http, new JsonObject { ["Arn"] = user.Arn, ["AccessKeyId"] = user.Keys[0].Id, ["SecretAccessKey"] = user.Keys[0].Secret });
+        var user = identities
+            .Change(all =>
+            {
+                all = all.Users.Any(one => one.Account == account && one.Name == name) ? all : all.WithUser(account, name, now);
+                all = all.Find(account, name).Keys.Length > 0 ? all : all.WithKey(all.Find(account, name), UniqueId.AccessKey(now));
+                all = all.WithPolicies(all.Find(account, name), []);
+                return policy.Length == 0 ? all : all.WithPolicy(all.Find(account, name), new UserPolicy("test", policy));
+            })
+            .Find(account, name);
+        await WriteAsync(
+            http,
+            new JsonObject
+            {
+                ["Arn"] = user.Arn,
+                ["AccessKeyId"] = user.Keys[0].Id,
+                ["SecretAccessKey"] = user.Keys[0].Secret,
+            }
+        );
     }
 }

@@ -4,10 +4,10 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
 using Strongroom.Kms;
+using Strongroom.Migration.Seeds;
 using Strongroom.ServiceHost.KmsHosting;
 
 namespace Strongroom.ServiceHost.Development;
@@ -18,7 +18,8 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     private static readonly TimeSpan ServesWithin = TimeSpan.FromSeconds(60);
 
     private readonly ILoggerFactory _loggers;
-    private readonly CancellationTokenSource _stopServers = new(), _stopHsms = new();
+    private readonly CancellationTokenSource _stopServers = new(),
+        _stopHsms = new();
     private Task _servers = Task.CompletedTask;
     private volatile ApiHandler? _handler;
 
@@ -50,7 +51,9 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         {
             if (poll.IsOver || _servers.IsCompleted)
             {
-                throw new DeploymentException($"The servers do not start. The KMS says: {Kms.Status.Text}\n{string.Join('\n', LogTail.Read(Layout.ServersLog, 5))}");
+                throw new DeploymentException(
+                    $"The servers do not start. The KMS says: {Kms.Status.Text}\n{string.Join('\n', LogTail.Read(Layout.ServersLog, 5))}"
+                );
             }
         }
 
@@ -89,5 +92,11 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     }
 
     private async Task<KmsSetup?> ConfigureKmsAsync(CancellationToken cancel) =>
-        await new KmsConfiguration(Layout, TimeProvider.System).ReadAsync(cancel) is { } setup ? setup with { IsDevelopment = true, BootClock = Clock.Boot } : null;
+        await new KmsConfiguration(Layout, TimeProvider.System).ReadAsync(cancel) is { } setup
+            ? setup with
+            {
+                IsDevelopment = true,
+                BootClock = Clock.Boot,
+            }
+            : null;
 }

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Kms;
+using Strongroom.Migration.Seeds;
 
 namespace Strongroom.ServiceHost.Development;
 
@@ -36,9 +36,10 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
                     await run.StartAsync(local, seed, stop);
                     _period.Started.SetResult(run);
                     (isFirst ? ready : null)?.Invoke(local);
-                    _period = await Task.WhenAny(_period.Next.Task, run.Supervising).WaitAsync(stop) == run.Supervising
-                        ? throw new DeploymentException($"{folder.Layout.Root} was removed.")
-                        : await _period.Next.Task;
+                    _period =
+                        await Task.WhenAny(_period.Next.Task, run.Supervising).WaitAsync(stop) == run.Supervising
+                            ? throw new DeploymentException($"{folder.Layout.Root} was removed.")
+                            : await _period.Next.Task;
                 }
 
                 folder.Clear(DevelopmentRecord.Read(folder.Layout));
@@ -53,7 +54,9 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
 
     private static Socket Listen(IPAddress address, int[] ports)
     {
-        var socket = address.Equals(IPAddress.IPv6Any) ? new Socket(SocketType.Stream, ProtocolType.Tcp) : new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        var socket = address.Equals(IPAddress.IPv6Any)
+            ? new Socket(SocketType.Stream, ProtocolType.Tcp)
+            : new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
             socket.Bind(new IPEndPoint(address, ports[0]));
@@ -65,7 +68,10 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
             socket.Dispose();
             return ports.Length > 1
                 ? Listen(address, ports[1..])
-                : throw new RefusalException($"Can't listen on {new IPEndPoint(address, ports[0])}: {error.Message}", "Choose another --port or --address. With --port 0, the system chooses a port.");
+                : throw new RefusalException(
+                    $"Can't listen on {new IPEndPoint(address, ports[0])}: {error.Message}",
+                    "Choose another --port or --address. With --port 0, the system chooses a port."
+                );
         }
     }
 

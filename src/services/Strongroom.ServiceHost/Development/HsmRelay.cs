@@ -20,7 +20,10 @@ internal sealed class HsmRelay(Layout layout, Func<Task> started)
     public static JsonObject ConfigurationFor(Layout layout, HostString host, string authorityFile)
     {
         var cluster = SavedJson.ReadNode(ClientConfiguration.PathIn(layout))!["clusters"]![0]!.DeepClone();
-        (cluster["ca_file"], cluster["hsms"]) = (authorityFile, new JsonArray(new JsonObject { ["address"] = host.Host.Trim('[', ']'), ["port"] = host.Port ?? 80 }));
+        (cluster["ca_file"], cluster["hsms"]) = (
+            authorityFile,
+            new JsonArray(new JsonObject { ["address"] = host.Host.Trim('[', ']'), ["port"] = host.Port ?? 80 })
+        );
         return new JsonObject { ["clusters"] = new JsonArray(cluster) };
     }
 
@@ -43,7 +46,7 @@ internal sealed class HsmRelay(Layout layout, Func<Task> started)
             using var hsm = new TcpClient { NoDelay = true };
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
             await hsm.ConnectAsync(DeploymentFile.Read(layout).Hsms.First(one => one.Cluster == cluster).Address, HsmAddress.Port, ended.Token);
-            Task[] directions = [input.CopyToAsync(hsm.GetStream(), ended.Token), hsm.GetStream().CopyToAsync(output, ended.Token)];
+            Task[] directions = [input.CopyToAsync(hsm.GetStream(), ended.Token), hsm.GetStream().CopyToAsync(output.AsStream(), ended.Token)];
             await Task.WhenAny(directions);
             await ended.CancelAsync();
             await Task.WhenAll(directions);
