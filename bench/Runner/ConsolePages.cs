@@ -26,7 +26,7 @@ internal static class ConsolePages
         [
             ("overview", "", "This month"),
             ("list of keys", "keys", "Next"),
-            ("a page in the middle of the list", "keys?after=key/8", "Next"),
+            ("a page in the middle of the list", "keys?page=2000", "Next"),
             ("search for one key", $"keys?text={key}", "Enabled"),
             ("search without a match", "keys?text=nothing", "No key matches"),
             ("one key", $"key?id={key}", "Enabled"),

@@ -41,7 +41,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
-        return await RunAsync(stop.Token);
+        return await RunUntilAsync(stop.Token);
 
         void Stop(PosixSignalContext context)
         {
@@ -51,7 +51,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     }
 
     /// <summary>Supervises until it is cancelled. Its socket listens when this method returns its task.</summary>
-    public async Task<bool> RunAsync(CancellationToken cancellation)
+    public async Task<bool> RunUntilAsync(CancellationToken cancellation)
     {
         using var pidFile = PidFile.TryTake(layout, time);
         if (pidFile is null)

@@ -28,7 +28,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         (Layout, _loggers, Values) = (layout, loggers, DevelopmentRecord.Read(layout));
         Clock = new MovableClock { Ahead = Values.ClockAhead };
         Kms = new KmsServer(ConfigureKmsAsync, loggers.CreateLogger("kms"), Clock);
-        Supervising = new Supervisor(layout, TimeProvider.System, loggers.CreateLogger("supervisor")) { IsEmbedded = true }.RunAsync(_stopHsms.Token);
+        Supervising = new Supervisor(layout, TimeProvider.System, loggers.CreateLogger("supervisor")) { IsEmbedded = true }.RunUntilAsync(_stopHsms.Token);
     }
 
     public Layout Layout { get; }
