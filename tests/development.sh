@@ -82,6 +82,7 @@ stays_development() {
     strongroom backup --dir kept --out dev.backup && refused 'development mode' strongroom hsm set-root-of-trust --dir kept --root-of-trust passphrase &&
         strongroom stop --dir kept && wait "$pid" && rm kept/development.json &&
         refused 'development mode' strongroom up --dir kept && refused 'development mode' strongroom quickstart --dir kept &&
+        refused 'development mode' strongroom init --dir kept &&
         refused 'made in development mode' strongroom restore --dir restored --ceremony kept/ceremony --backup dev.backup --root-key kept/hsms/*/root.key
 }
 
@@ -109,6 +110,7 @@ check "the paths for tests work, and a reset keeps other files" eval 'touch "$di
 check "Ctrl-C removes everything" eval 'cp "$dir/development.json" marker && stop && [ ! -e "$dir" ]'
 check "SIGTERM reaches the command" eval 'strongroom dev -- sh -c "kill \$PPID; exec sleep 600"; [ $? = 143 ]'
 check "--dir keeps keys, values and the clock, even after kill -9" keeps_data
+check "--reset deletes them" eval 'stop && start --dir kept --reset && unsigned ListKeys | grep -F "[]"'
 check "it can't become another deployment" stays_development
 check "another deployment can't get the mode, and refuses unknown access keys" stays_production
 finish

@@ -101,7 +101,7 @@ public sealed class ReferenceTests
 
     /// <summary>Each type on the way from <c>strongroom dev</c> to an unchecked request is created in one file.</summary>
     [Theory]
-    [InlineData("UnknownCallers", "DevelopmentRun")]
+    [InlineData("UnknownCallers", "DevelopmentServer")]
     [InlineData("DevelopmentRun", "DevelopmentServer")]
     [InlineData("DevelopmentServer", "DevCommand")]
     public void Only_strongroom_dev_can_admit_unknown_credentials(string type, string creator)

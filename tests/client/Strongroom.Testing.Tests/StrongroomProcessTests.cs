@@ -45,6 +45,8 @@ public sealed class StrongroomProcessTests
         await Assert.ThrowsAsync<HttpRequestException>(() => strongroom.Server.PutUserAsync("app", "{", Cancel));
         await strongroom.Server.PutUserAsync("app", cancel: Cancel);
         Assert.Equal("AccessDeniedException", await CreateAsync(user.SecretAccessKey));
+        await strongroom.Server.ResetAsync(Cancel);
+        Assert.Equal("UnrecognizedClientException", await CreateAsync(user.SecretAccessKey));
 
         async Task<string?> CreateAsync(string secret)
         {

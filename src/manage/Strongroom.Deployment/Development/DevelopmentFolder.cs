@@ -34,7 +34,7 @@ public sealed class DevelopmentFolder : IDisposable
 
     /// <param name="directory">Null for a temporary folder.</param>
     /// <param name="choose">Gets the stored or the default values, and returns them with those that the user has named.</param>
-    public static DevelopmentFolder Open(string? directory, Func<DevelopmentRecord, DevelopmentRecord> choose)
+    public static DevelopmentFolder Open(string? directory, bool reset, Func<DevelopmentRecord, DevelopmentRecord> choose)
     {
         if (choose(DevelopmentRecord.Default).FindFault() is { } fault)
         {
@@ -55,7 +55,7 @@ public sealed class DevelopmentFolder : IDisposable
         var folder = new DevelopmentFolder(layout, directory is null);
         try
         {
-            if (!DevelopmentRecord.Exists(layout) || DevelopmentRecord.Read(layout) is not { IsComplete: true } stored)
+            if (reset || !DevelopmentRecord.Exists(layout) || DevelopmentRecord.Read(layout) is not { IsComplete: true } stored)
             {
                 folder.Clear(choose(DevelopmentRecord.Default));
             }
@@ -63,7 +63,7 @@ public sealed class DevelopmentFolder : IDisposable
             {
                 throw new RefusalException(
                     $"{layout.Root} keeps its account {stored.Account}, its region {stored.Region} and its PIN.",
-                    "Leave these options out, or choose another --dir."
+                    "Leave these options out. Or add --reset, which deletes its keys."
                 );
             }
 

@@ -10,7 +10,7 @@ public static class UserCommand
     /// <returns>The exit code as a shell reports it.</returns>
     public static async Task<int> RunAsync(Layout layout, IEnumerable<string> words, CancellationToken stop)
     {
-        using var process = Process.Start("/bin/sh", ["-c", ". \"$1\" && shift && exec \"$@\"", "strongroom dev", layout.EnvironmentFile, .. words]);
+        using var process = Process.Start("/bin/bash", ["-c", ". \"$1\" && shift && exec \"$@\"", "strongroom dev", layout.EnvironmentFile, .. words]);
         using var handle = ProcessHandle.Open(process.Id);
         await using var stopping = stop.Register(() => handle?.AskToEnd());
         await process.WaitForExitAsync(CancellationToken.None);

@@ -4,7 +4,6 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
@@ -153,7 +152,6 @@ public sealed class ProductionSetup(
 
     private async Task<(DeployedCluster Cluster, HsmRunState State)> CreateClusterAsync(CancellationToken cancel)
     {
-        DevelopmentMode.Refuse(layout);
         var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(answers.Mode!, time);
         var hsm = await _provisioner.FindOrCreateFirstAsync(
             cluster,

@@ -1,6 +1,7 @@
 using System.CommandLine.Parsing;
 using System.Net;
 using System.Runtime.InteropServices;
+using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Development;
 using Strongroom.Migration.Seeds;
 using Strongroom.ServiceHost.Development;
@@ -44,6 +45,8 @@ internal static class DevCommand
         $"the crypto user of the HSM; its admin has the same password (default: {DevelopmentRecord.Default.Pin})"
     );
 
+    private static readonly Option<bool> Reset = new("--reset") { Description = "first delete the keys and users that --dir has kept" };
+
     private static readonly Argument<string[]> Words = new("command")
     {
         Description = "after --: run this with the variables for AWS clients and PKCS#11, then end with its exit code",
@@ -53,13 +56,14 @@ internal static class DevCommand
     {
         var command = CommandLineOptions.Command(
             "dev",
-            "Run a KMS and an HSM for tests, until Ctrl-C. It uses plain HTTP, and every unknown access key is the admin. Each option has a variable, such as STRONGROOM_DEV_PORT.",
+            "Run a KMS and an HSM for tests, until Ctrl-C. It uses plain HTTP, and every unknown access key is the admin. Each option with a value has a variable, such as STRONGROOM_DEV_PORT.",
             "strongroom dev -- pytest",
             RunAsync,
             Port,
             Address,
             SeedFile,
             Directory,
+            Reset,
             Account,
             Region,
             Pin
@@ -111,7 +115,7 @@ internal static class DevCommand
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
-        using var folder = DevelopmentFolder.Open(parsed.Value(Directory), usual =>
+        using var folder = DevelopmentFolder.Open(parsed.Value(Directory), parsed.GetValue(Reset), usual =>
             usual with
             {
                 Account = parsed.Value(Account, "KMS_ACCOUNT_ID") ?? usual.Account,
@@ -130,6 +134,7 @@ internal static class DevCommand
         finally
         {
             await signalled.CancelAsync();
+            await (command ?? Task.CompletedTask);
         }
 
         return command is not null ? await command
@@ -138,9 +143,10 @@ internal static class DevCommand
 
         void OnReady(IPEndPoint local)
         {
+            var values = DevelopmentRecord.Read(folder.Layout);
             var reach = IPAddress.IsLoopback(address) ? "" : ", open to the network";
             (words.Length > 0 ? Console.Error : Console.Out).WriteLine(
-                $"Ready. Strongroom serves http://{local} in DEVELOPMENT MODE{reach}. Variables: {folder.Layout.EnvironmentFile}"
+                $"Ready. Strongroom serves http://{local} in DEVELOPMENT MODE{reach} (account {values.Account}, {values.Region}). Variables: {folder.Layout.EnvironmentFile}"
             );
             command = words.Length > 0 ? UserCommand.RunAsync(folder.Layout, words, signalled.Token) : null;
             _ = command?.ContinueWith(_ => stop.Cancel(), TaskScheduler.Default);
@@ -150,7 +156,7 @@ internal static class DevCommand
         void OnSignal(PosixSignalContext context)
         {
             context.Cancel = true;
-            if (command is null || context.Signal != PosixSignal.SIGINT || Console.IsInputRedirected)
+            if (command is null || context.Signal != PosixSignal.SIGINT || !TerminalSession.IsInForeground)
             {
                 (command is null ? stop : signalled).Cancel();
             }

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Init;
 
@@ -30,6 +31,7 @@ internal static class InitCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
+        DevelopmentMode.Refuse(layout);
         var kept = Path.Combine(layout.Root, "init.json");
         var begun =
             parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file)

@@ -5,6 +5,9 @@ namespace Strongroom.AdminCli.Supervision;
 /// <summary>The session that a process shares with the terminal it was started from.</summary>
 internal static partial class TerminalSession
 {
+    /// <summary>Whether Ctrl-C in a terminal reaches this process and its children: the fields pgrp and tpgid of proc(5) are equal.</summary>
+    public static bool IsInForeground => File.ReadAllText("/proc/self/stat").Split(") ")[^1].Split(' ') is var fields && fields[2] == fields[5];
+
     /// <summary>Starts a new session, so that Ctrl-C in the shell doesn't reach this process.</summary>
     public static void Leave() => _ = NativeSetSession();
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Signatures;
@@ -9,17 +10,31 @@ namespace Strongroom.Aws.Serving;
 /// <param name="region">For requests that name no valid region.</param>
 public sealed class UnknownCallers(string user, string region)
 {
+    // The access keys of other users, including deleted ones. If these became the admin, a test of a policy would pass by mistake.
+    private readonly ConcurrentDictionary<string, bool> _issued = new();
+
+    /// <summary>Remembers the present access keys until the process ends.</summary>
+    public void Note(IdentityRecord record)
+    {
+        foreach (var key in record.Users.Where(one => one.Account != record.Accounts[0] || one.Name != user).SelectMany(one => one.Keys))
+        {
+            _issued.TryAdd(key.Id, true);
+        }
+    }
+
     /// <summary>Returns null if the request must be checked as usual. That includes disabled access keys and expired sessions.</summary>
     internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities known, SessionTokens sessions)
     {
         // A web page can send an unsigned form to STS without asking, but it can't set this header.
         var isUnsigned = http.Headers.Authorization.Count == 0 && http.Headers.ContainsKey(JsonProtocol.TargetHeader);
         var signed = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
+        Note(known.Record);
         var users = known.Record.Users;
         var isKnown =
             signed is not null
             && (
-                users.Any(one => one.Keys.Any(key => key.Id == signed.AccessKeyId))
+                _issued.ContainsKey(signed.AccessKeyId)
+                || users.Any(one => one.Keys.Any(key => key.Id == signed.AccessKeyId))
                 || (signed.Token is { } token && sessions.Open(token, signed.AccessKeyId) is not null)
             );
         var keys = users.Where(one => one.Account == known.Record.Accounts[0] && one.Name == user).SelectMany(one => one.Keys);

@@ -118,6 +118,7 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
                 return policy.Length == 0 ? all : all.WithPolicy(all.Find(account, name), new UserPolicy("test", policy));
             })
             .Find(account, name);
+        run.UnknownCallers.Note(identities.Read().Record);
         await WriteAsync(
             http,
             new JsonObject

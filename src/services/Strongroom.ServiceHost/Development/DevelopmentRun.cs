@@ -3,7 +3,6 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
 using Strongroom.Kms;
@@ -23,6 +22,9 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     private Task _servers = Task.CompletedTask;
     private volatile ApiHandler? _handler;
 
+    // Under the lock of Clock. A late request must not write into the next run's folder.
+    private bool _isEnding;
+
     public DevelopmentRun(Layout layout, ILoggerFactory loggers)
     {
         (Layout, _loggers, Values) = (layout, loggers, DevelopmentRecord.Read(layout));
@@ -30,6 +32,8 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         Kms = new KmsServer(ConfigureKmsAsync, loggers.CreateLogger("kms"), Clock);
         Supervising = new Supervisor(layout, TimeProvider.System, loggers.CreateLogger("supervisor")) { IsEmbedded = true }.RunUntilAsync(_stopHsms.Token);
     }
+
+    public required UnknownCallers UnknownCallers { get; init; }
 
     public Layout Layout { get; }
 
@@ -64,7 +68,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     }
 
     /// <summary>Called by the endpoint each time that it starts.</summary>
-    public ApiHandler Serve(Func<UnknownCallers, ApiHandler> create) => _handler = create(new UnknownCallers(EndpointSetup.Administrator, Values.Region));
+    public ApiHandler Serve(Func<UnknownCallers, ApiHandler> create) => _handler = create(UnknownCallers);
 
     public Task AnswerAsync(HttpContext http) => _handler!.AnswerAsync(http);
 
@@ -73,6 +77,11 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     {
         lock (Clock)
         {
+            if (_isEnding)
+            {
+                throw new RefusalException("A reset is running. Move the clock after it.");
+            }
+
             (Values with { IsComplete = true, ClockAhead = Clock.Ahead + step }).Write(Layout);
             Clock.Ahead += step;
         }
@@ -82,6 +91,11 @@ internal sealed class DevelopmentRun : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        lock (Clock)
+        {
+            _isEnding = true;
+        }
+
         await _stopServers.CancelAsync();
         await _servers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _stopHsms.CancelAsync();

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Migration.Seeds;
 
 namespace Strongroom.ServiceHost.Development;
@@ -24,6 +25,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         using var socket = Listen(address, ports);
         var bound = (IPEndPoint)socket.LocalEndPoint!;
         var local = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, bound.Port) : bound;
+        var unknown = new UnknownCallers(EndpointSetup.Administrator, DevelopmentRecord.Read(folder.Layout).Region);
         var relay = new HsmRelay(folder.Layout, () => _period.Started.Task);
         await using var web = WebServer.Create(bound, null, AnswerAsync, loggers, socket, relay.AcceptAsync);
         await web.StartAsync(stop);
@@ -31,9 +33,9 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         {
             for (var isFirst = true; ; isFirst = false)
             {
-                await using (var run = new DevelopmentRun(folder.Layout, loggers))
+                await using (var run = new DevelopmentRun(folder.Layout, loggers) { UnknownCallers = unknown })
                 {
-                    await run.StartAsync(local, seed, stop);
+                    await StartAsync(run, local, stop);
                     _period.Started.SetResult(run);
                     (isFirst ? ready : null)?.Invoke(local);
                     _period =
@@ -49,6 +51,18 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         {
             _period.Started.TrySetCanceled(CancellationToken.None);
             await web.StopAsync(new CancellationToken(canceled: true));
+        }
+    }
+
+    private async Task StartAsync(DevelopmentRun run, IPEndPoint local, CancellationToken stop)
+    {
+        try
+        {
+            await run.StartAsync(local, seed, stop);
+        }
+        catch (Exception failed) when (run.Values.IsComplete && failed is RefusalException or DeploymentException)
+        {
+            throw new RefusalException(failed.Message, $"To delete the keys in {folder.Layout.Root} and begin again, add --reset.", failed);
         }
     }
 
