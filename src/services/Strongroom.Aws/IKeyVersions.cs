@@ -12,6 +12,6 @@ public interface IKeyVersions
     /// <summary>Returns the days between automatic rotations of a key; null if it does not rotate automatically.</summary>
     int? RotationDaysOf(string region, string keyId);
 
-    /// <summary>Returns the version that has encrypted a symmetric ciphertext; 1 if the material is unknown.</summary>
-    int VersionOf(string region, ReadOnlySpan<byte> ciphertext);
+    /// <summary>Returns the version that has encrypted a symmetric ciphertext; null if another deployment has encrypted it.</summary>
+    int? VersionOf(string region, ReadOnlySpan<byte> ciphertext);
 }

@@ -14,8 +14,6 @@ internal sealed class TransitEngine(TransitKeys keys)
     // Vault's other paths below transit/, and below transit/keys/NAME/.
     private static readonly string[] OtherOperations =
     [
-        "sign",
-        "verify",
         "hmac",
         "cmac",
         "hash",
@@ -40,6 +38,7 @@ internal sealed class TransitEngine(TransitKeys keys)
             ["encrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(TransitKeyName.Of(route[1..]), item)),
             ["decrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.Of(route[1..]), item)),
             ["rewrap", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.Of(route[1..]), item)),
+            ["sign" or "verify", _, ..] => await TransitSigning.AnswerAsync(keys, route[1..], request, verifies: route[0] == "verify"),
 
             // The path after the name could be an operation of Vault, such as /rotate, so the name can't contain slashes here.
             ["keys", var name] => await keys.CreateAsync(TransitKeyName.Of([name]), request),
@@ -56,6 +55,8 @@ internal sealed class TransitEngine(TransitKeys keys)
         {
             ["keys"] => new JsonObject { ["keys"] = await keys.ListAsync() },
             ["keys", ..] => await keys.DescribeAsync(TransitKeyName.Of(route[1..])),
+            ["export", "public-key", _, .., "1" or "latest"] => await keys.ExportPublicKeyAsync(TransitKeyName.Of(route[2..^1])),
+            ["export", "public-key", _, ..] => await keys.ExportPublicKeyAsync(TransitKeyName.Of(route[2..])),
             ["export", ..] => throw Parameters.Invalid("key is not exportable: it never leaves the HSMs"),
             [var operation, ..] when OtherOperations.Contains(operation) => throw Unsupported(operation),
             _ => throw VaultRefusal.NotFound,
@@ -178,7 +179,7 @@ internal sealed class TransitEngine(TransitKeys keys)
     private JsonObject Encrypted(JsonObject made, SealedValue? value, JsonObject request)
     {
         var ofKms = made.Blob("CiphertextBlob")!;
-        var version = keys.VersionOf(ofKms);
+        var version = keys.VersionOf(ofKms) ?? 1;
         return request.Number(TransitRequest.KeyVersion) switch
         {
             { } wanted when wanted > version => throw Parameters.Invalid("requested version for encryption is higher than the latest key version"),
@@ -192,7 +193,7 @@ internal sealed class TransitEngine(TransitKeys keys)
     // All ciphertexts from earlier releases have version 1.
     private void CheckVersion(TransitCiphertext ciphertext)
     {
-        if (ciphertext.Version != 1 && ciphertext.Version != keys.VersionOf(ciphertext.OfKms))
+        if (ciphertext.Version != 1 && keys.VersionOf(ciphertext.OfKms) is { } version && ciphertext.Version != version)
         {
             throw Parameters.Invalid($"invalid ciphertext: it was not encrypted with version {ciphertext.Version} of the key");
         }

@@ -14,8 +14,14 @@ internal sealed partial class TransitKeys
     {
         TransitRequest.CreateKey.Check(request);
         var (isDerived, days) = (request.Flag("derived"), RotationPeriod.DaysOf(request) ?? 0);
-        await EnsureAsync(name, isDerived, days);
-        if (!isDerived && days == 0)
+        var type = SigningKeyType.Requested(request);
+        if (type is not null && (isDerived || days != 0))
+        {
+            throw Parameters.Invalid($"{(isDerived ? "derived" : RotationPeriod.Name)} is not supported for {type.Name} here");
+        }
+
+        await EnsureAsync(name, type, isDerived, days);
+        if (type is null && !isDerived && days == 0)
         {
             return new VaultAnswer(StatusCodes.Status204NoContent, null);
         }
@@ -23,12 +29,13 @@ internal sealed partial class TransitKeys
         // Vault gives the same answer if the key exists with other settings.
         var key = await DescribeAsync(name);
         var difference =
-            isDerived && !key["derived"]!.GetValue<bool>() ? "does not demand a context"
+            type is not null && $"{key["type"]}" != type.Name ? "has another type"
+            : isDerived && !key["derived"]!.GetValue<bool>() ? "does not demand a context"
             : days != 0 && key[RotationPeriod.Name]!.GetValue<int>() != days * RotationPeriod.SecondsOfDay ? $"has another {RotationPeriod.Name}"
             : null;
-        return difference is null
+        return difference is null && type is null
             ? new VaultAnswer(StatusCodes.Status204NoContent, null)
-            : new VaultAnswer(StatusCodes.Status200OK, key) { Warning = $"key {name.Text} already existed, and {difference}" };
+            : new VaultAnswer(StatusCodes.Status200OK, key) { Warning = difference is null ? null : $"key {name.Text} already existed, and {difference}" };
     }
 
     /// <summary>Creates a key for its first encryption.</summary>
@@ -42,7 +49,7 @@ internal sealed partial class TransitKeys
 
         try
         {
-            await EnsureAsync(name, isDerived, days: 0);
+            await EnsureAsync(name, type: null, isDerived, days: 0);
             return true;
         }
         catch (AwsException refusal) when (refusal.Code == "AccessDeniedException")
@@ -51,7 +58,7 @@ internal sealed partial class TransitKeys
         }
     }
 
-    private async Task EnsureAsync(TransitKeyName name, bool isDerived, int days)
+    private async Task EnsureAsync(TransitKeyName name, SigningKeyType? type, bool isDerived, int days)
     {
         if (await ExistsAsync(name))
         {
@@ -63,7 +70,7 @@ internal sealed partial class TransitKeys
         {
             if (!await ExistsAsync(name))
             {
-                await CreateAsync(name, isDerived, days);
+                await CreateAsync(name, type, isDerived, days);
             }
         }
         finally
@@ -72,13 +79,14 @@ internal sealed partial class TransitKeys
         }
     }
 
-    private async Task CreateAsync(TransitKeyName name, bool isDerived, int days)
+    private async Task CreateAsync(TransitKeyName name, SigningKeyType? type, bool isDerived, int days)
     {
         var alias = name.NewAlias
             ?? throw Parameters.Invalid(
                 $"'{name.Text}' can't be the name of a new key here: use at most 240 letters, digits, _ and -, with either dots or slashes"
             );
         var input = new JsonObject { ["Description"] = $"transit/{name.Text}{(isDerived ? Derived : "")}", ["Policy"] = isDerived ? PolicyOfDerived() : null };
+        (input["KeySpec"], input["KeyUsage"]) = (type?.Spec, type is null ? null : SigningKeyType.Usage);
         var made = (await ask("CreateKey", input))["KeyMetadata"]!["KeyId"]!;
         try
         {

@@ -15,7 +15,7 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     private const string Derived = " (derived)";
 
     /// <summary>Returns the version of the key that has encrypted a ciphertext of the KMS.</summary>
-    public int VersionOf(byte[] ciphertext) => versions.VersionOf(region, ciphertext);
+    public int? VersionOf(byte[] ciphertext) => versions.VersionOf(region, ciphertext);
 
     /// <summary>Uses a key.</summary>
     /// <param name="input">input of the operation, without the key</param>
@@ -72,11 +72,14 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
         var dates = versions.DatesOf(region, id) is { Count: > 0 } known
             ? known.Select(date => date.ToUnixTimeSeconds()).ToArray()
             : [(long)key["CreationDate"]!.GetValue<double>()];
+        var type = SigningKeyType.Of(key);
         return new JsonObject
         {
             ["name"] = name.Text,
-            ["type"] = TransitEngine.KeyType,
-            ["keys"] = new JsonObject(dates.Select((date, index) => KeyValuePair.Create((index + 1).ToString(CultureInfo.InvariantCulture), (JsonNode?)date))),
+            ["type"] = type?.Name ?? TransitEngine.KeyType,
+            ["keys"] = type is not null
+                ? new JsonObject { ["1"] = type.Describe(await PublicKeyOfAsync(name), DateTimeOffset.FromUnixTimeSeconds(dates[0])) }
+                : new JsonObject(dates.Select((date, index) => KeyValuePair.Create((index + 1).ToString(CultureInfo.InvariantCulture), (JsonNode?)date))),
             ["latest_version"] = dates.Length,
             [RotationPeriod.Name] = (versions.RotationDaysOf(region, id) ?? 0) * RotationPeriod.SecondsOfDay,
             ["min_decryption_version"] = 1,
@@ -86,10 +89,35 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
             ["derived"] = IsDerived(key),
             ["exportable"] = false,
             ["allow_plaintext_backup"] = false,
-            ["supports_encryption"] = true,
-            ["supports_decryption"] = true,
-            ["supports_derivation"] = true,
-            ["supports_signing"] = false,
+            ["supports_encryption"] = type is null,
+            ["supports_decryption"] = type is null,
+            ["supports_derivation"] = type is null,
+            ["supports_signing"] = type is not null,
+        };
+    }
+
+    /// <exception cref="VaultRefusal">The key does not exist, or is not one of Vault's types for signatures.</exception>
+    public async Task<SigningKeyType> SigningTypeOfAsync(TransitKeyName name)
+    {
+        try
+        {
+            var key = await FindAsync(name);
+            return SigningKeyType.Of(key) ?? throw Parameters.Invalid($"key type {key["KeySpec"]} for {key["KeyUsage"]} does not support signing in this API");
+        }
+        catch (AwsException missing) when (missing.Code == NotFound)
+        {
+            throw Parameters.Invalid("signing key not found");
+        }
+    }
+
+    public async Task<JsonObject> ExportPublicKeyAsync(TransitKeyName name)
+    {
+        var type = await SigningTypeOfAsync(name);
+        return new JsonObject
+        {
+            ["name"] = name.Text,
+            ["type"] = type.Name,
+            ["keys"] = new JsonObject { ["1"] = type.Encode(await PublicKeyOfAsync(name)) },
         };
     }
 
@@ -97,6 +125,11 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         TransitRequest.Rotate.Check(request);
         var key = await FindAsync(name);
+        if (SigningKeyType.Of(key) is { } type)
+        {
+            throw Parameters.Invalid($"rotate is not supported for {type.Name} here: create a new key");
+        }
+
         await ask("RotateKeyOnDemand", new JsonObject { ["KeyId"] = key["KeyId"]!.DeepClone() });
         return new VaultAnswer(StatusCodes.Status200OK, await DescribeAsync(name));
     }
@@ -132,6 +165,9 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
 
     private async Task<JsonNode> FindAsync(TransitKeyName key) =>
         (await AskAsync(key, name => ask("DescribeKey", new JsonObject { ["KeyId"] = name })))["KeyMetadata"]!;
+
+    private async Task<byte[]> PublicKeyOfAsync(TransitKeyName key) =>
+        (await AskAsync(key, name => ask("GetPublicKey", new JsonObject { ["KeyId"] = name }))).Blob("PublicKey")!;
 
     private async Task<bool> ExistsAsync(TransitKeyName key)
     {

@@ -13,7 +13,7 @@ internal sealed record TransitRequest(string[] Used, string[] Refused)
 
     public static TransitRequest CreateKey { get; } =
         new(
-            [Type, "derived", RotationPeriod.Name],
+            ["derived", RotationPeriod.Name],
             [
                 "convergent_encryption",
                 "exportable",
@@ -38,6 +38,8 @@ internal sealed record TransitRequest(string[] Used, string[] Refused)
 
     public static TransitRequest Decrypt { get; } = new(["ciphertext", "context", "associated_data"], ["nonce"]);
 
+    public static TransitRequest Signing { get; } = new(["input", "signature"], ["context", "signature_context", "hmac", "cmac"]);
+
     public static TransitRequest Rewrap { get; } = new(["ciphertext", "context", "associated_data", KeyVersion], ["nonce"]);
 
     /// <summary>Checks the parameters outside the items of a batch.</summary>
@@ -61,7 +63,7 @@ internal sealed record TransitRequest(string[] Used, string[] Refused)
 
         if (Used.Contains(Type) && request.Text(Type) is { Length: > 0 } type && type != TransitEngine.KeyType)
         {
-            throw Parameters.Invalid($"keys have the type {TransitEngine.KeyType} here");
+            throw Parameters.Invalid($"keys for encryption have the type {TransitEngine.KeyType} here");
         }
     }
 }

@@ -158,7 +158,8 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
     private static string NameOf(string[] route) =>
         route switch
         {
-            ["v1", "transit", var work and ("encrypt" or "decrypt" or "rewrap" or "datakey" or "keys" or "export"), ..] => $"transit/{work}",
+            ["v1", "transit", var work and ("encrypt" or "decrypt" or "rewrap" or "sign" or "verify" or "datakey" or "keys" or "export"), ..] =>
+                $"transit/{work}",
             ["v1", "auth", "token", "lookup-self"] => "auth/token/lookup-self",
             ["v1", "sys", "mounts", ..] => "sys/mounts",
             ["v1", _, "data", _] => "secret/data",

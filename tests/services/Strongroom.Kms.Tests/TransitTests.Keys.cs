@@ -103,7 +103,6 @@ public sealed partial class TransitTests
     [InlineData("keys/store/rotate", """{"managed_key_id":"1"}""", 400, "managed_key_id")]
     [InlineData("keys/store/trim", "{}", 404, "keys/NAME/trim")]
     [InlineData("keys/store/import", "{}", 404, "keys/NAME/import")]
-    [InlineData("sign/store", "{}", 404, "transit/sign")]
     [InlineData("hmac/store/sha2-256", "{}", 404, "transit/hmac")]
     [InlineData("random", "{}", 404, "transit/random")]
     public async Task Unsupported_settings_and_operations_are_refused_by_name(string path, string body, int status, string name)

@@ -13,10 +13,12 @@ public sealed class KeyVersions : IKeyVersions
 
     public int? RotationDaysOf(string region, string keyId) => Find(region, keyId)?.RotationDays;
 
-    public int VersionOf(string region, ReadOnlySpan<byte> ciphertext) =>
-        CiphertextName.Read(ciphertext) is { } name && Find(region, name.Key) is { } key
-            ? Math.Max(1, Array.FindIndex(key.Materials, material => material.Id == name.Material) + 1)
-            : 1;
+    public int? VersionOf(string region, ReadOnlySpan<byte> ciphertext) =>
+        CiphertextName.Read(ciphertext) is { } name
+        && Find(region, name.Key) is { } key
+        && Array.FindIndex(key.Materials, material => material.Id == name.Material) is >= 0 and var index
+            ? index + 1
+            : null;
 
     internal void Follow(KmsState state) => _state = state;
 

@@ -1,0 +1,73 @@
+using System.Buffers.Text;
+using System.Formats.Asn1;
+using System.Numerics;
+
+namespace Strongroom.Vault;
+
+/// <summary>Converts between the signatures of the KMS and Vault's texts. JWS uses base64url, and has ECDSA's numbers side by side (RFC 7518, 3.4).</summary>
+internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
+{
+    // The KMS does not rotate asymmetric keys.
+    private const string Prefix = "vault:v1:";
+
+    private readonly int _numberSize = (type.CurveBits + 7) / 8;
+    private readonly bool _isJws = request.Text("marshaling_algorithm") switch
+    {
+        null or "" or "asn1" => false,
+        "jws" => true,
+        var other => throw Parameters.Invalid($"marshaling_algorithm {other} is not supported: use asn1 or jws"),
+    };
+
+    public string Write(byte[] signature) =>
+        Prefix + (_isJws ? Base64Url.EncodeToString(_numberSize > 0 ? FromDer(signature) : signature) : Convert.ToBase64String(signature));
+
+    /// <returns>Empty if the signature has a length that can't be valid.</returns>
+    /// <exception cref="VaultRefusal">The text is not a signature of this engine.</exception>
+    public byte[] Read(string text)
+    {
+        if (!text.StartsWith(Prefix, StringComparison.Ordinal))
+        {
+            throw Parameters.Invalid(
+                $"invalid signature: {(text.StartsWith("vault:v", StringComparison.Ordinal) ? "the key has only version 1" : "no prefix")}"
+            );
+        }
+
+        try
+        {
+            var bytes = _isJws ? Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length)) : Convert.FromBase64String(text[Prefix.Length..]);
+            return !_isJws || _numberSize == 0 ? bytes
+                : bytes.Length == 2 * _numberSize ? ToDer(bytes)
+                : [];
+        }
+        catch (FormatException)
+        {
+            throw Parameters.Invalid("invalid base64 signature value");
+        }
+    }
+
+    private byte[] FromDer(byte[] der)
+    {
+        var (numbers, joined) = (new AsnReader(der, AsnEncodingRules.DER).ReadSequence(), new byte[2 * _numberSize]);
+        for (var end = _numberSize; end <= joined.Length; end += _numberSize)
+        {
+            var number = numbers.ReadIntegerBytes().Span.TrimStart((byte)0);
+            number.CopyTo(joined.AsSpan(end - number.Length));
+        }
+
+        return joined;
+    }
+
+    private byte[] ToDer(byte[] joined)
+    {
+        var der = new AsnWriter(AsnEncodingRules.DER);
+        using (der.PushSequence())
+        {
+            foreach (var number in joined.Chunk(_numberSize))
+            {
+                der.WriteInteger(new BigInteger(number, isUnsigned: true, isBigEndian: true));
+            }
+        }
+
+        return der.Encode();
+    }
+}

@@ -1,0 +1,73 @@
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws;
+
+namespace Strongroom.Vault;
+
+/// <summary>Vault's transit/sign and transit/verify.</summary>
+internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, SigningScheme scheme, SignatureFormat format)
+{
+    private static readonly string[] Options =
+    [
+        "hash_algorithm",
+        "algorithm",
+        "prehashed",
+        "signature_algorithm",
+        "marshaling_algorithm",
+        "salt_length",
+        TransitRequest.KeyVersion,
+    ];
+
+    /// <param name="route">the key's name, which can be followed by the name of a hash</param>
+    public static async Task<VaultAnswer> AnswerAsync(TransitKeys keys, string[] route, JsonObject request, bool verifies)
+    {
+        var hash = route is [_, .., var last] && SigningScheme.HashesOfVault.Contains(last) ? last : null;
+        var key = TransitKeyName.Of(hash is null ? route : route[..^1]);
+        var type = await keys.SigningTypeOfAsync(key);
+        if (request.Number(TransitRequest.KeyVersion) > 1)
+        {
+            throw Parameters.Invalid("requested version for signing is higher than the latest key version");
+        }
+
+        var signing = new TransitSigning(keys, key, new SigningScheme(type, hash, request), new SignatureFormat(type, request));
+        var answer = await Batch.AnswerAsync(request, TransitRequest.Signing, item => item != request && Array.Find(Options, item.Asks) is { } misplaced
+                ? throw Parameters.Invalid($"{misplaced} has no effect in an item: put it beside batch_input")
+            : verifies ? signing.VerifyAsync(item)
+            : signing.SignAsync(item));
+        foreach (var result in verifies && answer.Data!["batch_results"] is JsonArray results ? results : [])
+        {
+            result!["valid"] ??= false;
+        }
+
+        // Vault answers these batches with 200, even if all items fail.
+        return answer with
+        {
+            Status = StatusCodes.Status200OK,
+        };
+    }
+
+    private JsonObject InputOf(JsonObject item) =>
+        scheme.InputOf(item["input"] is null ? throw Parameters.Invalid("missing input") : item.Base64("input") ?? []);
+
+    private async Task<JsonObject> SignAsync(JsonObject item)
+    {
+        var made = await keys.UseAsync(key, "Sign", InputOf(item), item);
+        return new JsonObject { ["signature"] = format.Write(made.Blob("Signature")!), [TransitRequest.KeyVersion] = 1 };
+    }
+
+    private async Task<JsonObject> VerifyAsync(JsonObject item)
+    {
+        var input = InputOf(item);
+        input["Signature"] = format.Read(item.Text("signature") ?? throw Parameters.Invalid("missing signature")) is [_, ..] signature
+            ? Convert.ToBase64String(signature)
+            : throw Parameters.Invalid("supplied signature is invalid");
+        try
+        {
+            await keys.UseAsync(key, "Verify", input, item);
+            return new JsonObject { ["valid"] = true };
+        }
+        catch (AwsException wrong) when (wrong.Code == "KMSInvalidSignatureException")
+        {
+            return new JsonObject { ["valid"] = false };
+        }
+    }
+}
