@@ -50,6 +50,9 @@ public sealed class KmsWorld : IAsyncLifetime
     /// <summary>Read when the KMS starts.</summary>
     internal string? AttestationAuthorities { get; set; }
 
+    /// <summary>Read when the KMS starts.</summary>
+    internal bool IsDevelopment { get; set; }
+
     internal string SeedFile => Path.Combine(_folder, "seed.json");
 
     internal KmsServer Kms { get; private set; } = null!;
@@ -290,6 +293,7 @@ public sealed class KmsWorld : IAsyncLifetime
                         Clusters = Clusters,
                         Proxies = (Proxies ?? FakeProxies) with { AnswerWithin = Waiting.Limit }, // a busy machine can exceed the usual limit
                         Seed = new SeedPlan(SeedFile, Account, Region),
+                        IsDevelopment = IsDevelopment,
                         Quotas = Quotas,
                         AttestationAuthorities = AttestationAuthorities,
                     }

@@ -22,7 +22,7 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
         var key =
             entry.Material["BackingKeys"] is JsonArray and [.., JsonValue newest]
                 ? ReadSecret(entry.List == "Hmac" || stated.StartsWith("HMAC", StringComparison.Ordinal), newest.ToString())
-            : entry.Material.Field("PrivateKeyPem") is { Length: > 0 } pem
+            : PemOf(entry.Material) is { Length: > 0 } pem
                 ? ReadPair(entry.List, stated, entry.Metadata.Field("KeyUsage") is { Length: > 0 } usage ? usage : "SIGN_VERIFY", pem)
             : entry.Metadata.Field("Origin") == ImportedMaterial.Imported ? null
             : throw new FormatException("it has neither a list BackingKeys nor a PrivateKeyPem");
@@ -31,6 +31,13 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
 
     // The material must not appear in a log.
     public override string ToString() => Spec;
+
+    // Forks of local-kms for Ethereum have PrivateKeyHex, the secret of a secp256k1 key.
+    private static string PemOf(JsonObject material) =>
+        material["PrivateKeyPem"] is not null || material.Field("PrivateKeyHex") is not { Length: > 0 } secret ? material.Field("PrivateKeyPem")
+        : secret.Length == 64 && secret.All(char.IsAsciiHexDigit)
+            ? PemEncoding.WriteString("EC PRIVATE KEY", Convert.FromHexString($"302E0201010420{secret}A00706052B8104000A")) // RFC 5915
+        : throw new FormatException("PrivateKeyHex must be 64 hexadecimal digits");
 
     private static LocalKey ReadSecret(bool isHmac, string digits) =>
         (isHmac, digits.All(char.IsAsciiHexDigit) ? 4 * digits.Length : 0) switch

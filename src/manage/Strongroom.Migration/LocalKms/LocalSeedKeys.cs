@@ -6,6 +6,8 @@ namespace Strongroom.Migration.LocalKms;
 /// <summary>Converts a seed file of local-kms into the keys of Strongroom's seed file.</summary>
 internal static class LocalSeedKeys
 {
+    public static bool AreIn(JsonObject seed) => seed.ContainsKey("Keys") && !seed.ContainsKey("keys");
+
     /// <exception cref="FormatException">A key can't be read, or an alias has no key.</exception>
     public static SeedKey[] Read(JsonObject seed)
     {

@@ -50,15 +50,20 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     private WireAttribute[] PublicTemplate() => [.. Names(Cko.PublicKey), Flag(Cka.Token), .. key.Kind.PublicUses.Select(Flag)];
 
     private async Task<WireAttribute[]> ReadAsync(ulong handle, params ulong[] types) =>
-        [.. types.Zip(await session.GetAttributesAsync(handle, types, cancel), (type, read) => new WireAttribute(type, read.Value ?? default))];
+        [.. types.Zip(await session.GetAttributesAsync(handle, types, cancel), (type, read) => new WireAttribute(type, read.Value.GetValueOrDefault()))];
+
+    private async Task<byte[]> ValueAsync(ulong handle, ulong type) => (await ReadAsync(handle, type))[0].Value.GetValueOrDefault().ToArray();
+
+    private async Task<bool> MatchesAsync(ulong handle, params WireAttribute[] template) => (await session.FindAsync(template, cancel)).Contains(handle);
 
     // Given material is compared through a copy that ends with the session.
     private async Task<ulong> RequireSameAsync(ulong existing, byte[]? material)
     {
-        var expected = material is null
-            ? [Size]
-            : await ReadAsync(await ImportAsync(material, Names(Class)), Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo);
-        return (await session.FindAsync([.. Names(Class), .. expected], cancel)).Contains(existing)
+        var mark = Class == Cko.SecretKey ? Cka.CheckValue : Cka.PublicKeyInfo;
+        var hasSize = key.Row?.RsaBits is { } bits ? (await ValueAsync(existing, Cka.Modulus)).Length == bits / 8 : await MatchesAsync(existing, Size);
+        var hasMaterial =
+            material is null || Enumerable.SequenceEqual(await ValueAsync(existing, mark), await ValueAsync(await ImportAsync(material, Names(Class)), mark));
+        return hasSize && hasMaterial && await MatchesAsync(existing, Names(Class))
             ? existing
             : throw new RefusalException(
                 $"The HSM has the key {key} with another spec, id or material than the seed file.",

@@ -29,7 +29,9 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null)
         try
         {
             var tree = (isJson ? SavedJson.ParseNode(text) : YamlTree.Parse(text)) as JsonObject ?? [];
-            return tree.ContainsKey("Keys") && !tree.ContainsKey("keys")
+            RefuseEmptyMaterial(tree);
+            RefuseEmptyMaterial(tree["hsm"] as JsonObject);
+            return LocalSeedKeys.AreIn(tree)
                 ? Bind(new JsonObject { ["hsm"] = tree["hsm"]?.DeepClone() }.ToJsonString()) with
                 {
                     Keys = LocalSeedKeys.Read(tree),
@@ -38,11 +40,24 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null)
         }
         catch (JsonException wrong)
         {
-            throw new FormatException(wrong.Message, wrong);
+            // The line is that of the JSON into which YAML was converted.
+            throw new FormatException(isJson ? wrong.Message : wrong.Message.Replace("line 1: ", "", StringComparison.Ordinal), wrong);
         }
         catch (Exception wrong) when (isJson && wrong is ArgumentException or InvalidOperationException)
         {
             throw new FormatException("an object has the same member twice, or a text is not valid Unicode", wrong);
+        }
+    }
+
+    // A template with an unset variable gives an empty value. A generated key would hide that mistake.
+    private static void RefuseEmptyMaterial(JsonObject? section)
+    {
+        foreach (var key in (section?["keys"] as JsonArray ?? []).OfType<JsonObject>())
+        {
+            if ((key.ContainsKey("material") || key.ContainsKey("private_key")) && (key["material"] ?? key["private_key"]) is null)
+            {
+                throw new FormatException($"key '{key["label"] ?? key["id"]}': its material is empty. To generate the key, remove that member");
+            }
         }
     }
 

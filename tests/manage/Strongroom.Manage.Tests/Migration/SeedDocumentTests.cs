@@ -1,0 +1,41 @@
+using Strongroom.Migration.Seeds;
+
+namespace Strongroom.Manage.Tests.Migration;
+
+public sealed class SeedDocumentTests
+{
+    private const string Secret = "000102030405060708090A0B0C0D0E0F101112131415161718191A1B1C1D1E1F";
+
+    [Theory]
+    [InlineData($$"""/* test */ {"keys":[{"id":"1","material":"{{Secret}}","aliases":["alias/a"],}]}""")]
+    [InlineData($"keys: [{{ id: 1, material: {Secret}, aliases: [alias/a] }}]")]
+    [InlineData($"Keys: [{{ Metadata: {{ KeyId: 1 }}, BackingKeys: [{Secret}] }}]\nAliases: [{{ AliasName: a, TargetKeyId: 1 }}]")]
+    public void Parse_reads_the_same_key_from_each_format(string text)
+    {
+        var key = Assert.Single(SeedDocument.Parse(text).Keys!);
+        Assert.Equal(("1", Secret, "alias/a"), (key.Id, key.Material, Assert.Single(key.Aliases!)));
+    }
+
+    [Theory]
+    [InlineData("", "1 to 1000 keys")]
+    [InlineData("keys: [~]", "1 to 1000 keys")]
+    [InlineData("keys: [{id: a, material: }]", "material is empty")]
+    [InlineData("keys: [{}]", "\"id\" must")]
+    [InlineData("""{"keys":[],"keys":[]}""", "twice")]
+    [InlineData("keys: [{id: a}, {id: a}]", "two keys have this id")]
+    [InlineData("keys: [{id: a, spec: }]", "Known specs")]
+    [InlineData("keys: [{id: a, usage: SIGN_VERIFY}]", "must be ENCRYPT_DECRYPT")]
+    [InlineData("keys: [{id: a, rotation_days: 1}]", "90 to 2560")]
+    [InlineData("keys: [{id: a, aliases: [alias/aws/s3]}]", "alias/aws/")]
+    [InlineData("keys: [{id: a, aliases: [alias/a]}, {id: b, aliases: [alias/a]}]", "Two keys have the alias")]
+    [InlineData("Keys: []\nAliases: [{AliasName: a, TargetKeyId: b}]", "no such key")]
+    [InlineData("Keys: [{KeyId: a, PrivateKeyHex: 12}]", "key 'a': PrivateKeyHex")]
+    [InlineData("hsm: {user: []}", "unknown member \"user\"")]
+    [InlineData("hsm: {users: [{name: a}]}", "\"password\"")]
+    [InlineData("hsm: {users: [{name: a, password: b, role: c}]}", "role of a")]
+    [InlineData("hsm: {keys: [{label: a, spec: DES}]}", "AES_128")]
+    [InlineData("hsm: {keys: [{label: a, spec: AES_128, id: 1}]}", "pairs of hexadecimal")]
+    [InlineData($"hsm: {{keys: [{{label: a, spec: AES_128, material: {Secret}}}]}}", "32 hexadecimal")]
+    public void Parse_names_the_cause(string text, string cause) =>
+        Assert.Contains(cause, Assert.Throws<FormatException>(() => SeedDocument.Parse(text)).Message, StringComparison.Ordinal);
+}
