@@ -51,6 +51,18 @@ with_own_programs() { # COMMAND…
     collect_programs "$folder" artifacts/bin/Strongroom.{AdminCli,HsmHost,CloudHsmCli}/release && short_lived "$@" "$folder"
 }
 
+# Runs a program in a network that has only loopback, so that third-party tools can't reach their services.
+# The new environment and home folder hide the user's own settings and credentials from them.
+offline() { # PROGRAM [ARGUMENT…]
+    local home code
+    home=$(mktemp -d) || return
+    unshare --net env -i PATH="$PATH:/usr/sbin:/sbin" HOME="$home" TMPDIR="${TMPDIR:-/tmp}" \
+        AWS_EC2_METADATA_DISABLED=true CHECKPOINT_DISABLE=1 SOPS_DISABLE_VERSION_CHECK=1 sh -c 'ip link set lo up && exec "$@"' offline "$@"
+    code=$?
+    rm -rf "$home"
+    return $code
+}
+
 # Starts a deployment, and passes its folder to the command.
 with_cluster() { # COMMAND…
     local dir code
