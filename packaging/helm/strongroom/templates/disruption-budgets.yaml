@@ -1,0 +1,13 @@
+{{- if not .Values.dev.enabled }}
+{{- range list "hsm" "etcd" }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ include "strongroom.name" $ }}-{{ . }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{ include "strongroom.labels" (list $ .) }}
+{{- end }}
+{{- end }}

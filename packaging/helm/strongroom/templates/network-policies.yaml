@@ -1,0 +1,31 @@
+{{- if .Values.networkPolicy.enabled }}
+{{- range $component := .Values.dev.enabled | ternary (list "dev") (list "hsm" "etcd") }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ include "strongroom.name" $ }}-{{ $component }}
+spec:
+  podSelector:
+    matchLabels: {{ include "strongroom.labels" (list $ $component) }}
+  policyTypes: [Ingress]
+  # A rule with an empty list of peers would allow everyone, so such rules are left out.
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {{ include "strongroom.labels" (list $ $component) }}
+    {{- if eq $component "etcd" }}
+    - from:
+        - podSelector:
+            matchLabels: {{ include "strongroom.labels" (list $ "hsm") }}
+      ports: [{ port: etcd }]
+    {{- else if $.Values.networkPolicy.clients }}
+    - from: {{ toJson $.Values.networkPolicy.clients }}
+      ports: [{ port: hsm }, { port: kms }]
+    {{- end }}
+    {{- with $.Values.networkPolicy.monitoring }}
+    - from: {{ toJson . }}
+      ports: [{ port: metrics }, { port: kms-metrics }]
+    {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,30 @@
+{{- $name := include "strongroom.name" . }}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+spec:
+{{- if .Values.dev.enabled }}
+  selector: {{ include "strongroom.labels" (list . "dev") }}
+  ports:
+    - { name: kms, port: 4566 }
+    - { name: hsm, port: 2223 }
+{{- else }}
+  selector: {{ include "strongroom.labels" (list . "hsm") }}
+  ports:
+    - { name: kms, port: 2226 }
+{{- range $component, $port := dict "hsm" 2223 "etcd" 2379 }}
+---
+# Gives each pod a DNS name. The members of etcd need these names before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-{{ $component }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{ include "strongroom.labels" (list $ $component) }}
+  ports:
+    - { name: {{ $component }}, port: {{ $port }} }
+{{- end }}
+{{- end }}
