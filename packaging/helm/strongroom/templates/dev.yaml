@@ -43,7 +43,6 @@ spec:
             {{- end }}
           ports:
             - { name: kms, containerPort: 4566 }
-            - { name: hsm, containerPort: 2223 }
           readinessProbe:
             httpGet: { path: /_strongroom/health, port: 4566 }
             periodSeconds: 2

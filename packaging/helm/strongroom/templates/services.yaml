@@ -8,7 +8,6 @@ spec:
   selector: {{ include "strongroom.labels" (list . "dev") }}
   ports:
     - { name: kms, port: 4566 }
-    - { name: hsm, port: 2223 }
 {{- else }}
   selector: {{ include "strongroom.labels" (list . "hsm") }}
   ports:
