@@ -10,6 +10,7 @@ public sealed class ReferenceTests
         ("shared", "Pkcs11", ""),
         ("shared", "Crypto", ""),
         ("shared", "Metrics", ""),
+        ("shared", "Tls", ""),
         ("shared", "Wire", ""),
         ("shared", "Audit", ""),
         ("shared", "KeyFiles", ""),
@@ -19,11 +20,11 @@ public sealed class ReferenceTests
         ("client", "AuditClient", "Audit Wire Client"),
         ("client", "Testing", ""),
         ("hsm", "Hsm", "Audit Crypto Metrics Store"),
-        ("hsm", "HsmHost", "Audit Crypto Metrics Store Store.Etcd Wire Client Hsm"),
+        ("hsm", "HsmHost", "Audit Crypto Metrics Store Store.Etcd Tls Wire Client Hsm"),
         ("services", "Aws", "Metrics"),
         ("services", "Kms", "Crypto KeyFiles Store Wire Client Aws"),
         ("services", "Vault", "Aws"),
-        ("services", "Xks", "Wire Client Aws"),
+        ("services", "Xks", "Tls Wire Client Aws"),
         ("manage", "Volumes", "Aws"),
         ("manage", "Deployment", "KeyFiles Store Store.Etcd Wire Client Aws Kms Vault Xks"),
         ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kms Deployment"),
@@ -68,6 +69,10 @@ public sealed class ReferenceTests
         Assert.DoesNotContain(SourceProject.Named(name).References(), used =>
             used.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) || used is "System.Net.Sockets" or "System.Net.Http"
         );
+
+    [Fact]
+    public void Process_with_the_keys_has_no_web_framework() =>
+        Assert.DoesNotContain(SourceProject.Named("HsmHost").References(), used => used.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal));
 
     [Theory]
     [MemberData(nameof(Libraries))]

@@ -21,7 +21,7 @@ public sealed class UnixSocketServerTests
         var connections = 0;
         var failures = 0;
         using var stop = new CancellationTokenSource();
-        var serving = UnixSocketServer.ServeAsync(AcceptAsync, ServeAsync, maxConnections: 1, _ => failures++, stop.Token);
+        var serving = AcceptLoop.ServeAsync(AcceptAsync, ServeAsync, maxConnections: 1, _ => failures++, stop.Token);
         await served.Task.WaitAsync(Waiting.Limit, Cancel);
         await stop.CancelAsync();
         await serving;

@@ -37,10 +37,10 @@ internal sealed class ClusterService : IAsyncDisposable
     public bool IsListening => _listener is not null;
 
     /// <summary>Starts to serve applications.</summary>
-    public async Task ListenAsync(ServingHsm hsm, System.Net.IPEndPoint endPoint, TimeProvider clock)
+    public void Listen(ServingHsm hsm, System.Net.IPEndPoint endPoint, TimeProvider clock)
     {
         _heads = hsm.Heads;
-        _listener = await DataListener.StartAsync(endPoint, _cluster.Identity.TlsCertificate(), _cluster.Identity.Intermediates(), hsm, _loggers, clock);
+        _listener = new DataListener(endPoint, _cluster.Identity.TlsCertificate(), _cluster.Identity.Intermediates(), hsm, _loggers, clock);
     }
 
     /// <summary>Presents the cluster's current certificate to new connections.</summary>

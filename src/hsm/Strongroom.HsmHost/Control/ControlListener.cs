@@ -1,12 +1,10 @@
 using System.Buffers;
-using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
 using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.Protocol;
 using Strongroom.HsmHost.Trust.Shares;
 
 namespace Strongroom.HsmHost.Control;
@@ -79,28 +77,23 @@ internal sealed class ControlListener : IAsyncDisposable
     private async Task ServeAsync(Socket connection, CancellationToken stopping)
     {
         await using var stream = new NetworkStream(connection);
-        var input = PipeReader.Create(stream, new StreamPipeReaderOptions(CleanBlocks.Pool, CleanBlocks.MinSize, leaveOpen: true));
+        using var input = new CleanBuffer(); // A request may contain a passphrase.
         var reader = new FrameReader();
         var writer = new FrameWriter();
         var output = new FrameBuffer();
-        while (true)
+        while (await stream.ReadAsync(input.GetMemory(), stopping) is > 0 and var length)
         {
-            var result = await input.ReadAsync(stopping);
-            var received = result.Buffer;
-            while (Frames.TryTake(ref received, out var frame, MaxRequestLength))
+            input.Advance(length);
+            for (var rest = new ReadOnlySequence<byte>(input.Written); Frames.TryTake(ref rest, out var frame, MaxRequestLength); rest = new(input.Written))
             {
+                // A step can outlive its connection, so it gets memory that no other connection uses afterwards.
                 var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length, pinned: true);
                 frame.CopyTo(copy);
+                input.RemoveFirst(Frames.PrefixSize + copy.Length);
                 await AnswerAsync(reader, writer, copy, output, stopping);
-                CryptographicOperations.ZeroMemory(copy); // The request may contain a passphrase.
+                CryptographicOperations.ZeroMemory(copy);
                 await stream.WriteAsync(output.Written, stopping);
                 output.Wipe();
-            }
-
-            input.AdvanceTo(received.Start, received.End);
-            if (result.IsCompleted)
-            {
-                return;
             }
         }
     }

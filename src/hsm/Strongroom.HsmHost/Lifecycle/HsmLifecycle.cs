@@ -93,7 +93,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                     Log.Banner(_logger, banner);
                 }
 
-                _metrics = await MetricsListener.StartAsync(_state.Hsm.MetricsEndPoint, MetricsAsync, _loggers);
+                _metrics = new MetricsListener(_state.Hsm.MetricsEndPoint, MetricsAsync, _logger);
                 Erasure.RefuseIfErased();
                 SecretArena.Initialize();
                 SelfTests.Run();

@@ -143,7 +143,7 @@ internal sealed class RunningHsm(
         _ = await PublishMemberKeyAsync();
         if (cluster.Identity.IsInitialized)
         {
-            await ServeAsync(cluster);
+            Serve(cluster);
         }
     }
 
@@ -166,7 +166,7 @@ internal sealed class RunningHsm(
         _cluster = cluster;
     }
 
-    public Task ServeAsync(OpenCluster cluster) => _service!.ListenAsync(createServingHsm(cluster), state.Hsm.DataEndPoint, clock);
+    public void Serve(OpenCluster cluster) => _service!.Listen(createServingHsm(cluster), state.Hsm.DataEndPoint, clock);
 
     /// <summary>
     /// Repeats an action until the store and the disk are available. It is for actions that have begun and can't be undone. An etcd that is

@@ -1,63 +1,85 @@
 using System.Net;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Extensions.DependencyInjection;
+using System.Net.Sockets;
+using System.Text;
 using Microsoft.Extensions.Logging;
+using Strongroom.Files;
 
 namespace Strongroom.HsmHost.Metrics;
 
 /// <summary>
 /// Serves GET /metrics on the HSM's address, port 9223, in the text format of Prometheus (version 0.0.4). It serves from the HSM's start
 /// on, even while the HSM is sealed. Everybody who can reach the port can read the metrics, so they contain no names of users or keys.
+/// It reads only the request line and answers once for each connection, so the process with the keys needs no web server.
 /// </summary>
 internal sealed class MetricsListener : IAsyncDisposable
 {
-    private readonly WebApplication _application;
+    private const int MaxConnections = 32;
+    private const int MaxRequestLength = 8192;
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30),
+        RequestWithin = TimeSpan.FromSeconds(5),
+        StopWithin = TimeSpan.FromSeconds(1);
 
-    private MetricsListener(WebApplication application) => _application = application;
+    private readonly Func<CancellationToken, Task<string>> _read;
+    private readonly Socket _listener;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Task _serving;
 
     /// <summary>Starts to serve.</summary>
     /// <param name="read">Returns the text, see <see cref="Strongroom.Metrics.MetricsText"/>.</param>
-    /// <param name="loggers">Creates the logs of the web server.</param>
     /// <exception cref="IOException">The HSM can't listen on the address.</exception>
-    public static async Task<MetricsListener> StartAsync(IPEndPoint endPoint, Func<CancellationToken, Task<string>> read, ILoggerFactory loggers)
+    public MetricsListener(IPEndPoint endPoint, Func<CancellationToken, Task<string>> read, ILogger logger)
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(loggers);
-        builder
-            .WebHost.UseKestrelCore()
-            .ConfigureKestrel(options =>
+        (_read, _listener) = (read, TcpPort.Listen(endPoint, endPoint.Address.Equals(IPAddress.IPv6Any) ? socket => socket.DualMode = true : null));
+        _serving = Task.Run(() => AcceptLoop.ServeAsync(_listener.AcceptAsync, AnswerAsync, MaxConnections, LogFailure, _stopping.Token));
+
+        // Slow clients and those that disconnect are not worth a line in the log.
+        void LogFailure(Exception failure)
+        {
+            if (failure is not (OperationCanceledException or IOException { InnerException: SocketException }))
             {
-                options.AddServerHeader = false;
-                options.Limits.MaxRequestBodySize = 0;
-                options.Limits.MaxConcurrentConnections = 32;
-                options.Limits.MaxRequestHeadersTotalSize = 8192;
-                options.Listen(endPoint, listen => listen.Protocols = HttpProtocols.Http1);
-            });
-        var application = builder.Build();
-        application.Run(context => AnswerAsync(context, read));
-        await application.StartAsync();
-        return new MetricsListener(application);
+                Log.ConnectionClosed(logger, endPoint.ToString(), failure.Message);
+            }
+        }
     }
 
     public async ValueTask DisposeAsync()
     {
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(1));
-        await _application.StopAsync(deadline.Token);
-        await _application.DisposeAsync();
+        await _stopping.CancelAsync();
+        await _serving.WaitAsync(StopWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _listener.Dispose();
+        _stopping.Dispose();
     }
 
-    private static async Task AnswerAsync(HttpContext context, Func<CancellationToken, Task<string>> read)
+    // Returns an empty text if the headers do not end within the limit.
+    private static async Task<string> ReadRequestLineAsync(Stream stream, CancellationToken cancel)
     {
-        if (context.Request.Path != "/metrics" || !HttpMethods.IsGet(context.Request.Method))
+        var request = new byte[MaxRequestLength];
+        for (var length = 0; length < request.Length && await stream.ReadAsync(request.AsMemory(length), cancel) is > 0 and var more; )
         {
-            context.Response.StatusCode = StatusCodes.Status404NotFound;
-            return;
+            length += more;
+            if (request.AsSpan().IndexOf("\n\r\n"u8) >= 0 || request.AsSpan().IndexOf("\n\n"u8) >= 0)
+            {
+                return Encoding.Latin1.GetString(request, 0, request.AsSpan().IndexOfAny("\r\n"u8));
+            }
         }
 
-        context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-        await context.Response.WriteAsync(await read(context.RequestAborted));
+        return "";
+    }
+
+    private async Task AnswerAsync(Socket connection, CancellationToken stopping)
+    {
+        await using var stream = new NetworkStream(connection);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        deadline.CancelAfter(RequestWithin);
+        var line = await ReadRequestLineAsync(stream, deadline.Token);
+        deadline.CancelAfter(AnswerWithin);
+        var (status, body) = line.Split(' ') switch
+        {
+            ["GET", var target, "HTTP/1.0" or "HTTP/1.1"] when target.Split('?')[0] == "/metrics" => ("200 OK", await _read(deadline.Token)),
+            [_, _, "HTTP/1.0" or "HTTP/1.1"] => ("404 Not Found", ""),
+            _ => ("400 Bad Request", ""),
+        };
+        var headers = $"Content-Type: text/plain; version=0.0.4; charset=utf-8\r\nContent-Length: {Encoding.UTF8.GetByteCount(body)}\r\nConnection: close";
+        await stream.WriteAsync(Encoding.UTF8.GetBytes($"HTTP/1.1 {status}\r\n{headers}\r\n\r\n{body}"), deadline.Token);
     }
 }

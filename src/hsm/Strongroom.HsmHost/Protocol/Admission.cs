@@ -1,5 +1,5 @@
 using System.Net;
-using Microsoft.AspNetCore.Connections;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -17,7 +17,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     private long _lastLogged = long.MinValue / 2;
 
     /// <summary>Serves the connection if the limits allow it.</summary>
-    public async Task AdmitAsync(ConnectionContext connection, ConnectionDelegate next)
+    public async Task AdmitAsync(Socket connection, Func<Place, Task> serve)
     {
         var place = new Place(this);
         var connections = Interlocked.Increment(ref _connections);
@@ -30,12 +30,10 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
                     connection.RemoteEndPoint,
                     connections > limits.Connections ? $"there are {limits.Connections} connections" : $"{limits.Handshakes} handshakes are under way"
                 );
-                connection.Abort();
                 return;
             }
 
-            connection.Features.Set(place);
-            await next(connection);
+            await serve(place);
         }
         finally
         {

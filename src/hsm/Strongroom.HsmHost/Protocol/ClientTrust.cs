@@ -1,4 +1,4 @@
-using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Cluster;
@@ -24,43 +24,34 @@ internal sealed class ClientTrust : IDisposable
         _module.Mtls.Changed += ReviewSoon;
     }
 
-    /// <summary>
-    /// Returns the listener's TLS options for one handshake. The handshake stores the result of the check in <paramref name="client"/>.
-    /// </summary>
-    public SslServerAuthenticationOptions For(SslServerAuthenticationOptions options, ClientIdentity client)
+    public bool AsksForCertificate => _module.Mtls.HasAnchors;
+
+    /// <param name="sent">The certificates of the handshake in DER. The client's own is the first.</param>
+    /// <param name="clusterKey">The SubjectPublicKeyInfo of the cluster's certificate.</param>
+    /// <returns>Null if the client is refused.</returns>
+    public ClientIdentity? Identify(byte[][] sent, ReadOnlySpan<byte> clusterKey)
     {
-        if (!_module.Mtls.HasAnchors)
+        var client = default(ClientIdentity);
+        var certificates = new X509Certificate2Collection();
+        try
         {
-            return options;
+            Array.ForEach(sent, encoded => certificates.Add(X509CertificateLoader.LoadCertificate(encoded)));
+            if (certificates is [var own, ..])
+            {
+                var anchor = _module.Mtls.Anchors.FirstOrDefault(anchor => Holds(own, certificates, anchor));
+                client = new(anchor, IsHsm: anchor is null && clusterKey.SequenceEqual(own.PublicKey.ExportSubjectPublicKeyInfo()));
+            }
+        }
+        catch (CryptographicException)
+        {
+            // A certificate that can't be read is not valid.
+        }
+        finally
+        {
+            certificates.ToList().ForEach(certificate => certificate.Dispose());
         }
 
-        return new SslServerAuthenticationOptions
-        {
-            EnabledSslProtocols = options.EnabledSslProtocols,
-            ServerCertificateContext = options.ServerCertificateContext,
-            ApplicationProtocols = options.ApplicationProtocols,
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-            ClientCertificateRequired = true,
-
-            // The HSM does not request a certificate when a TLS session is resumed. So a client that first connected before there was a
-            // trust anchor would never be checked.
-            AllowTlsResume = false,
-
-            // Do not download certificates from addresses that an unknown client's certificate contains.
-            CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                DisableCertificateDownloads = true,
-                RevocationMode = X509RevocationMode.NoCheck,
-            },
-            RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-            {
-                client.Anchor = certificate is X509Certificate2 shown ? AnchorOf(shown, chain) : null;
-                client.IsHsm =
-                    client.Anchor is null && certificate is X509Certificate2 other && HasKeyOf(other, options.ServerCertificateContext!.TargetCertificate);
-                return client.Anchor is not null || client.IsHsm || !_module.Mtls.IsEnforced;
-            },
-        };
+        return client.Anchor is not null || client.IsHsm || !_module.Mtls.IsEnforced ? client : null;
     }
 
     /// <summary>
@@ -87,25 +78,9 @@ internal sealed class ClientTrust : IDisposable
 
     public void Dispose() => _module.Mtls.Changed -= ReviewSoon;
 
-    private static bool HasKeyOf(X509Certificate2 one, X509Certificate2 other) =>
-        one.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(other.PublicKey.ExportSubjectPublicKeyInfo());
-
-    private ClientTrustAnchor? AnchorOf(X509Certificate2 certificate, X509Chain? presented)
-    {
-        foreach (var anchor in _module.Mtls.Anchors)
-        {
-            if (Holds(certificate, presented?.ChainPolicy.ExtraStore, anchor))
-            {
-                return anchor;
-            }
-        }
-
-        return null;
-    }
-
     // Checks the path as in RFC 5280 6.1, for client authentication. The path must contain the first certificate of the trust anchor, which
     // is the issuing CA.
-    private bool Holds(X509Certificate2 certificate, X509Certificate2Collection? intermediates, ClientTrustAnchor anchor)
+    private bool Holds(X509Certificate2 certificate, X509Certificate2Collection intermediates, ClientTrustAnchor anchor)
     {
         X509Certificate2Collection authorities;
         try
@@ -122,14 +97,10 @@ internal sealed class ClientTrust : IDisposable
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.Add(authorities[^1]);
         chain.ChainPolicy.ExtraStore.AddRange(authorities);
-        if (intermediates is not null)
-        {
-            chain.ChainPolicy.ExtraStore.AddRange(intermediates);
-        }
-
+        chain.ChainPolicy.ExtraStore.AddRange(intermediates);
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
-        chain.ChainPolicy.ApplicationPolicy.Add(new System.Security.Cryptography.Oid("1.3.6.1.5.5.7.3.2"));
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid("1.3.6.1.5.5.7.3.2"));
         chain.ChainPolicy.VerificationTime = _clock.GetUtcNow().UtcDateTime;
         return chain.Build(certificate)
             && chain.ChainElements.Skip(1).Any(element => element.Certificate.RawDataMemory.Span.SequenceEqual(authorities[0].RawDataMemory.Span));

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -10,7 +9,7 @@ namespace Strongroom.HsmHost.Protocol;
 internal sealed class ConnectionDeadline : IAsyncDisposable
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
-    private readonly ConnectionContext _connection;
+    private readonly ClientSocket _connection;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
     private readonly string _address;
@@ -21,7 +20,7 @@ internal sealed class ConnectionDeadline : IAsyncDisposable
     private string _awaited = "";
     private long _due;
 
-    public ConnectionDeadline(ConnectionContext connection, TimeProvider clock, ILogger logger, string address)
+    public ConnectionDeadline(ClientSocket connection, TimeProvider clock, ILogger logger, string address)
     {
         _connection = connection;
         _clock = clock;
@@ -47,12 +46,13 @@ internal sealed class ConnectionDeadline : IAsyncDisposable
 
     private void Look()
     {
+        _connection.LookForClose();
         var due = Volatile.Read(ref _due);
         if (due != 0 && _clock.GetTimestamp() > due)
         {
             var cause = $"no {_awaited} within the deadline";
             Log.TurnedAway(_logger, _address, cause);
-            _connection.Abort(new ConnectionAbortedException(cause));
+            _connection.Abort();
         }
     }
 }

@@ -60,7 +60,7 @@ internal sealed record ConnectionLimits
     public int FirstFrame { get; init; } = 4096;
 
     /// <summary>
-    /// Frames up to this length need no memory quota, so that clients with long frames can't block clients with short ones. Kestrel also
+    /// Frames up to this length need no memory quota, so that clients with long frames can't block clients with short ones. The HSM also
     /// reads this much ahead, and replies are sent when they reach this length.
     /// </summary>
     public int SmallFrame { get; init; } = 64 << 10;

@@ -1,13 +1,15 @@
 using System.Buffers;
-using Microsoft.AspNetCore.Connections;
 
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>The part of the memory quota for long frames (<see cref="FrameMemoryQuota"/>) that one connection uses.</summary>
-internal sealed class ConnectionMemory(ServingHsm hsm, string host, ConnectionContext connection, ConnectionDeadline deadline, CancellationToken stopping)
+internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket connection, ConnectionDeadline deadline, CancellationToken stopping)
 {
     // The quota for the long frame that is being read. It is returned when the reply has been sent. Only the reading loop uses this field.
     private int _received;
+
+    /// <summary>How many bytes may be read before they are served. A long frame is read only to its end.</summary>
+    public int ReadLimit => _received > 0 ? Frames.PrefixSize + _received : hsm.Limits.SmallFrame + Frames.PrefixSize;
 
     /// <summary>
     /// Waits for quota before the rest of a long frame is read. While it waits, nothing more is read from the socket, and no time limit
@@ -21,7 +23,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ConnectionCo
         }
 
         deadline.Disarm();
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.ConnectionClosed);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.Closed);
         await hsm.FrameMemoryQuota.TakeAsync(host, length, ending.Token);
         _received = length;
     }
@@ -45,7 +47,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ConnectionCo
             return 0;
         }
 
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.ConnectionClosed);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.Closed);
         try
         {
             await hsm.FrameMemoryQuota.TakeAsync(host, bytes, ending.Token);

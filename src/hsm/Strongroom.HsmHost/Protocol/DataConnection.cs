@@ -1,8 +1,5 @@
 using System.Buffers;
 using System.Diagnostics;
-using System.IO.Pipelines;
-using System.Net;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
@@ -22,7 +19,8 @@ internal sealed class DataConnection : IAsyncDisposable
     private readonly ServingHsm _hsm;
     private readonly ILogger _logger;
     private readonly Peer _peer;
-    private readonly PipeReader _input;
+    private readonly ClientSocket _socket;
+    private readonly CleanBuffer _input = new();
     private readonly Replies _replies;
     private readonly Exchange _exchange;
     private readonly ConnectionDeadline _deadline;
@@ -34,15 +32,15 @@ internal sealed class DataConnection : IAsyncDisposable
     // replies are sent.
     private bool _tellsOfEvents;
 
-    public DataConnection(ConnectionContext connection, ServingHsm hsm, TimeProvider clock, ILogger logger, CancellationToken stopping)
+    public DataConnection(ClientSocket connection, ClientIdentity client, ServingHsm hsm, TimeProvider clock, ILogger logger, CancellationToken stopping)
     {
         _hsm = hsm;
         _logger = logger;
         _stopping = stopping;
-        _peer = new Peer(hsm, connection.RemoteEndPoint?.ToString() ?? "unknown", (connection.RemoteEndPoint as IPEndPoint)?.Address.ToString() ?? "");
-        ClientAnchor = _peer.ClientAnchor = connection.Features.Get<ClientIdentity>()?.Anchor;
-        IsHsm = connection.Features.Get<ClientIdentity>()?.IsHsm ?? false;
-        _input = connection.Transport.Input;
+        _peer = new Peer(hsm, connection.Address.ToString(), connection.Address.Address.ToString());
+        ClientAnchor = _peer.ClientAnchor = client.Anchor;
+        IsHsm = client.IsHsm;
+        _socket = connection;
         _replies = new Replies(connection, _peer, hsm.Limits, logger);
         _exchange = new Exchange(_peer, _replies.Output);
         _deadline = new ConnectionDeadline(connection, clock, logger, _peer.Address);
@@ -61,7 +59,7 @@ internal sealed class DataConnection : IAsyncDisposable
     {
         Log.TurnedAway(_logger, _peer.Address, cause);
         _peer.Ending = cause;
-        _input.CancelPendingRead();
+        _socket.EndInput();
     }
 
     /// <summary>Serves requests until the client or the HSM ends the connection.</summary>
@@ -80,15 +78,7 @@ internal sealed class DataConnection : IAsyncDisposable
             Log.ConnectionClosed(_logger, _peer.Address, e.Message);
             cause = e.Message;
         }
-        catch (Exception e)
-            when (e
-                    is IOException
-                        or ConnectionAbortedException
-                        or ConnectionResetException
-                        or OperationCanceledException
-                        or TimeoutException
-                        or AuditFailedException
-            )
+        catch (Exception e) when (e is IOException or OperationCanceledException or TimeoutException or AuditFailedException)
         {
             cause = e.Message;
         }
@@ -99,6 +89,8 @@ internal sealed class DataConnection : IAsyncDisposable
     /// <summary>Waits for the requests outside the loop, and detaches the connection from the application's instance.</summary>
     public async ValueTask DisposeAsync()
     {
+        _input.Dispose();
+        _socket.LookForClose();
         await _deadline.DisposeAsync();
 
         // Requests outside the loop still write replies, so the transport must stay open until they have ended.
@@ -117,46 +109,41 @@ internal sealed class DataConnection : IAsyncDisposable
     private async Task ReadAsync()
     {
         _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
-        while (true)
+        while (await _socket.WaitAsync())
         {
-            var result = await _input.ReadAsync(_stopping);
-            var received = result.Buffer;
-            var progress = await ServeAllAsync(received);
-
-            if (progress.Requests > 0)
-            {
-                _memory.GiveReceived();
-            }
-
-            // Take this slice before AdvanceTo, because the pipe may then reuse its memory.
-            var part = received.Slice(progress.Consumed);
-            var isPart = !part.IsEmpty;
-            if (isPart && !progress.IsFull && _peer.Caller is not null && _peer.Ending is null)
-            {
-                await _memory.TakeForRestAsync(part);
-            }
-
-            _input.AdvanceTo(progress.Consumed, progress.Examined);
+            _socket.Read(_input, _memory.ReadLimit);
+            var requests = await ServeInputAsync();
             if (_peer.Ending is not null)
-            {
-                return;
-            }
-
-            if (progress.IsFull)
-            {
-                await _deferred.NextEndAsync();
-                continue;
-            }
-
-            if (result.IsCompleted)
             {
                 return;
             }
 
             if (_peer.Caller is not null)
             {
-                Await(progress.Requests, isPart);
+                await _memory.TakeForRestAsync(new(_input.Written));
+                Await(requests, isPart: _input.Length > 0);
             }
+        }
+    }
+
+    // Serves all complete frames, and returns their number.
+    private async ValueTask<ulong> ServeInputAsync()
+    {
+        for (ulong requests = 0; ; await _deferred.NextEndAsync())
+        {
+            var progress = await ServeAllAsync();
+            requests += progress.Requests;
+            if (progress.Requests > 0)
+            {
+                _memory.GiveReceived();
+            }
+
+            if (!progress.IsFull)
+            {
+                return requests;
+            }
+
+            _socket.Closed.ThrowIfCancellationRequested();
         }
     }
 
@@ -173,12 +160,12 @@ internal sealed class DataConnection : IAsyncDisposable
         }
     }
 
-    private async ValueTask<Progress> ServeAllAsync(ReadOnlySequence<byte> received)
+    private async ValueTask<Progress> ServeAllAsync()
     {
         await _replies.TakeTurnAsync(_stopping);
         try
         {
-            var rest = received;
+            var rest = new ReadOnlySequence<byte>(_input.Written);
             ulong requests = 0;
             var isFull = false;
             while (_peer.Ending is null)
@@ -189,15 +176,12 @@ internal sealed class DataConnection : IAsyncDisposable
                     break;
                 }
 
-                // If a frame spans several buffers, copy it into one block, which is cleared after the frame has been served.
-                using var joined = frame.IsSingleSegment ? null : CleanBlocks.Pool.Rent((int)frame.Length);
-                var whole = joined is null ? frame.First : Join(frame, joined.Memory);
                 if (_peer.Caller is null)
                 {
-                    await CatchUpForTicketAsync(whole);
+                    await CatchUpForTicketAsync(frame.First);
                 }
 
-                if (!Serve(whole))
+                if (!Serve(frame.First))
                 {
                     rest = before;
                     isFull = true;
@@ -211,13 +195,14 @@ internal sealed class DataConnection : IAsyncDisposable
                 }
             }
 
+            _input.RemoveFirst(_input.Length - (int)rest.Length);
             _hsm.Counters.CountRequests(requests);
             if (_replies.AreWritten)
             {
                 await SendAsync();
             }
 
-            return new Progress(rest.Start, isFull ? rest.Start : received.End, isFull, requests);
+            return new Progress(isFull, requests);
         }
         catch (WireFormatException) when (_replies.AreWritten)
         {
@@ -303,15 +288,7 @@ internal sealed class DataConnection : IAsyncDisposable
         _tellsOfEvents = false;
     }
 
-    private static ReadOnlyMemory<byte> Join(in ReadOnlySequence<byte> frame, Memory<byte> block)
-    {
-        frame.CopyTo(block.Span);
-        return block[..(int)frame.Length];
-    }
-
-    /// <param name="Consumed">The position after the last frame that was served.</param>
-    /// <param name="Examined">The position up to which the data was examined. The next read waits for data after it.</param>
     /// <param name="IsFull">Whether a frame must wait until running requests have ended.</param>
     /// <param name="Requests">The number of frames that were served.</param>
-    private readonly record struct Progress(SequencePosition Consumed, SequencePosition Examined, bool IsFull, ulong Requests);
+    private readonly record struct Progress(bool IsFull, ulong Requests);
 }

@@ -1,50 +1,35 @@
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Strongroom.Files;
+using Strongroom.Tls;
 
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>Port 2223. It uses Kestrel's raw connections with TLS 1.3, and the certificate that the customer's CA signed.</summary>
+/// <summary>Port 2223. It uses TLS 1.3 with the certificate that the customer's CA signed.</summary>
 internal sealed class DataListener : IAsyncDisposable
 {
-    private readonly WebApplication _application;
-    private readonly CancellationTokenSource _stopping;
-    private readonly PresentedCertificate _presented;
-    private readonly ClientTrust _clients;
-    private readonly ConnectionLimits _limits;
+    private static readonly TimeSpan AbortedWithin = TimeSpan.FromSeconds(1);
 
-    private DataListener(
-        WebApplication application,
-        CancellationTokenSource stopping,
-        PresentedCertificate presented,
-        ClientTrust clients,
-        ConnectionLimits limits
-    )
-    {
-        _application = application;
-        _stopping = stopping;
-        _presented = presented;
-        _clients = clients;
-        _limits = limits;
-    }
+    private readonly ServingHsm _hsm;
+    private readonly ILogger _logger;
+    private readonly TimeProvider _clock;
+    private readonly Socket _listener;
+    private readonly ClientTrust _clients;
+    private readonly CancellationTokenSource _stopping = new(),
+        _aborting = new();
+    private readonly Task _serving;
+
+    // Replaced after a renewal. The old context is finalized when its last connection has ended.
+    private volatile Presented _presented;
 
     /// <summary>Starts to serve.</summary>
-    /// <param name="endPoint">The HSM's own address.</param>
     /// <param name="certificate">The cluster's certificate, with its private key in libcrypto.</param>
     /// <param name="chain">The intermediate certificates of the customer's CA, if there are any.</param>
-    /// <param name="clock">The clock for time limits.</param>
     /// <exception cref="IOException">The HSM can't listen on the address.</exception>
-    public static async Task<DataListener> StartAsync(
+    public DataListener(
         IPEndPoint endPoint,
         X509Certificate2 certificate,
         X509Certificate2Collection chain,
@@ -53,70 +38,25 @@ internal sealed class DataListener : IAsyncDisposable
         TimeProvider clock
     )
     {
-        var logger = loggers.CreateLogger("Strongroom.Data");
-        var stopping = new CancellationTokenSource();
-        var limits = hsm.Limits;
-        var admission = new Admission(limits, hsm.Counters, logger);
-        var presented = new PresentedCertificate { Tls = Tls(certificate, chain) };
-
-        var clients = new ClientTrust(hsm.Module, clock);
-        var handshakes = new TlsConnections(() => presented.Tls, clients, limits.HandshakeWithin, logger);
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(loggers);
-        builder.WebHost.UseKestrelCore();
-        builder.Services.Configure<SocketTransportOptions>(options =>
-        {
-            // Serve requests on the thread that read them. This avoids a switch to the thread pool for each request.
-            options.UnsafePreferInlineScheduling = true;
-            options.NoDelay = true;
-
-            // Disable Kestrel's zero-byte reads, which would cost a system call for each batch. In return, each idle connection needs a
-            // block of 4 KiB.
-            options.WaitForDataBeforeAllocatingBuffer = false;
-            options.Backlog = 1024;
-
-            // Limit how much Kestrel reads ahead. The default is 1 MiB for each connection.
-            options.MaxReadBufferSize = limits.SmallFrame;
-            options.CreateBoundListenSocket = address => Bind(address, limits);
-        });
-        builder.WebHost.ConfigureKestrel(options =>
-        {
-            options.AddServerHeader = false;
-            options.Listen(endPoint, listen =>
-            {
-                listen.Protocols = HttpProtocols.None;
-                listen.Use(next => connection => admission.AdmitAsync(connection, next));
-                listen.Use(next => connection => handshakes.ServeAsync(connection, next));
-                listen.Run(async connection =>
-                {
-                    connection.Features.Get<Admission.Place>()?.Opened();
-                    await using var served = new DataConnection(connection, hsm, clock, logger, stopping.Token);
-                    clients.Add(served);
-                    try
-                    {
-                        await served.RunAsync();
-                    }
-                    finally
-                    {
-                        clients.Remove(served);
-                    }
-                });
-            });
-        });
-
-        var application = builder.Build();
-        await application.StartAsync();
-        Log.Listening(
-            logger,
-            endPoint.ToString(),
-            certificate.Subject,
-            Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()))
+        (_hsm, _logger, _clock) = (hsm, loggers.CreateLogger("Strongroom.Data"), clock);
+        _presented = new(certificate, chain);
+        _listener = TcpPort.Listen(endPoint, KeepAlive);
+        _clients = new ClientTrust(hsm.Module, clock);
+        var admission = new Admission(hsm.Limits, hsm.Counters, _logger);
+        _serving = Task.Run(() =>
+            AcceptLoop.ServeAsync(
+                _listener.AcceptAsync,
+                (socket, stopping) => admission.AdmitAsync(socket, place => ServeAsync(socket, place, stopping)),
+                maxConnections: int.MaxValue, // Admission refuses at once, so that the client can try another HSM.
+                failure => Log.ConnectionClosed(_logger, endPoint.ToString(), failure.Message),
+                _stopping.Token
+            )
         );
-        return new DataListener(application, stopping, presented, clients, limits);
+        Log.Listening(_logger, endPoint.ToString(), certificate.Subject, Convert.ToHexStringLower(SHA256.HashData(_presented.Key)));
     }
 
     /// <summary>Presents a new certificate to new connections. Open connections are not affected.</summary>
-    public void Present(X509Certificate2 certificate, X509Certificate2Collection chain) => _presented.Tls = Tls(certificate, chain);
+    public void Present(X509Certificate2 certificate, X509Certificate2Collection chain) => _presented = new(certificate, chain);
 
     /// <summary>Stops listening. Accepts no new connections or requests, and waits for the running requests, up to the time limit.</summary>
     public ValueTask DisposeAsync() => StopAsync(extraTime: default);
@@ -126,43 +66,66 @@ internal sealed class DataListener : IAsyncDisposable
     {
         _clients.Dispose();
         await _stopping.CancelAsync();
-        using var deadline = new CancellationTokenSource(_limits.StopWithin + extraTime);
-        await _application.StopAsync(deadline.Token);
-        await _application.DisposeAsync();
+        _listener.Dispose();
+        await _serving.WaitAsync(_hsm.Limits.StopWithin + extraTime).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _aborting.CancelAsync();
+        await _serving.WaitAsync(AbortedWithin).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping.Dispose();
+        _aborting.Dispose();
     }
 
-    private static SslServerAuthenticationOptions Tls(X509Certificate2 certificate, X509Certificate2Collection chain) =>
-        new()
-        {
-            EnabledSslProtocols = SslProtocols.Tls13,
-            ServerCertificateContext = SslStreamCertificateContext.Create(certificate, chain, offline: true),
-            ApplicationProtocols = [new SslApplicationProtocol(ProtocolLimits.Alpn)],
-            ClientCertificateRequired = false,
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        };
-
-    // Accepted sockets inherit these options (Linux).
-    private static Socket Bind(EndPoint endPoint, ConnectionLimits limits)
+    private async Task ServeAsync(Socket accepted, Admission.Place place, CancellationToken stopping)
     {
-        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, (int)limits.KeepAliveAfter.TotalSeconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, (int)limits.KeepAliveInterval.TotalSeconds);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 4);
-        socket.Bind(endPoint);
-        return socket;
-    }
-
-    // Each handshake reads it. It is replaced when the cluster's certificate is renewed.
-    private sealed class PresentedCertificate
-    {
-        private volatile SslServerAuthenticationOptions? _tls;
-
-        public SslServerAuthenticationOptions Tls
+        var presented = _presented;
+        using var socket = new ClientSocket(accepted, presented.Tls, _clients.AsksForCertificate);
+        await using var atStop = stopping.Register(socket.EndInput);
+        await using var atAbort = _aborting.Token.Register(socket.Abort);
+        if (await ShakeHandsAsync(socket, presented) is not { } client)
         {
-            get => _tls!;
-            set => _tls = value;
+            return;
         }
+
+        place.Opened();
+        await using var connection = new DataConnection(socket, client, _hsm, _clock, _logger, stopping);
+        _clients.Add(connection);
+        try
+        {
+            await connection.RunAsync();
+        }
+        finally
+        {
+            _clients.Remove(connection);
+        }
+    }
+
+    private async Task<ClientIdentity?> ShakeHandsAsync(ClientSocket socket, Presented presented)
+    {
+        using var deadline = new CancellationTokenSource(_hsm.Limits.HandshakeWithin);
+        await using var atDeadline = deadline.Token.Register(socket.Abort);
+        try
+        {
+            return _clients.Identify(await socket.AcceptAsync(), presented.Key) ?? throw new IOException("no certificate under a registered trust anchor");
+        }
+        catch (IOException e)
+        {
+            Log.HandshakeFailed(_logger, socket.Address.ToString(), deadline.IsCancellationRequested ? "no handshake within the deadline" : e.Message);
+            return null;
+        }
+    }
+
+    private void KeepAlive(Socket socket)
+    {
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, (int)_hsm.Limits.KeepAliveAfter.TotalSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, (int)_hsm.Limits.KeepAliveInterval.TotalSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 4);
+    }
+
+    private sealed class Presented(X509Certificate2 certificate, X509Certificate2Collection chain)
+    {
+        // Created by the first handshake. If libssl refuses the certificate, the HSM must stay up, so that it can get another one.
+        public TlsContext Tls => field ??= new(certificate, chain, new() { Protocol = ProtocolLimits.Alpn });
+
+        public byte[] Key { get; } = certificate.PublicKey.ExportSubjectPublicKeyInfo();
     }
 }

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Cluster;
 
@@ -10,7 +9,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// reading loop, on a copy of its frame, and replies when it is done. Their number is limited (<see cref="ConnectionLimits"/>).
 /// </summary>
 internal sealed class DeferredRequests(
-    ConnectionContext connection,
+    ClientSocket connection,
     ServingHsm hsm,
     Peer peer,
     Replies replies,
@@ -84,7 +83,7 @@ internal sealed class DeferredRequests(
         {
             hsm.Counters.CountMalformed();
             Log.ConnectionClosed(logger, peer.Address, e.Message);
-            connection.Abort(new ConnectionAbortedException(e.Message));
+            connection.Abort();
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {

@@ -1,6 +1,4 @@
 using System.Buffers;
-using System.IO.Pipelines;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Sessions;
@@ -11,7 +9,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// Sends the replies of a connection. Only one writer can write at a time. The reading loop sends the replies to all requests from one read
 /// in one write. Requests outside the loop send their own replies. No reply is sent before its events are in the audit log.
 /// </summary>
-internal sealed class Replies(ConnectionContext connection, Peer peer, ConnectionLimits limits, ILogger logger) : IDisposable
+internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimits limits, ILogger logger) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
 
@@ -19,16 +17,16 @@ internal sealed class Replies(ConnectionContext connection, Peer peer, Connectio
     private int _waiting;
 
     /// <summary>The output. Only the current writer can use it.</summary>
-    public PipeWriter Output { get; } = connection.Transport.Output;
+    public CleanBuffer Output { get; } = new();
 
     /// <summary>Whether there are unsent replies.</summary>
-    public bool AreWritten => Output.UnflushedBytes > 0;
+    public bool AreWritten => Output.Length > 0;
 
     /// <summary>
     /// Whether the unsent replies are so long that they must be sent before all requests from the read are served. Otherwise many short
     /// requests with long replies could fill the memory.
     /// </summary>
-    public bool AreMany => Output.UnflushedBytes > limits.SmallFrame;
+    public bool AreMany => Output.Length > limits.SmallFrame;
 
     /// <summary>Waits until this caller can write.</summary>
     public Task TakeTurnAsync(CancellationToken cancel) => _turn.WaitAsync(cancel);
@@ -78,7 +76,11 @@ internal sealed class Replies(ConnectionContext connection, Peer peer, Connectio
         }
     }
 
-    public void Dispose() => _turn.Dispose();
+    public void Dispose()
+    {
+        Output.Dispose();
+        _turn.Dispose();
+    }
 
     // Waits until the events are logged. If they can't be logged, the connection ends without sending the replies.
     private async ValueTask SettleAuditAsync(CallingInstance? tellsOfEventsOf)
@@ -90,38 +92,25 @@ internal sealed class Replies(ConnectionContext connection, Peer peer, Connectio
         catch (AuditFailedException e)
         {
             Log.TurnedAway(logger, peer.Address, e.Message);
-            connection.Abort(new ConnectionAbortedException(e.Message));
+            connection.Abort();
             throw;
         }
     }
 
-    // Sends the output. If the client does not read, the buffers of the socket and the pipe become full. Then the time limit passes and the
-    // connection ends.
     private async ValueTask FlushAsync()
     {
-        var flush = Output.FlushAsync(CancellationToken.None);
-        FlushResult result;
-        if (flush.IsCompleted)
+        try
         {
-            result = flush.GetAwaiter().GetResult();
+            await connection.WriteAsync(Output, limits.ReplyReadWithin);
         }
-        else
+        catch (TimeoutException e)
         {
-            try
-            {
-                result = await flush.AsTask().WaitAsync(limits.ReplyReadWithin, CancellationToken.None);
-            }
-            catch (TimeoutException)
-            {
-                Log.TurnedAway(logger, peer.Address, "it does not read its replies");
-                connection.Abort(new ConnectionAbortedException("the client does not read its replies"));
-                throw;
-            }
+            Log.TurnedAway(logger, peer.Address, e.Message);
+            throw;
         }
-
-        if (result.IsCompleted || result.IsCanceled)
+        finally
         {
-            throw new IOException("the client closed the connection");
+            Output.Clear();
         }
     }
 }

@@ -25,8 +25,13 @@ public static partial class ClosedStart
         ["DOTNET_EnableDiagnostics"] = "0",
         ["DOTNET_gcServer"] = "0",
         ["DOTNET_TieredPGO"] = "1",
+    };
+
+    // Launchers of earlier releases set these too.
+    private static readonly Dictionary<string, string?> Tolerated = new()
+    {
         ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1",
-        ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = "64", // Busy connections must not share a thread: docs/internals/decisions/0021.
+        ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = "64",
     };
 
     /// <summary>Returns the environment that the launcher passes on.</summary>
@@ -50,7 +55,7 @@ public static partial class ClosedStart
         ArgumentNullException.ThrowIfNull(environment);
         foreach (var name in environment.Keys.Cast<string>().Order(StringComparer.Ordinal))
         {
-            if (!Allowed.TryGetValue(name, out var value))
+            if (!Allowed.TryGetValue(name, out var value) && !Tolerated.TryGetValue(name, out value))
             {
                 return $"the environment variable {name} is set; strongroom-hsm starts only with a cleared environment";
             }

@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace Strongroom.HsmHost.Start;
 
 /// <summary>
-/// Makes the C library overwrite memory when it is freed. libcrypto clears keys itself. But libssl frees the buffers of its connections
-/// with the plaintext of the last record in them, unless SSL_OP_CLEANSE_PLAINTEXT is set, and .NET can't set it.
+/// Makes the C library overwrite memory when it is freed. libcrypto clears keys itself. But RSA_check_key frees a secret number uncleared, and
+/// the connections that the HSM opens with SslStream leave their last record in libssl's buffer.
 /// Memory is not overwritten in two places:
 /// - Blocks of up to 1 KiB in malloc's per-thread caches. The launcher turns these caches off, and the HSM refuses to start with them
 /// (glibc manual, "Memory Allocation Tunables").

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net.Security;
 using Microsoft.AspNetCore.Connections;
 using Strongroom.Aws.Serving;
+using Strongroom.Tls;
 
 namespace Strongroom.Xks.Tls;
 
@@ -74,7 +75,11 @@ internal sealed class MutualTls(ServedCertificate certificate, ClientCheck check
 
     private sealed record Served(SslStreamCertificateContext Certificate, TlsContext Context)
     {
-        public static Served Of(SslStreamCertificateContext certificate, ClientCheck check) => new(certificate, new TlsContext(certificate, check));
+        public static Served Of(SslStreamCertificateContext certificate, ClientCheck check) =>
+            new(
+                certificate,
+                new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, new() { AllowsTls12 = true, AcceptsClient = check.Accepts })
+            );
     }
 
     private sealed record Plaintext(PipeReader Input, PipeWriter Output) : IDuplexPipe;

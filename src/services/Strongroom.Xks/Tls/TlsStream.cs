@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Strongroom.Tls;
 
 namespace Strongroom.Xks.Tls;
 

@@ -9,8 +9,6 @@ public sealed class UnixSocketServer : IDisposable
     /// <summary>The longest path in bytes: the size of sun_path without the final zero byte, unix(7).</summary>
     public const int MaxPathLength = 107;
 
-    private static readonly TimeSpan AgainAfter = TimeSpan.FromMilliseconds(100);
-
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly string _path;
 
@@ -37,62 +35,12 @@ public sealed class UnixSocketServer : IDisposable
     /// <param name="serve">Serves one connection. The server closes the connection afterwards.</param>
     /// <param name="failed">Called when accepting or serving a connection fails. It can end the server by throwing after a failed accept.</param>
     public Task ServeAsync(Func<Socket, CancellationToken, Task> serve, int maxConnections, Action<Exception> failed, CancellationToken stop) =>
-        ServeAsync(_listener.AcceptAsync, serve, maxConnections, failed, stop);
+        AcceptLoop.ServeAsync(_listener.AcceptAsync, serve, maxConnections, failed, stop);
 
     /// <summary>Stops listening and deletes the socket.</summary>
     public void Dispose()
     {
         _listener.Dispose();
         File.Delete(_path);
-    }
-
-    internal static async Task ServeAsync(
-        Func<CancellationToken, ValueTask<Socket>> accept,
-        Func<Socket, CancellationToken, Task> serve,
-        int maxConnections,
-        Action<Exception> failed,
-        CancellationToken stop
-    )
-    {
-        var open = new List<Task>();
-        while (!stop.IsCancellationRequested)
-        {
-            open.RemoveAll(task => task.IsCompleted);
-            if (open.Count == maxConnections)
-            {
-                await Task.WhenAny(open).ConfigureAwait(false);
-                continue;
-            }
-
-            try
-            {
-                open.Add(ServeOneAsync(await accept(stop).ConfigureAwait(false)));
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
-            catch (Exception e)
-            {
-                // The client has already disconnected, or the system temporarily lacks resources for another connection.
-                failed(e);
-                await Task.Delay(AgainAfter, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-
-        await Task.WhenAll(open).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-        async Task ServeOneAsync(Socket connection)
-        {
-            try
-            {
-                using (connection)
-                {
-                    await serve(connection, stop).ConfigureAwait(false);
-                }
-            }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
-            catch (Exception e)
-            {
-                failed(e);
-            }
-        }
     }
 }

@@ -72,16 +72,11 @@ public sealed class ClosedStartTests
         Assert.Empty(doors("clr-debug-pipe"));
     }
 
-    [Fact]
-    public async Task Connections_have_their_own_threads_so_that_a_busy_one_delays_no_other()
-    {
-        using var folder = new TestFolder();
-        await TestHsm.CreateAsync(folder.File("h"), TestHsm.RandomLoopback());
-        await using var hsm = await HsmProcess.RunAsync(folder.File("h"));
-
-        // They may still be starting.
-        await Waiting.UntilAsync(() => HsmProcess.ThreadsOf(hsm.Id, ".NET Sockets").Count() == 64);
-    }
+    [Theory]
+    [InlineData("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1")]
+    [InlineData("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", "64")]
+    public void Variables_of_earlier_launchers_are_accepted(string name, string value) =>
+        Assert.Null(ClosedStart.Refuse(new Hashtable(Clean()) { [name] = value }));
 
     private static Hashtable Clean() => new(ClosedStart.CleanEnvironment().ToDictionary(pair => pair.Key, pair => (object)pair.Value));
 }

@@ -1,11 +1,12 @@
 using System.Runtime.InteropServices;
 
-namespace Strongroom.Xks.Tls;
+namespace Strongroom.Tls;
 
 // Bindings to libssl and libcrypto of OpenSSL 3, which .NET's own TLS uses too. The names are those of OpenSSL's manual pages.
 internal static unsafe partial class LibSsl
 {
     public const int ErrorWantRead = 2,
+        ErrorWantWrite = 3,
         ErrorZeroReturn = 6;
 
     private const string Ssl = "libssl.so.3",
@@ -36,7 +37,7 @@ internal static unsafe partial class LibSsl
     public static partial int SSL_CTX_use_certificate_ASN1(TlsContext context, int length, byte* certificate);
 
     [LibraryImport(Ssl)]
-    public static partial int SSL_CTX_use_PrivateKey(TlsContext context, nint key);
+    public static partial int SSL_CTX_use_PrivateKey(TlsContext context, SafeHandle key);
 
     [LibraryImport(Ssl)]
     public static partial void SSL_CTX_set_verify(TlsContext context, int mode, nint callback);
@@ -52,6 +53,37 @@ internal static unsafe partial class LibSsl
 
     [LibraryImport(Ssl)]
     public static partial void SSL_set_bio(nint ssl, nint input, nint output);
+
+    [LibraryImport(Ssl)]
+    public static partial void SSL_CTX_set_alpn_select_cb(
+        TlsContext context,
+        delegate* unmanaged<nint, byte**, byte*, byte*, uint, nint, int> callback,
+        nint argument
+    );
+
+    [LibraryImport(Ssl)]
+    public static partial int SSL_set_fd(nint ssl, int descriptor);
+
+    [LibraryImport(Ssl)]
+    public static partial void SSL_set_verify(nint ssl, int mode, nint callback);
+
+    [LibraryImport(Ssl)]
+    public static partial nint SSL_get0_peer_certificate(nint ssl);
+
+    [LibraryImport(Ssl)]
+    public static partial nint SSL_get_peer_cert_chain(nint ssl);
+
+    [LibraryImport(Ssl)]
+    public static partial int SSL_has_pending(nint ssl);
+
+    [LibraryImport(Ssl)]
+    public static partial void SSL_set_info_callback(nint ssl, delegate* unmanaged<nint, int, int, void> callback);
+
+    [LibraryImport(Ssl)]
+    public static partial int SSL_get_fd(nint ssl);
+
+    [LibraryImport("libc")]
+    public static partial int shutdown(int socket, int how);
 
     [LibraryImport(Ssl)]
     public static partial int SSL_accept(nint ssl);
@@ -72,6 +104,9 @@ internal static unsafe partial class LibSsl
     public static partial void ERR_clear_error();
 
     [LibraryImport(Crypto)]
+    public static partial nuint ERR_peek_error();
+
+    [LibraryImport(Crypto)]
     public static partial nint BIO_s_mem();
 
     [LibraryImport(Crypto)]
@@ -85,12 +120,6 @@ internal static unsafe partial class LibSsl
 
     [LibraryImport(Crypto)]
     public static partial nuint BIO_ctrl_pending(nint bio);
-
-    [LibraryImport(Crypto)]
-    public static partial nint d2i_AutoPrivateKey(nint target, byte** data, nint length);
-
-    [LibraryImport(Crypto)]
-    public static partial void EVP_PKEY_free(nint key);
 
     [LibraryImport(Crypto)]
     public static partial nint d2i_X509(nint target, byte** data, nint length);

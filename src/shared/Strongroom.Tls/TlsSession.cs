@@ -1,11 +1,19 @@
 using System.Buffers;
-using static Strongroom.Xks.Tls.LibSsl;
+using System.Runtime.InteropServices;
+using static Strongroom.Tls.LibSsl;
 
-namespace Strongroom.Xks.Tls;
+namespace Strongroom.Tls;
 
-/// <summary>The server's side of one TLS connection in libssl. It reads and writes only memory; its owner moves the records.</summary>
-internal sealed unsafe class TlsSession : IDisposable
+/// <summary>The server's side of one TLS connection in libssl. No call blocks.</summary>
+public sealed unsafe class TlsSession : IDisposable
 {
+    // A whole handshake has about 20 steps.
+    private const int MaxStepsOfCall = 200;
+    private const int BothDirections = 2;
+
+    [ThreadStatic]
+    private static int _stepsOfCall;
+
     // Guards all calls of libssl and _ssl, because one thread may read while another one writes.
     private readonly Lock _using = new();
 
@@ -15,6 +23,7 @@ internal sealed unsafe class TlsSession : IDisposable
         _toSend;
     private nint _ssl;
 
+    /// <summary>A session that reads and writes only memory. Its owner moves the records with <see cref="Receive"/> and <see cref="Send"/>.</summary>
     public TlsSession(TlsContext context)
     {
         (_context, _ssl, _received, _toSend) = (context, SSL_new(context), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
@@ -26,8 +35,40 @@ internal sealed unsafe class TlsSession : IDisposable
         SSL_set_bio(_ssl, _received, _toSend);
     }
 
+    /// <param name="socket">The descriptor of a socket that does not block. It must stay open as long as the session.</param>
+    public TlsSession(TlsContext context, int socket, bool asksForCertificate)
+    {
+        (_context, _ssl) = (context, SSL_new(context));
+        if (_ssl == 0 || SSL_set_fd(_ssl, socket) != 1)
+        {
+            SSL_free(_ssl);
+            throw new IOException("libssl has no memory for a connection.");
+        }
+
+        SSL_set_info_callback(_ssl, &CountStep);
+        if (asksForCertificate)
+        {
+            SSL_set_verify(_ssl, TlsContext.VerifyPeer, 0);
+        }
+    }
+
+    /// <summary>Whether the last <see cref="Accept"/> or <see cref="Read"/> stopped because the socket was full, and not because it was empty.</summary>
+    public bool NeedsRoom { get; private set; }
+
+    /// <summary>Whether libssl kept bytes from the socket after the last complete <see cref="Accept"/> or <see cref="Read"/>.</summary>
+    public bool HasReadAhead { get; private set; }
+
+    /// <summary>In DER. The client has proved that it has the key of the first one, and nothing else.</summary>
+    public byte[][] UncheckedClientCertificates()
+    {
+        lock (_using)
+        {
+            return SSL_get0_peer_certificate(Begin()) is not 0 and var own ? TlsContext.Encode(own, SSL_get_peer_cert_chain(_ssl)) : [];
+        }
+    }
+
     /// <summary>Continues the handshake.</summary>
-    /// <returns>false if it needs more records</returns>
+    /// <returns>false if it must wait for the network</returns>
     /// <exception cref="IOException">The handshake has failed. An alert may be ready to send.</exception>
     public bool Accept()
     {
@@ -53,16 +94,20 @@ internal sealed unsafe class TlsSession : IDisposable
         }
     }
 
-    public void Write(ReadOnlySpan<byte> data)
+    /// <returns>false if the socket is full. Then the call must be repeated with the same pinned memory.</returns>
+    public bool Write(ReadOnlySpan<byte> data)
     {
         lock (_using)
         {
             fixed (byte* start = data)
             {
-                if (!data.IsEmpty && Result(SSL_write(Begin(), start, data.Length)) != data.Length)
+                var result = data.IsEmpty ? 0 : SSL_write(Begin(), start, data.Length);
+                if (result != data.Length && TakeError(result) != ErrorWantWrite)
                 {
                     throw new IOException("The TLS connection is closed.");
                 }
+
+                return result == data.Length;
             }
         }
     }
@@ -124,26 +169,44 @@ internal sealed unsafe class TlsSession : IDisposable
         GC.KeepAlive(_context);
     }
 
+    // SSL_read does not return while the socket has further key updates. So a client could keep the thread forever.
+    [UnmanagedCallersOnly]
+    private static void CountStep(nint ssl, int where, int result)
+    {
+        if (++_stepsOfCall == MaxStepsOfCall)
+        {
+            _ = shutdown(SSL_get_fd(ssl), BothDirections);
+        }
+    }
+
     // SSL_get_error reads the thread's error queue, which must be empty before each call.
     private nint Begin()
     {
         ObjectDisposedException.ThrowIf(_ssl == 0, this);
-        ERR_clear_error();
+        _stepsOfCall = 0;
+        if (ERR_peek_error() != 0)
+        {
+            ERR_clear_error();
+        }
+
         return _ssl;
+    }
+
+    private int TakeError(int result)
+    {
+        var error = SSL_get_error(_ssl, result);
+        ERR_clear_error();
+        return error;
     }
 
     private int? Result(int result)
     {
-        if (result > 0)
-        {
-            return result;
-        }
-
-        var error = SSL_get_error(_ssl, result);
-        ERR_clear_error();
+        var error = result > 0 ? 0 : TakeError(result);
+        (NeedsRoom, HasReadAhead) = (error == ErrorWantWrite, result > 0 && SSL_has_pending(_ssl) == 1);
         return error switch
         {
-            ErrorWantRead => null,
+            0 => result,
+            ErrorWantRead or ErrorWantWrite => null,
             ErrorZeroReturn => 0,
             _ => throw new IOException("The TLS connection has failed."),
         };

@@ -1,0 +1,46 @@
+using System.Numerics;
+
+namespace Strongroom.HsmHost.Transport;
+
+/// <summary>
+/// The memory of <see cref="CleanBuffer"/>. It is pinned, so that the garbage collector makes no copies. Sizes are powers of two from 4 KiB to
+/// 2 MiB, which is enough for the longest frame.
+/// </summary>
+internal static class CleanBlocks
+{
+    private const int MinBits = 12;
+    private const int MaxBits = 21;
+    private const int KeptBytes = 8 << 20; // The maximum size of the free blocks, for each block size.
+
+    // Stacks, because the block that was used last is still in the processor's cache. Each stack is its own lock.
+    private static readonly Stack<byte[]>[] Free = [.. Enumerable.Range(MinBits, MaxBits - MinBits + 1).Select(_ => new Stack<byte[]>())];
+
+    public static byte[] Take(int size)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(size, 1 << MaxBits);
+        var bits = Math.Max(MinBits, BitOperations.Log2((uint)size - 1) + 1);
+        var free = Free[bits - MinBits];
+        lock (free)
+        {
+            if (free.TryPop(out var block))
+            {
+                return block;
+            }
+        }
+
+        return GC.AllocateUninitializedArray<byte>(1 << bits, pinned: true);
+    }
+
+    /// <summary>The caller has cleared what it wrote.</summary>
+    public static void Give(byte[] block)
+    {
+        var free = Free[BitOperations.Log2((uint)block.Length) - MinBits];
+        lock (free)
+        {
+            if (free.Count * block.Length < KeptBytes)
+            {
+                free.Push(block);
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Buffers;
+using System.Security.Cryptography;
+
+namespace Strongroom.HsmHost.Transport;
+
+/// <summary>Decrypted frames of a connection, with their passwords, key values and plaintext. Removed bytes are cleared. An emptied buffer has no memory.</summary>
+internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
+{
+    private const int MaxExpected = 128 << 10;
+
+    private byte[] _block = [];
+
+    // The next batch is probably as long as the last one. A block of this size saves copies.
+    private int _expected;
+
+    public int Length { get; private set; }
+
+    public ReadOnlyMemory<byte> Written => _block.AsMemory(0, Length);
+
+    public void Advance(int count) => Length += count;
+
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    public Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        var (length, needed) = (Length, Length + Math.Max(sizeHint, 1));
+        if (needed > _block.Length)
+        {
+            var larger = CleanBlocks.Take(Math.Max(needed, _expected));
+            Written.CopyTo(larger);
+            Clear();
+            (_block, Length) = (larger, length);
+        }
+
+        return _block.AsMemory(length);
+    }
+
+    public void RemoveFirst(int count)
+    {
+        if (count > 0)
+        {
+            _expected = Math.Min(Length, MaxExpected);
+            Length -= count;
+            _block.AsSpan(count, Length).CopyTo(_block);
+            CryptographicOperations.ZeroMemory(_block.AsSpan(Length, count));
+        }
+
+        if (Length == 0 && _block.Length > 0)
+        {
+            CleanBlocks.Give(_block);
+            _block = [];
+        }
+    }
+
+    public void Clear() => RemoveFirst(Length);
+
+    public void Dispose() => Clear();
+}

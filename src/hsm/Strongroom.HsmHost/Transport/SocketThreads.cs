@@ -1,0 +1,75 @@
+using System.Collections.Concurrent;
+
+namespace Strongroom.HsmHost.Transport;
+
+/// <summary>
+/// The threads that serve applications. Free threads wait for all idle sockets at once. The thread that finds input serves that connection
+/// for as long as it is busy. .NET's own waiting can't be used, because it would wake a second thread for each packet.
+/// </summary>
+internal static class SocketThreads
+{
+    private const int MaxThreads = 64;
+
+    private static readonly Epoll Idle = new();
+    private static readonly ConcurrentDictionary<long, SocketWait> Sockets = new();
+    private static long _lastId;
+    private static int _threads;
+    private static int _free;
+
+    [ThreadStatic]
+    private static SocketWait? _served;
+
+    /// <summary>Whether the calling thread may stay with this socket. One thread must remain for all others.</summary>
+    public static bool MayStayWith(SocketWait socket) => _served == socket && Volatile.Read(ref _free) > 0;
+
+    public static long Add(SocketWait socket)
+    {
+        if (Volatile.Read(ref _threads) == 0)
+        {
+            StartThread();
+        }
+
+        var id = Interlocked.Increment(ref _lastId);
+        Sockets[id] = socket;
+        return id;
+    }
+
+    public static void Remove(long id) => Sockets.TryRemove(id, out _);
+
+    public static void Arm(int socket, long id, uint events, bool isKnown) => Idle.Arm(socket, id, events, isKnown);
+
+    private static void StartThread()
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _threads) <= MaxThreads)
+            {
+                new Thread(Serve) { IsBackground = true, Name = "connection" }.UnsafeStart();
+                return;
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            // The system allows no more threads, so the connections share those that exist.
+        }
+
+        Interlocked.Decrement(ref _threads);
+    }
+
+    private static void Serve()
+    {
+        while (true)
+        {
+            Interlocked.Increment(ref _free);
+            var (id, events) = Idle.Wait();
+            if (Interlocked.Decrement(ref _free) == 0)
+            {
+                StartThread();
+            }
+
+            _served = Sockets.GetValueOrDefault(id);
+            _served?.Continue(events);
+            _served = null;
+        }
+    }
+}

@@ -1,0 +1,97 @@
+namespace Strongroom.HsmHost.Transport;
+
+/// <summary>Waits until a socket has input or room. A wait can end without either, so callers try again.</summary>
+internal sealed class SocketWait : IDisposable
+{
+    // A connection is idle after this time without input.
+    private const int BusyMilliseconds = 10;
+
+    private readonly int _socket;
+    private readonly long _id;
+
+    // Guards the fields below.
+    private readonly Lock _gate = new();
+    private TaskCompletionSource? _input;
+    private TaskCompletionSource? _room;
+    private bool _isKnown;
+    private volatile bool _isInputEnded;
+
+    public SocketWait(int socket) => (_socket, _id) = (socket, SocketThreads.Add(this));
+
+    public bool IsInputEnded => _isInputEnded;
+
+    public bool HasHungUp() => Epoll.WaitFor(_socket, Epoll.HungUp, 0);
+
+    /// <summary>Blocks if the calling thread serves this socket and the input comes soon. Otherwise the caller continues on such a thread.</summary>
+    public Task InputAsync()
+    {
+        if (SocketThreads.MayStayWith(this) && Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds))
+        {
+            return Task.CompletedTask;
+        }
+
+        lock (_gate)
+        {
+            return _isInputEnded ? Task.CompletedTask : Arm(_input ??= new());
+        }
+    }
+
+    public Task RoomAsync()
+    {
+        lock (_gate)
+        {
+            return Arm(_room ??= new(TaskCreationOptions.RunContinuationsAsynchronously));
+        }
+    }
+
+    /// <summary>Ends the current wait for input and all later ones.</summary>
+    public void EndInput()
+    {
+        lock (_gate)
+        {
+            _isInputEnded = true;
+            if (Interlocked.Exchange(ref _input, null) is { } input)
+            {
+                _ = Task.Run(input.SetResult);
+            }
+        }
+    }
+
+    /// <summary>Runs the code that waits for input, on the calling thread.</summary>
+    public void Continue(uint events)
+    {
+        TaskCompletionSource? input;
+        lock (_gate)
+        {
+            input = (events & (Epoll.Readable | Epoll.Broken)) == 0 ? null : Interlocked.Exchange(ref _input, null);
+            if ((events & (Epoll.Writable | Epoll.Broken)) != 0)
+            {
+                Interlocked.Exchange(ref _room, null)?.SetResult();
+            }
+
+            if ((_input ?? _room) is { } other)
+            {
+                _ = Arm(other);
+            }
+        }
+
+        input?.SetResult();
+    }
+
+    /// <summary>Call this before the socket is closed, because another socket may then get its descriptor.</summary>
+    public void Dispose()
+    {
+        SocketThreads.Remove(_id);
+        lock (_gate)
+        {
+            _input = _room = null;
+        }
+    }
+
+    private Task Arm(TaskCompletionSource waiting)
+    {
+        SocketThreads.Arm(_socket, _id, (_input is null ? 0 : Epoll.Readable) | (_room is null ? 0 : Epoll.Writable), _isKnown);
+        _isKnown = true;
+        return waiting.Task;
+    }
+}

@@ -1,0 +1,60 @@
+using System.Net.Sockets;
+
+namespace Strongroom.Files;
+
+/// <summary>Serves the connections of a listening socket. If one connection fails, the others continue.</summary>
+public static class AcceptLoop
+{
+    private static readonly TimeSpan AgainAfter = TimeSpan.FromMilliseconds(100);
+
+    /// <inheritdoc cref="UnixSocketServer.ServeAsync"/>
+    public static async Task ServeAsync(
+        Func<CancellationToken, ValueTask<Socket>> accept,
+        Func<Socket, CancellationToken, Task> serve,
+        int maxConnections,
+        Action<Exception> failed,
+        CancellationToken stop
+    )
+    {
+        var open = new List<Task>();
+        while (!stop.IsCancellationRequested)
+        {
+            open.RemoveAll(task => task.IsCompleted);
+            if (open.Count == maxConnections)
+            {
+                await Task.WhenAny(open).ConfigureAwait(false);
+                continue;
+            }
+
+            try
+            {
+                open.Add(ServeOneAsync(await accept(stop).ConfigureAwait(false)));
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
+            catch (Exception e)
+            {
+                // The client has already disconnected, or the system temporarily lacks resources for another connection.
+                failed(e);
+                await Task.Delay(AgainAfter, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+
+        await Task.WhenAll(open).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task ServeOneAsync(Socket connection)
+        {
+            try
+            {
+                using (connection)
+                {
+                    await serve(connection, stop).ConfigureAwait(false);
+                }
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested) { }
+            catch (Exception e)
+            {
+                failed(e);
+            }
+        }
+    }
+}

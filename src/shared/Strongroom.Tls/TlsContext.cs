@@ -1,0 +1,176 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using static Strongroom.Tls.LibSsl;
+
+namespace Strongroom.Tls;
+
+/// <summary>An SSL_CTX with one server certificate. Its sessions clear decrypted data in libssl's buffer once it is read.</summary>
+public sealed unsafe class TlsContext : SafeHandle
+{
+    private const int SetReadAhead = 41,
+        SetSessionCacheMode = 44,
+        AddChainCertificate = 89,
+        SetMinimumVersion = 123,
+        Tls12 = 0x0303,
+        Tls13 = 0x0304;
+    private const int ProtocolChosen = 0,
+        FatalAlert = 2;
+    internal const int VerifyPeer = 1,
+        FailWithoutCertificate = 2;
+    private const ulong CleansePlaintext = 1 << 1,
+        IgnoreUnexpectedEnd = 1 << 7,
+        NoTicket = 1 << 14,
+        PreferServersCiphers = 1 << 22,
+        NoRenegotiation = 1 << 30;
+
+    // X509_V_ERR_APPLICATION_VERIFICATION. libssl sends the alert handshake_failure for it, which AWS's test client expects.
+    private const int Refused = 50;
+
+    // For TLS 1.2; .NET's own default has the same ciphers.
+    private const string Ciphers = "ECDHE+AESGCM:ECDHE+AES+SHA384:ECDHE+AES+SHA256";
+    private const int MaxCertificates = 10;
+
+    private GCHandle<TlsOptions> _options;
+
+    /// <exception cref="CryptographicException">libssl does not accept the certificate or its key.</exception>
+    public TlsContext(X509Certificate2 certificate, IEnumerable<X509Certificate2> intermediates, TlsOptions options)
+        : base(0, ownsHandle: true)
+    {
+        SetHandle(SSL_CTX_new(TLS_server_method()));
+        Must(!IsInvalid, "a new context");
+        _options = new GCHandle<TlsOptions>(options);
+        Must(
+            SSL_CTX_ctrl(this, SetMinimumVersion, options.AllowsTls12 ? Tls12 : Tls13, 0) == 1 && SSL_CTX_set_cipher_list(this, Ciphers) == 1,
+            "versions and ciphers"
+        );
+
+        // A resumed session would skip the check of the client's certificate.
+        _ = SSL_CTX_ctrl(this, SetSessionCacheMode, 0, 0);
+        _ = SSL_CTX_set_options(this, CleansePlaintext | IgnoreUnexpectedEnd | NoTicket | PreferServersCiphers | NoRenegotiation);
+        _ = SSL_CTX_set_num_tickets(this, 0);
+        _ = SSL_CTX_ctrl(this, SetReadAhead, 1, 0);
+        if (options.Protocol is not null)
+        {
+            SSL_CTX_set_alpn_select_cb(this, &ChooseProtocol, GCHandle<TlsOptions>.ToIntPtr(_options));
+        }
+
+        SSL_CTX_set_verify(this, options.AcceptsClient is null ? 0 : VerifyPeer | FailWithoutCertificate, 0);
+        SSL_CTX_set_cert_verify_callback(this, &Verify, GCHandle<TlsOptions>.ToIntPtr(_options));
+        UseCertificates(certificate, intermediates);
+        UseKey(certificate);
+    }
+
+    public override bool IsInvalid => handle == 0;
+
+    protected override bool ReleaseHandle()
+    {
+        SSL_CTX_free(handle);
+        _options.Dispose();
+        return true;
+    }
+
+    private static void Must(bool isDone, string what)
+    {
+        if (!isDone)
+        {
+            ERR_clear_error();
+            throw new CryptographicException($"libssl refused {what}.");
+        }
+    }
+
+    // libssl calls this instead of its own check of the chain. It checks the client's proof of its key itself.
+    [UnmanagedCallersOnly]
+    private static int Verify(nint store, nint options)
+    {
+        X509_STORE_CTX_set_error(store, Refused);
+        try
+        {
+            var accepts = GCHandle<TlsOptions>.FromIntPtr(options).Target.AcceptsClient;
+            if (accepts is not null && !accepts(Encode(X509_STORE_CTX_get0_cert(store), X509_STORE_CTX_get0_untrusted(store))))
+            {
+                return 0;
+            }
+
+            X509_STORE_CTX_set_error(store, 0);
+            return 1;
+        }
+#pragma warning disable CA1031 // An exception that reaches libssl would end the process.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return 0;
+        }
+    }
+
+    // Each offered name has its length in front. libssl has checked these lengths.
+    [UnmanagedCallersOnly]
+    private static int ChooseProtocol(nint ssl, byte** chosen, byte* chosenLength, byte* offered, uint offeredLength, nint options)
+    {
+        for (var next = offered; next < offered + offeredLength; next += 1 + *next)
+        {
+            if (Ascii.Equals(new ReadOnlySpan<byte>(next + 1, *next), GCHandle<TlsOptions>.FromIntPtr(options).Target.Protocol))
+            {
+                *chosen = next + 1;
+                *chosenLength = *next;
+                return ProtocolChosen;
+            }
+        }
+
+        return FatalAlert;
+    }
+
+    internal static byte[][] Encode(nint first, nint others) =>
+        [
+            Encode(first),
+            .. Enumerable.Range(0, Math.Clamp(OPENSSL_sk_num(others), 0, MaxCertificates)).Select(index => Encode(OPENSSL_sk_value(others, index))),
+        ];
+
+    private static byte[] Encode(nint certificate)
+    {
+        var encoded = new byte[i2d_X509(certificate, null)];
+        fixed (byte* start = encoded)
+        {
+            var next = start;
+            Must(i2d_X509(certificate, &next) == encoded.Length, "a client's certificate");
+        }
+
+        return encoded;
+    }
+
+    private void UseCertificates(X509Certificate2 certificate, IEnumerable<X509Certificate2> intermediates)
+    {
+        var own = certificate.RawDataMemory.Span;
+        fixed (byte* start = own)
+        {
+            Must(SSL_CTX_use_certificate_ASN1(this, own.Length, start) == 1, "the server's certificate");
+        }
+
+        foreach (var intermediate in intermediates)
+        {
+            fixed (byte* start = intermediate.RawDataMemory.Span)
+            {
+                var next = start;
+                var read = d2i_X509(0, &next, intermediate.RawDataMemory.Length);
+                var isAdded = read != 0 && SSL_CTX_ctrl(this, AddChainCertificate, 1, read) == 1;
+                X509_free(read);
+                Must(isAdded, "an intermediate certificate");
+            }
+        }
+    }
+
+    private void UseKey(X509Certificate2 certificate)
+    {
+        using var key = (AsymmetricAlgorithm?)certificate.GetRSAPrivateKey() ?? certificate.GetECDsaPrivateKey();
+
+        // The key stays in libcrypto.
+        using var native = key switch
+        {
+            RSAOpenSsl rsa => rsa.DuplicateKeyHandle(),
+            ECDsaOpenSsl ec => ec.DuplicateKeyHandle(),
+            _ => throw new CryptographicException("The server's key is neither an RSA nor an EC key."),
+        };
+        Must(SSL_CTX_use_PrivateKey(this, native) == 1, "the server's key");
+    }
+}

@@ -1,0 +1,15 @@
+namespace Strongroom.Tls;
+
+public sealed record TlsOptions
+{
+    public bool AllowsTls12 { get; init; }
+
+    /// <summary>The name for ALPN. A client that offers only other names is refused.</summary>
+    public string? Protocol { get; init; }
+
+    /// <summary>
+    /// Makes every handshake require a client certificate, and decides about it. It gets the certificates in DER; the client's own is the
+    /// first. Without it, a session's owner must check <see cref="TlsSession.UncheckedClientCertificates"/>.
+    /// </summary>
+    public Func<IReadOnlyList<byte[]>, bool>? AcceptsClient { get; init; }
+}
