@@ -40,8 +40,7 @@ public sealed class TransportTests(TestHsm hsm) : IClassFixture<TestHsm>
     public async Task Frames_around_a_buffer_size_are_returned_unchanged(int size)
     {
         using var raw = await RawConnection.AttachedAsync(hsm.EndPoint);
-        var data = new byte[size + 8];
-        new Random(size).NextBytes(data);
+        var data = Enumerable.Range(0, size + 8).Select(index => (byte)(index % 251)).ToArray();
         var lengths = Enumerable.Range(size - 24, 32).ToHashSet();
         var frames = lengths.SelectMany(length => RawConnection.Frame<EchoRequest, EchoReply>((ulong)length, new(data.AsMemory(0, length))));
         var sending = raw.Stream.WriteAsync(frames.ToArray(), Cancel).AsTask();
