@@ -29,7 +29,7 @@ static uint8_t *room(sr_writer *w, size_t more) {
   }
   if (more > w->capacity - w->size) {
     size_t capacity = w->capacity < 512 ? 1024 : w->capacity * 2;
-    if (capacity < w->size + more) capacity = w->size + more;
+    if (capacity < w->size + more) capacity = w->size + more + 256;  // short fields follow the data
     if (capacity > SR_WRITER_LIMIT) capacity = SR_WRITER_LIMIT;
     uint8_t *data = malloc(capacity);
     if (data == NULL) {

@@ -275,13 +275,16 @@ void sr_connection_watch(struct sr_connection *c) {
   }
 }
 
+// Nothing after `end` is ever left uncleared, so the other functions need to clear only up to there.
 static bool make_room(struct sr_connection *c, size_t more) {
-  if (c->start > 0 && c->start == c->end) c->start = c->end = 0;
+  size_t used = c->end - c->start;
   if (c->capacity - c->end >= more) return true;
-  size_t used = c->end - c->start, wanted = used + more;
-  if (c->capacity < wanted || c->start < c->capacity / 2) {
+  if (c->capacity >= used + more && c->start >= used) {
+    memcpy(c->inbox, c->inbox + c->start, used);
+    explicit_bzero(c->inbox + used, c->start);
+  } else {
     size_t capacity = c->capacity == 0 ? 2 * RECORD_SIZE : c->capacity;
-    while (capacity < wanted) capacity *= 2;
+    while (capacity < used + more) capacity *= 2;
     uint8_t *inbox = malloc(capacity);
     if (inbox == NULL) return false;
     if (used > 0) memcpy(inbox, c->inbox + c->start, used);
@@ -289,8 +292,6 @@ static bool make_room(struct sr_connection *c, size_t more) {
     free(c->inbox);
     c->inbox = inbox;
     c->capacity = capacity;
-  } else {
-    memmove(c->inbox, c->inbox + c->start, used);
   }
   c->start = 0;
   c->end = used;
