@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/sysinfo.h>
 #include <sys/random.h>
 #include <unistd.h>
 
@@ -99,6 +100,13 @@ static unsigned shared_link(struct sr_cluster *cluster) {
   return own;
 }
 
+// With more connections than cores, threads only take turns. Batches are then faster.
+static unsigned single_links(void) {
+  static _Atomic unsigned count;
+  if (count == 0) count = get_nprocs() > SR_SHARED_LINKS ? SR_SINGLE_LINKS : SR_SHARED_LINKS;
+  return count;
+}
+
 // A link may become busy or idle right after it was checked. Then the choice is less efficient but still correct,
 // because sr_link_exchange never lets a fast call wait for a slow one.
 struct sr_link *sr_cluster_choose(struct sr_cluster *cluster, enum sr_lane lane) {
@@ -109,7 +117,8 @@ struct sr_link *sr_cluster_choose(struct sr_cluster *cluster, enum sr_lane lane)
   if (others == 0 && !atomic_load_explicit(&links[0].busy, memory_order_relaxed)) return &links[0];
   switch (lane) {
     case SR_LANE_FAST: {
-      if (others < SR_SINGLE_LINKS) idle = idle_of(cluster, 0, SR_SINGLE_LINKS);
+      unsigned single = single_links();
+      if (others < single) idle = idle_of(cluster, 0, single);
       if (idle != NULL) return idle;
       struct sr_link *shared = &links[shared_link(cluster)];
       return atomic_load_explicit(&shared->slow, memory_order_relaxed) > 0 ? &links[SR_FAST_LINK] : shared;

@@ -40,10 +40,10 @@
 #include "call.h"
 #include "connection.h"
 
-// Links 0 and 1 are shared by all threads for fast calls. While at most four calls are in flight, each of them has one
-// of the links 0 to 3 for itself. Links 2 and 3 carry calls that wait for the store. Links 4 to 7 carry slow calls, one
-// at a time, so that no call waits for a slow one. The last link carries no calls. It is used to check whether a silent
-// HSM still answers.
+// Links 0 and 1 are shared by all threads for fast calls. While at most four calls are in flight (two on a machine with
+// two cores), each of them has one of the links 0 to 3 for itself. Links 2 and 3 carry calls that wait for the store.
+// Links 4 to 7 carry slow calls, one at a time, so that no call waits for a slow one. The last link carries no calls.
+// It is used to check whether a silent HSM still answers.
 enum {
   SR_SHARED_LINKS = 2,
   SR_FAST_LINK = 1,  // never carries a slow call; link 0 does in a single-threaded program
