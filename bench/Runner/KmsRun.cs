@@ -15,6 +15,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
     private const int Rounds = 3;
     private const double Seconds = 2;
     private const int Makers = 64;
+    private const string Vault = "Vault's encrypt";
 
     // Size of a response to Encrypt, in bytes.
     private const string AnswerSize = "330";
@@ -43,8 +44,12 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
         ];
         using var bare = StartBare(out var host);
         var limit = new KmsLoad(Path.Combine(root, "bench/load/kms"), host, _folder);
-        var measured = works
-            .Select(work => work.Name)
+        Environment.SetEnvironmentVariable("VAULT_TOKEN", Guid.NewGuid().ToString());
+        using var vault = Start(Path.Combine(root, "bench/vault-peer"), [Environment.GetEnvironmentVariable("STRONGROOM_BENCH_VAULT")!, _folder], out host);
+        var peer = new KmsLoad(Path.Combine(root, "bench/load/kms"), host, _folder, ["--service", "vault", "--path", "/v1/transit/encrypt/measured"]);
+        var ofVault = peer.Write([new JsonObject { ["plaintext"] = Data }]);
+        var names = works.Select(work => work.Name).Prepend(Vault).ToArray();
+        var measured = names
             .Prepend("bare")
             .SelectMany(name => Connections.Select(connections => (name, connections)))
             .ToDictionary(place => place, _ => new List<KmsMeasurement>());
@@ -56,6 +61,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
             foreach (var connections in Connections)
             {
                 Keep(round, measured[("bare", connections)], limit.Measure("Encrypt", works[0].Requests, connections, Seconds));
+                Keep(round, measured[(Vault, connections)], peer.Measure("encrypt", ofVault, connections, Seconds));
                 foreach (var (name, operation, requests) in works)
                 {
                     Keep(round, measured[(name, connections)], kms.Measure(operation, requests, connections, round == 0 ? 0.5 : Seconds));
@@ -64,10 +70,12 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
         }
 
         bare.StandardInput.Close();
+        vault.StandardInput.Close();
         bare.WaitForExit();
+        vault.WaitForExit();
         var populations = Populations(kms, symmetric.Length);
         Directory.Delete(_folder, recursive: true);
-        return Page(works.Select(work => work.Name), measured, populations)
+        return Page(names, measured, populations)
             + $"\n| page of the console, with 100,000 keys in the region | median |\n|---|---|\n{ConsolePages.Measure(symmetric[0])}\n";
     }
 
@@ -139,17 +147,23 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
     private Process StartBare(out string host)
     {
         var endpoint = Path.Combine(directory, "endpoint");
-        var start = new ProcessStartInfo(
-            Environment.ProcessPath!,
-            ["bare", Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), AnswerSize]
-        )
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
-        var process = Process.Start(start)!;
-        host = process.StandardOutput.ReadLine()!;
+        return Start(Environment.ProcessPath!, ["bare", Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), AnswerSize], out host);
+    }
+
+    // The server prints its address, and ends with its standard input.
+    private static Process Start(string program, string[] arguments, out string host)
+    {
+        var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        host = process.StandardOutput.ReadLine() ?? throw new InvalidOperationException($"{program} did not start: see its output above");
         return process;
+    }
+
+    private static string Goal(Dictionary<(string Name, int Connections), List<KmsMeasurement>> measured, int connections, double least)
+    {
+        var (ours, vault) = (measured[("Encrypt", connections)], measured[(Vault, connections)]);
+        var (share, speed) = (PerSecond(ours) / PerSecond(measured[("bare", connections)]), PerSecond(ours) / PerSecond(vault));
+        var time = Results.Median(ours.Select(round => round.P99)) / Results.Median(vault.Select(round => round.P99));
+        return $"| {connections} connections | {least:F2} of the limit: {(share >= least ? "met" : "**missed**")} | {speed:F2} | {time:F2} |";
     }
 
     private static string Page(
@@ -167,6 +181,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
 
             Written by `./bench/run kms`. The requests use persistent TLS connections. Each is signed, authorised, executed by an HSM and logged. The load generator, the KMS and one HSM share {Environment.ProcessorCount} cores.
             For comparison, a web server of the same kind is measured alternately. It only checks the signature and returns the same number of bytes. Its speed is the limit for a KMS on this machine. The ratio to it is in brackets.
+            Vault's transit engine takes turns with them, with TLS, one key in memory, the root token and its audit log in a file.
 
             | requests a second | {string.Join(" | ", Connections.Select(connections => $"{connections} connection{(connections == 1 ? "" : "s")}"))} |
             |---|{string.Concat(Connections.Select(_ => "---|"))}
@@ -174,6 +189,11 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
             {string.Join('\n', rows)}
 
             Median of {Rounds} rounds of {Seconds} s, with 10 keys.
+
+            | Encrypt | goal | requests a second, relative to Vault | p99, relative to Vault |
+            |---|---|---|---|
+            {Goal(measured, 16, 0.45)}
+            {Goal(measured, 64, 0.55)}
 
             | | connections | median | 99 % within | longest | failed |
             |---|---|---|---|---|---|

@@ -31,7 +31,7 @@ internal sealed record Plan(int Rounds, double Seconds, IReadOnlyList<Work> Work
     /// <summary>Like <see cref="Full"/>, and a cluster with a million keys, which takes some more minutes.</summary>
     public static Plan Million { get; } = Full with { Populations = [.. Full.Populations, 1_000_000] };
 
-    public static Plan Quick { get; } = new(1, 1.5, [.. Signatures(), .. Providers(), .. Data([16384]), Creation], [1_000, 10_000]);
+    public static Plan Quick { get; } = new(1, 1.5, [.. Signatures(), .. Providers(), .. Data([1024, 16384]), Creation], [1_000, 10_000]);
 
     private static IEnumerable<Work> Signatures() => from name in new[] { "p256-sign", "rsa2048-sign" } from threads in Threads select new Work(name, threads);
 

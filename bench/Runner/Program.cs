@@ -66,6 +66,7 @@ try
         {
             var openSsl = OpenSslSpeed.For(work);
             results.Add(load.Measure(ours, work, plan) with { OpenSsl = openSsl });
+            Goals.MeasureLimit(root, work, results);
             if (work.OnSoftHsm && softHsm is not null)
             {
                 results.Add(load.Measure(softHsm.Subject, work, plan));

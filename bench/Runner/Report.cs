@@ -50,6 +50,7 @@ internal static class Report
         }
 
         AnsiConsole.Write(promises);
+        Console.WriteLine(Goals.Table(results));
         if (results.AuditCost is { } cost)
         {
             AnsiConsole.MarkupLineInterpolated($"{DurableLine(cost)}");
@@ -70,6 +71,7 @@ internal static class Report
             $"`openssl speed -multi 2` made {results.OpenSslOf("p256-sign"):N0} P-256 and {results.OpenSslOf("rsa2048-sign"):N0} RSA-2048 signatures a second. Other programs share the machine, so it ran before each measurement of signatures. Each comparison with it is the median of these pairs. [NOTES.md](NOTES.md) explains where the time is spent."
         );
         Line("");
+        Line(Goals.Table(results));
         Line("| promise | at least | measured | |");
         Line("|---|---|---|---|");
         foreach (var p in Promises(results))
@@ -144,12 +146,9 @@ internal static class Report
     // The targets in the design that a single HSM can show.
     private static IEnumerable<(string Name, string Target, string Measured, bool Met)> Promises(Results results)
     {
-        foreach (var (name, threads, least) in new[] { ("rsa2048-sign", 16, 0.85), ("p256-sign", 16, 0.60), ("p256-sign", 64, 0.75) })
+        if (results.BesideOpenSsl(new Work("rsa2048-sign", 16), ShareOfOpenSsl) is { } share)
         {
-            if (results.BesideOpenSsl(new Work(name, threads), ShareOfOpenSsl) is { } ratio)
-            {
-                yield return ($"{name}, {threads} threads", $"{Ratio(least)} of openssl speed", Ratio(ratio), ratio >= least);
-            }
+            yield return ("rsa2048-sign, 16 threads", "0.85 of openssl speed", Ratio(share), share >= 0.85);
         }
 
         foreach (var threads in (int[])[16, 64])

@@ -5,7 +5,7 @@
 // responses and measures their latency, after a warm-up of a tenth of the time, and prints one line of JSON. Without
 // it, each body is sent once and the responses are printed, one per line, in any order. The credentials are in the same
 // environment variables as for AWS's clients. --service and --path are for the proxy for external keys, which has a
-// path for each operation.
+// path for each operation. With --service vault, requests have the token in VAULT_TOKEN instead of a signature.
 #include <errno.h>
 #include <getopt.h>
 #include <pthread.h>

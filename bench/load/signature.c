@@ -76,6 +76,11 @@ struct signer signer_from_environment(const char *service, const char *path) {
 
 size_t signer_request(const struct signer *s, const char *host, const char *operation, const char *body, size_t length,
                       char *out, size_t size) {
+  if (strcmp(s->service, "vault") == 0) {
+    int n = snprintf(out, size, "POST %s HTTP/1.1\r\nHost: %s\r\nX-Vault-Token: %s\r\nContent-Length: %zu\r\n\r\n%.*s",
+                     s->path, host, variable("VAULT_TOKEN"), length, (int)length, body);
+    return n < 0 || (size_t)n >= size ? 0 : (size_t)n;
+  }
   char when[17], digest[65], text[1024];
   time_t now = time(NULL);
   struct tm utc;

@@ -1,0 +1,115 @@
+// Prints how many calls a second are possible if the key is behind TLS on this machine.
+//   limit p256-sign|aes-gcm THREADS BYTES
+// The calls of THREADS callers travel in full batches on one or two connections. The server does the cryptography and
+// one write to a log for each batch. Nothing is parsed, authorised or cleared, and no caller has to be woken.
+#include <arpa/inet.h>
+#include <netinet/tcp.h>
+#include <openssl/ssl.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { SIGNATURE_FRAME = 96, EVENT_SIZE = 64, DIGEST_SIZE = 32 };
+
+static bool signs;
+static size_t batch, size;
+static EVP_PKEY *key;
+static atomic_size_t calls;
+
+static void must(bool is_done, const char *what) {
+  if (is_done) return;
+  fprintf(stderr, "limit: %s failed\n", what);
+  _exit(1);
+}
+
+static void receive_batch(SSL *ssl, unsigned char *data) {
+  for (size_t have = 0, got = 0; have < batch * size; have += got)
+    must(SSL_read_ex(ssl, data + have, batch * size - have, &got) == 1, "reading");
+}
+
+static void send_batch(SSL *ssl, const unsigned char *data) {
+  must(SSL_write(ssl, data, (int)(batch * size)) > 0 && BIO_flush(SSL_get_wbio(ssl)) == 1, "writing");
+}
+
+static void *serve(void *ssl) {
+  unsigned char *data = calloc(batch, size), constant[DIGEST_SIZE] = {1};
+  EVP_PKEY_CTX *signer = EVP_PKEY_CTX_new(key, NULL);
+  EVP_CIPHER_CTX *cipher = EVP_CIPHER_CTX_new();
+  FILE *log = tmpfile();
+  must(data != NULL && log != NULL && SSL_accept(ssl) == 1 && EVP_PKEY_sign_init(signer) == 1 &&
+           EVP_EncryptInit(cipher, EVP_aes_256_gcm(), constant, NULL) == 1,
+       "starting the server");
+  for (;; send_batch(ssl, data)) {
+    receive_batch(ssl, data);
+    for (unsigned char *call = data; call < data + batch * size; call += size)
+      must(signs ? EVP_PKEY_sign(signer, call, &(size_t){size}, constant, DIGEST_SIZE) == 1
+                 : EVP_EncryptInit_ex(cipher, NULL, NULL, NULL, constant) == 1 &&
+                       EVP_EncryptUpdate(cipher, call, &(int){0}, call, (int)size) == 1 &&
+                       EVP_EncryptFinal_ex(cipher, call, &(int){0}) == 1,
+           "the cryptography");
+    must(write(fileno(log), data, batch * EVENT_SIZE) > 0, "logging");
+  }
+  return NULL;
+}
+
+static void *ask(void *ssl) {
+  unsigned char *data = calloc(batch, size);
+  must(data != NULL && SSL_connect(ssl) == 1, "starting the client");
+  for (;; calls += batch) {
+    send_batch(ssl, data);
+    receive_batch(ssl, data);
+  }
+  return NULL;
+}
+
+static void start(SSL_CTX *context, int socket, void *(*run)(void *)) {
+  setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+  SSL *ssl = SSL_new(context);
+  BIO *joined = BIO_push(BIO_new(BIO_f_buffer()), BIO_new_socket(socket, BIO_NOCLOSE));
+  BIO_set_write_buffer_size(joined, (long)(2 * batch * size));
+  SSL_set_bio(ssl, BIO_new_socket(socket, BIO_NOCLOSE), joined);
+  must(pthread_create(&(pthread_t){0}, NULL, run, ssl) == 0, "starting a thread");
+}
+
+static SSL_CTX *new_context(void) {
+  SSL_CTX *context = SSL_CTX_new(TLS_method());
+  X509 *certificate = X509_new();
+  X509_gmtime_adj(X509_getm_notBefore(certificate), 0);
+  X509_gmtime_adj(X509_getm_notAfter(certificate), 0);
+  must(X509_set_pubkey(certificate, key) == 1 && X509_sign(certificate, key, EVP_sha256()) > 0 &&
+           SSL_CTX_use_cert_and_key(context, certificate, key, NULL, 1) == 1,
+       "making a certificate");
+  SSL_CTX_set_read_ahead(context, 1);
+  return context;
+}
+
+int main(int argc, char **argv) {
+  signs = argc == 4 && strcmp(argv[1], "p256-sign") == 0;
+  if (argc != 4 || atoi(argv[2]) < 1 || (!signs && (strcmp(argv[1], "aes-gcm") != 0 || atoi(argv[3]) < EVENT_SIZE))) {
+    fprintf(stderr, "usage: limit p256-sign|aes-gcm THREADS BYTES (at least %d for aes-gcm)\n", EVENT_SIZE);
+    return 2;
+  }
+  int connections = atoi(argv[2]) > 1 ? 2 : 1, listener = socket(AF_INET, SOCK_STREAM, 0);
+  batch = (size_t)(atoi(argv[2]) / connections);
+  size = signs ? SIGNATURE_FRAME : (size_t)atoi(argv[3]);
+  key = EVP_EC_gen("P-256");
+  SSL_CTX *context = new_context();
+  struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+  must(bind(listener, &address, sizeof address) == 0 && listen(listener, connections) == 0 &&
+           getsockname(listener, &address, &(socklen_t){sizeof address}) == 0,
+       "listening");
+  while (connections-- > 0) {
+    int client = socket(AF_INET, SOCK_STREAM, 0);
+    must(connect(client, &address, sizeof address) == 0, "connecting");
+    start(context, accept(listener, NULL, NULL), serve);
+    start(context, client, ask);
+  }
+  usleep(100000);  // for the handshakes
+  calls = 0;
+  sleep(1);
+  dprintf(STDOUT_FILENO, "%zu\n", (size_t)calls);
+  _exit(0);  // exit would free OpenSSL while the threads use it
+}
