@@ -65,6 +65,9 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         {
             await Task.WhenAll(seed.WaitAsync(Layout, cancel), seed.ApplyToClusterAsync(Layout, cluster, Values.Password(), Values.Pin, cancel));
         }
+
+        // Without this, the garbage of the setup would stay in memory for as long as a usual test run takes.
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }
 
     /// <summary>Called by the endpoint each time that it starts.</summary>
