@@ -54,9 +54,7 @@ internal sealed class SecretEngine(VaultFile file, Func<string, JsonObject, Task
             ) ?? throw VaultRefusal.NotFound;
         }
 
-        var key = Convert.FromBase64String(
-            (await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = context }))["Plaintext"]!.GetValue<string>()
-        );
+        var key = (await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = context })).Blob("Plaintext")!;
         return new JsonObject
         {
             ["data"] = new JsonObject { ["data"] = Convert.ToHexString(key) },

@@ -40,6 +40,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
                 ? sts.Run(http, who, operation.Name, input)
                 : await CheckedCall.AnswerAsync(api, operation, input, (who.Caller, who.Identities), origin, requestId, time.GetUtcNow(), http.RequestAborted);
             await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? [] : CborOutput.Bytes(output, operation.Output));
+            Plaintexts.Clear(output);
         }
         catch (Exception refusal) when (refusal is AwsException or StsException or SignatureException)
         {

@@ -21,9 +21,9 @@ internal static class CheckedCall
         CancellationToken cancel
     ) => AnswerAsync(api, operation, JsonInput.Read(body, operation.Input), who, origin, requestId, now, cancel);
 
-    /// <summary>Runs a call whose input was parsed with the operation's shape.</summary>
+    /// <summary>Runs a call whose input was parsed with the operation's shape. Clears the input's plaintext afterwards.</summary>
     /// <exception cref="AwsException">The request is not valid, or the caller is not authorised.</exception>
-    public static Task<JsonObject> AnswerAsync(
+    public static async Task<JsonObject> AnswerAsync(
         IAwsApi api,
         ServiceOperation operation,
         JsonObject input,
@@ -34,8 +34,15 @@ internal static class CheckedCall
         CancellationToken cancel
     )
     {
-        InputValidation.Check(input, operation.Input);
-        return api.AnswerAsync(Authorize(api, operation.Name, input, who, origin, requestId, now), cancel);
+        try
+        {
+            InputValidation.Check(input, operation.Input);
+            return await api.AnswerAsync(Authorize(api, operation.Name, input, who, origin, requestId, now), cancel);
+        }
+        finally
+        {
+            Plaintexts.Clear(input);
+        }
     }
 
     /// <summary>Checks that the caller's own policies allow an operation.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Services;
@@ -47,7 +48,9 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
                 time.GetUtcNow(),
                 http.RequestAborted
             );
+            CryptographicOperations.ZeroMemory(body);
             await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output);
+            Plaintexts.Clear(output);
         }
         catch (SignatureException refusal)
         {
@@ -98,12 +101,13 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
         return WriteAsync(http, StatusOf(model, code), error);
     }
 
-    private static Task WriteAsync(HttpContext http, int status, JsonObject? body)
+    private static async Task WriteAsync(HttpContext http, int status, JsonObject? body)
     {
         var content = body is null ? [] : JsonText.Bytes(body);
         http.Response.StatusCode = status;
         http.Response.ContentType = "application/x-amz-json-1.1";
         http.Response.ContentLength = content.Length;
-        return http.Response.Body.WriteAsync(content).AsTask();
+        await http.Response.Body.WriteAsync(content);
+        CryptographicOperations.ZeroMemory(content);
     }
 }

@@ -15,7 +15,6 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
     private const string Aes256Cbc = "2.16.840.1.101.3.4.1.42";
 
     // The members of answers that contain plaintext.
-    private static readonly string[] Secrets = ["Plaintext", "PrivateKeyPlaintext", "SharedSecret"];
 
     /// <summary>
     /// Returns the program for which the answer is encrypted, if the request names one. Policies can compare the measurements in the
@@ -50,8 +49,8 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
     /// </summary>
     public static void Seal(JsonObject answer, PublicKey recipient)
     {
-        var member = Array.Find(Secrets, answer.ContainsKey) ?? throw new InvalidOperationException("The answer has nothing to encrypt.");
-        var secret = Convert.FromBase64String(answer[member]!.GetValue<string>());
+        var member = Plaintexts.Names.FirstOrDefault(answer.ContainsKey) ?? throw new InvalidOperationException("The answer has nothing to encrypt.");
+        var secret = answer.Blob(member)!;
         using var certificate = CertificateOf(recipient);
         var envelope = new EnvelopedCms(new ContentInfo(secret), new AlgorithmIdentifier(new Oid(Aes256Cbc)));
         envelope.Encrypt(new CmsRecipient(SubjectIdentifierType.SubjectKeyIdentifier, certificate, RSAEncryptionPadding.OaepSHA256));

@@ -24,7 +24,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
-            ["SharedSecret"] = Convert.ToBase64String(secret.Span),
+            ["SharedSecret"] = Plaintexts.Move(secret),
             ["KeyAgreementAlgorithm"] = algorithm,
             ["KeyOrigin"] = key.Record.Origin,
         };
@@ -40,7 +40,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
-            ["SharedSecret"] = Convert.ToBase64String(made.Span[^SecretSize..]),
+            ["SharedSecret"] = Plaintexts.Move(made[^SecretSize..]),
             ["SharedSecretCiphertextBlob"] = Convert.ToBase64String(made.Span[..^SecretSize]),
             ["EncapsulationAlgorithm"] = algorithm,
         };
@@ -63,7 +63,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
         return new JsonObject
         {
             ["KeyId"] = key.Arn,
-            ["SharedSecret"] = Convert.ToBase64String(secret.Span),
+            ["SharedSecret"] = Plaintexts.Move(secret),
             ["EncapsulationAlgorithm"] = algorithm,
         };
     }

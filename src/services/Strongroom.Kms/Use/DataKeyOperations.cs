@@ -31,7 +31,7 @@ internal sealed class DataKeyOperations(
         var drawn = call.Input.OptionalText("CustomKeyStoreId") is { } id
             ? DrawInAsync(KeyStoreOperations.Find(state, call, id), length, cancel)
             : fleet.DrawRandomAsync(length, cancel);
-        return new JsonObject { ["Plaintext"] = Convert.ToBase64String((await drawn).Span) };
+        return new JsonObject { ["Plaintext"] = Plaintexts.Move(await drawn) };
     }
 
     private async Task<ReadOnlyMemory<byte>> DrawInAsync(KeyStoreRecord store, int length, CancellationToken cancel) =>
@@ -56,7 +56,7 @@ internal sealed class DataKeyOperations(
             new JsonObject
             {
                 ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
-                ["Plaintext"] = reveal ? Convert.ToBase64String(plaintext.Span) : null,
+                ["Plaintext"] = reveal ? Plaintexts.Move(plaintext) : null,
                 ["KeyId"] = key.Arn,
                 ["KeyMaterialId"] = key.Record.ShownId(key.Record.Current),
             }
@@ -84,7 +84,7 @@ internal sealed class DataKeyOperations(
             new JsonObject
             {
                 ["PrivateKeyCiphertextBlob"] = Convert.ToBase64String(made.Ciphertext.Span),
-                ["PrivateKeyPlaintext"] = reveal ? Convert.ToBase64String(made.Plaintext.Span) : null,
+                ["PrivateKeyPlaintext"] = reveal ? Plaintexts.Move(made.Plaintext) : null,
                 ["PublicKey"] = Convert.ToBase64String(made.PublicKey.Span),
                 ["KeyId"] = key.Arn,
                 ["KeyPairSpec"] = spec,

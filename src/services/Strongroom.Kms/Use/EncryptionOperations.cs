@@ -37,7 +37,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
             new JsonObject
             {
                 ["KeyId"] = from.Key.Arn,
-                ["Plaintext"] = Convert.ToBase64String(plaintext.Span),
+                ["Plaintext"] = Plaintexts.Move(plaintext),
                 ["EncryptionAlgorithm"] = from.Algorithm,
                 ["KeyMaterialId"] = from.Key.Record.ShownId(material),
             }

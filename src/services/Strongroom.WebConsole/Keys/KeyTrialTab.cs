@@ -32,10 +32,11 @@ internal static class KeyTrialTab
     public static async Task<Reply> DecryptAsync(Visit visit)
     {
         var ciphertext = Base64.IsValid(visit["text"]) ? Convert.FromBase64String(visit["text"]) : throw new RefusedException("The ciphertext is not base64.");
-        var plaintext = (await CallAsync(visit, "Decrypt", "CiphertextBlob", Convert.ToBase64String(ciphertext))).Text("Plaintext");
-        var bytes = Convert.FromBase64String(plaintext);
+        var bytes = (await CallAsync(visit, "Decrypt", "CiphertextBlob", Convert.ToBase64String(ciphertext))).Blob("Plaintext")!;
         return new Fragment(
-            Utf8.IsValid(bytes) ? Code(Encoding.UTF8.GetString(bytes)) : Join(Hint("The plaintext is not text, so it is shown in base64."), Code(plaintext))
+            Utf8.IsValid(bytes)
+                ? Code(Encoding.UTF8.GetString(bytes))
+                : Join(Hint("The plaintext is not text, so it is shown in base64."), Code(Convert.ToBase64String(bytes)))
         );
     }
 
