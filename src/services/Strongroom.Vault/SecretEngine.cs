@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Aws;
 
 namespace Strongroom.Vault;
 
