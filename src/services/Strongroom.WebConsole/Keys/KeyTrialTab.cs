@@ -32,7 +32,7 @@ internal static class KeyTrialTab
     public static async Task<Reply> DecryptAsync(Visit visit)
     {
         var ciphertext = Base64.IsValid(visit["text"]) ? Convert.FromBase64String(visit["text"]) : throw new RefusedException("The ciphertext is not base64.");
-        var bytes = (await CallAsync(visit, "Decrypt", "CiphertextBlob", Convert.ToBase64String(ciphertext))).Blob("Plaintext")!;
+        var bytes = Aws.Members.Blob(await CallAsync(visit, "Decrypt", "CiphertextBlob", Convert.ToBase64String(ciphertext)), "Plaintext")!;
         return new Fragment(
             Utf8.IsValid(bytes)
                 ? Code(Encoding.UTF8.GetString(bytes))
