@@ -17,7 +17,7 @@ internal static class AttackProgram
         var output = Path.Combine(folder, Path.GetFileNameWithoutExtension(name));
         using var compiler = Process.Start(
             "cc",
-            ["-std=gnu11", "-Wall", "-Werror", "-O1", .. options, "-o", output, Path.Combine(root.FullName, "tests/attacks", name)]
+            ["-std=gnu11", "-Wall", "-Werror", "-O1", "-o", output, Path.Combine(root.FullName, "tests/attacks", name), .. options]
         );
         compiler.WaitForExit();
         Assert.Equal(0, compiler.ExitCode);

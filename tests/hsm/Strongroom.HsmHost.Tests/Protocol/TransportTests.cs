@@ -1,7 +1,9 @@
+using System.Diagnostics;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
+using Strongroom.HsmHost.Attacks;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -83,5 +85,16 @@ public sealed class TransportTests(TestHsm hsm) : IClassFixture<TestHsm>
         var answer = await reader.ReadToEndAsync(Cancel);
         Assert.StartsWith($"HTTP/1.1 {status} ", answer, StringComparison.Ordinal);
         Assert.Equal(status == 200, answer.Contains("strongroom_signatures_total", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(500, 1)]
+    public async Task Few_key_updates_are_accepted_and_a_flood_ends_the_connection(int count, int exitCode)
+    {
+        using var folder = new TestFolder();
+        using var client = Process.Start(AttackProgram.Compile(folder.Path, "key_updates.c", "-lssl", "-lcrypto"), [$"{hsm.EndPoint}", $"{count}"]);
+        await client.WaitForExitAsync(Cancel);
+        Assert.Equal(exitCode, client.ExitCode);
     }
 }
