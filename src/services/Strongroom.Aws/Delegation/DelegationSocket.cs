@@ -112,5 +112,6 @@ public static class DelegationSocket
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(DelegatedCall))]
 [JsonSerializable(typeof(DelegatedAnswer))]
+[JsonSerializable(typeof(byte[]))] // for the Plaintexts in an output
 [JsonSerializable(typeof(ActOutcome))]
 internal sealed partial class DelegationJson : JsonSerializerContext;
