@@ -10,12 +10,12 @@ work=$(mktemp -d) && cd "$work" || exit 1
 trap 'strongroom stop --dir "$work/other" >/dev/null; rm -rf "$work"' EXIT
 export PATH=$root/artifacts/strongroom:$PATH AWS_EC2_METADATA_DISABLED=true no_proxy='*' PYTHONDONTWRITEBYTECODE=1
 url=http://localhost:4566
-set -m # without job control, background jobs would ignore SIGINT
+set -m # each job gets a process group, as in a terminal
 
 start() { # OPTION…: sets pid and dir
     local line
     rm -f ready && mkfifo ready
-    strongroom dev "$@" >ready </dev/null &
+    env --default-signal=INT strongroom dev "$@" >ready </dev/null &
     pid=$!
     read -r line <ready && echo "$line" && dir=${line##* } && dir=${dir%/env}
 }
