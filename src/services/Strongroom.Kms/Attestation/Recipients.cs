@@ -14,8 +14,6 @@ internal sealed class Recipients(string? authorities, TimeProvider time)
 {
     private const string Aes256Cbc = "2.16.840.1.101.3.4.1.42";
 
-    // The members of answers that contain plaintext.
-
     /// <summary>
     /// Returns the program for which the answer is encrypted, if the request names one. Policies can compare the measurements in the
     /// program's document. The document itself is verified only after the caller has got permission for the request.
