@@ -22,18 +22,19 @@ public sealed class ReferenceTests
         ("hsm", "Hsm", "Audit Crypto Metrics Store"),
         ("hsm", "HsmHost", "Audit Crypto Metrics Store Store.Etcd Tls Wire Client Hsm"),
         ("services", "Aws", "Metrics"),
-        ("services", "Kms", "Crypto KeyFiles Store Wire Client Aws"),
+        ("services", "Kmip", "Crypto Tls Aws"),
+        ("services", "Kms", "Crypto KeyFiles Store Wire Client Aws Kmip"),
         ("services", "Vault", "Aws"),
         ("services", "Xks", "Tls Wire Client Aws"),
         ("manage", "Volumes", "Aws"),
-        ("manage", "Deployment", "KeyFiles Store Store.Etcd Wire Client Aws Kms Vault Xks"),
+        ("manage", "Deployment", "KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks"),
         ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kms Deployment"),
         ("manage", "Evidence", "Audit Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),
         ("services", "WebConsole", "Audit Crypto Wire Client AuditClient Aws Deployment"),
-        ("services", "ServiceHost", "Metrics Store Store.Etcd Wire Client Aws Kms Vault Xks Deployment Migration CloudHsmApi WebConsole"),
+        ("services", "ServiceHost", "Metrics Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Deployment Migration CloudHsmApi WebConsole"),
         ("programs", "CloudHsmCli", "Audit KeyFiles Wire Client AuditClient"),
-        ("programs", "AdminCli", "KeyFiles Store Store.Etcd Wire Client Aws Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"),
+        ("programs", "AdminCli", "KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"),
     ];
 
     public static TheoryData<string> Projects => [.. SourceProject.All.Select(project => project.Name)];

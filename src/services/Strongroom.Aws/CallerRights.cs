@@ -86,6 +86,9 @@ public sealed class CallerRights
     /// <param name="arn">ARN of the user, role or session.</param>
     public string? IdOf(string arn) => _identities?.Record.IdOf(arn);
 
+    public User? FindUser(string account, string name) =>
+        Array.Find(_identities?.Record.Users ?? [], user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
     /// <summary>Returns the unique ids of the users and roles in a resource's policy, by ARN. For <see cref="ResourcePolicy.With"/>.</summary>
     public Dictionary<string, string> IdsOf(ResourcePolicy policy) => _identities?.Record.IdsOf(policy) ?? [];
 

@@ -27,6 +27,13 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
         );
     }
 
+    /// <summary>Returns a call of another protocol with the caller's rights. The call is not yet authorised.</summary>
+    public AwsCall Begin(Caller caller, string operation, JsonObject input, CallOrigin origin) =>
+        new(operation, input, caller, origin.Region, RequestId.Next())
+        {
+            Rights = new CallerRights(identities.Read(), caller, origin, time.GetUtcNow(), api.Model.SigningName),
+        };
+
     /// <exception cref="AwsException">The user no longer exists.</exception>
     public string AccountOf(string userId) => Find(identities.Read(), userId).Account;
 

@@ -1,5 +1,6 @@
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
+using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
 
@@ -35,6 +36,8 @@ internal sealed class KmsApi
 
     public required KmsForecast Forecast { get; init; }
 
+    public required KmipApi Kmip { get; init; }
+
     public KmsState State => _store.State;
 
     /// <summary>Advice for the operator; null if there is nothing to do.</summary>
@@ -44,7 +47,10 @@ internal sealed class KmsApi
     /// Answers a call. The call is logged before its caller gets the answer. If it can't be logged, it fails. A call that changes
     /// something does not even begin then.
     /// </summary>
-    public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
+    public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
+        AnswerAsync(call, _store.IsShared ? DoTwiceAsync : _operations[call.Operation], cancel);
+
+    public async Task<JsonObject> AnswerAsync(AwsCall call, Func<AwsCall, CancellationToken, Task<JsonObject>> operation, CancellationToken cancel)
     {
         JsonObject answer;
         using var place = TrailEvent.IsReadOnly(call.Operation) ? null : FindPlace(call);
@@ -54,7 +60,7 @@ internal sealed class KmsApi
             var recipient = _recipients.Of(call);
             call = recipient is null ? call : call with { Proof = recipient.Prove };
             await _store.FollowAsync();
-            answer = await (_store.IsShared ? DoTwiceAsync(call, cancel) : _operations[call.Operation](call, cancel));
+            answer = await operation(call, cancel);
             if (recipient is not null)
             {
                 Recipients.Seal(answer, recipient.Key);

@@ -2,6 +2,7 @@ using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Grants;
+using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Materials;
 using Strongroom.Kms.Regions;
 using Strongroom.Kms.Stores;
@@ -22,6 +23,7 @@ internal static class KmsOperations
         KeyStoreConnections connections,
         KeyStoreConnector connector,
         LastUses uses,
+        KmipOperations kmip,
         PassedTime passed,
         TimeProvider time,
         bool isDevelopment
@@ -50,6 +52,7 @@ internal static class KmsOperations
             new KeyStoreSetup(records, state, connections, time),
             new KeyStoreOperations(records, state, connections, connector, passed)
         );
+        var (clients, objects) = (new ClientManagement(records, access, time), new ObjectManagement(state.Kmip, kmip, new ObjectWrites(records, passed), time));
         return new(StringComparer.Ordinal)
         {
             ["CreateKey"] = creation.CreateAsync,
@@ -113,7 +116,15 @@ internal static class KmsOperations
             ["UpdatePrimaryRegion"] = regions.UpdatePrimaryAsync,
             ["SendKey"] = partners.SendAsync,
             ["ReceiveKey"] = partners.ReceiveAsync,
-            ["RestoreRecords"] = new RestoreOperations(records, fleet).RestoreAsync,
+            ["RestoreRecords"] = new RestoreOperations(records, fleet, time).RestoreAsync,
+            ["CreateKmipClient"] = clients.CreateAsync,
+            ["RenewKmipClient"] = clients.RenewAsync,
+            ["RevokeKmipClient"] = clients.RevokeAsync,
+            ["ListKmipClients"] = clients.ListAsync,
+            ["CreateKmipKey"] = objects.CreateKeyAsync,
+            ["ListKmipObjects"] = objects.ListAsync,
+            ["DestroyKmipObject"] = objects.DestroyAsync,
+            ["RestoreKmipObject"] = objects.RestoreAsync,
         };
     }
 }

@@ -5,9 +5,11 @@ using Strongroom.Aws.Serving;
 using Strongroom.Client;
 using Strongroom.Crypto;
 using Strongroom.Files;
+using Strongroom.Kmip;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
 using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Materials;
 using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
@@ -26,7 +28,7 @@ namespace Strongroom.Kms;
 /// <param name="setup">Returns what the KMS needs; null as long as the deployment has no KMS.</param>
 /// <param name="log">Logs what the KMS does in the background.</param>
 /// <param name="time">The wall clock.</param>
-public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, ILogger log, TimeProvider time) : IAwsApi, IDisposable
+public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, ILogger log, TimeProvider time) : IKmipService, IDisposable
 {
     /// <summary>Why a server does not serve after admins have withdrawn it, or after they have accepted a store from before its enrolment.</summary>
     public const string NotEnrolled =
@@ -103,6 +105,23 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
         _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.AnswerAsync(call, cancel) : WaitAndAnswerAsync(call, cancel);
 
+    /// <summary>The KMIP clients of all accounts. Null while the KMS does not serve.</summary>
+    public IReadOnlyList<KmipClient>? KmipClients =>
+        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? [.. api.State.Kmip.Clients] : null;
+
+    public Task RequireServingAsync(CancellationToken cancel) => WaitAsync(cancel);
+
+    public string? RefuseCertificate(string fingerprint) =>
+        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.Kmip.Refuse(fingerprint) : $"the KMS does not serve: {_trouble}";
+
+    public Trouble? FindTroubleOfClients() => _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.Kmip.FindTrouble() : null;
+
+    public async Task<Ttlv> AnswerAsync(KmipRequest request, UserCalls users, CancellationToken cancel)
+    {
+        var api = await WaitAsync(cancel);
+        return await api.Kmip.AnswerAsync(api, request, users, cancel);
+    }
+
     public void Forecast(AwsCall call) =>
         (
             _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}")
@@ -168,14 +187,18 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     /// <summary>Does all work now that is due by the clock.</summary>
     public async Task DoDueAsync(CancellationToken cancel) => await (await _serving.Task.WaitAsync(cancel)).Work.DoDueAsync(cancel);
 
-    private async Task<JsonObject> WaitAndAnswerAsync(AwsCall call, CancellationToken cancel)
+    private async Task<JsonObject> WaitAndAnswerAsync(AwsCall call, CancellationToken cancel) => await (await WaitAsync(cancel)).AnswerAsync(call, cancel);
+
+    private async Task<KmsApi> WaitAsync(CancellationToken cancel)
     {
-        Wake();
         var serving = _serving.Task;
-        await Task.WhenAny(serving, Task.Delay(CallsWait, cancel));
-        return serving.IsCompletedSuccessfully
-            ? await (await serving).Api.AnswerAsync(call, cancel)
-            : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}");
+        if (!serving.IsCompleted)
+        {
+            Wake();
+            await Task.WhenAny(serving, Task.Delay(CallsWait, cancel));
+        }
+
+        return serving.IsCompletedSuccessfully ? (await serving).Api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}");
     }
 
     private async Task ServeAsync(KmsSetup known, CancellationToken stop)
@@ -248,10 +271,15 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             log.MustAct(advice);
         }
 
+        var kmip = new KmipOperations(
+            state.Kmip,
+            new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, connections), uses),
+            new ObjectWrites(records, passed)
+        );
         _serving.TrySetResult(
             (
                 new KmsApi(
-                    KmsOperations.Create(records, access, changes, rotating, fleet, connections, connector, uses, passed, time, known.IsDevelopment),
+                    KmsOperations.Create(records, access, changes, rotating, fleet, connections, connector, uses, kmip, passed, time, known.IsDevelopment),
                     records,
                     time,
                     new CallQuotas(known.Quotas, time),
@@ -260,6 +288,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                 )
                 {
                     Forecast = new KmsForecast(state, access),
+                    Kmip = new KmipApi(records, kmip, time),
                 },
                 work,
                 new KmsHealth(records, state, fleet, connections, known.Trail)

@@ -9,6 +9,7 @@ using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Usage;
+using Strongroom.Kmip;
 using Strongroom.Kms;
 using Strongroom.ServiceHost.ConsoleApis;
 using Strongroom.ServiceHost.Development;
@@ -21,8 +22,8 @@ using Strongroom.Xks;
 namespace Strongroom.ServiceHost;
 
 /// <summary>
-/// Runs the endpoint with the CloudHSM API, the KMS, the XKS proxy and Vault's API, and reports their state on servers.sock. They share one process, because
-/// the endpoint and Vault's API use the same KMS.
+/// Runs the endpoint with the CloudHSM API, the KMS, the XKS proxy, Vault's API and KMIP, and reports their state on servers.sock. They share one process,
+/// because they use the same KMS.
 /// </summary>
 public static class ServersProcess
 {
@@ -51,7 +52,15 @@ public static class ServersProcess
             calls
         );
         var vault = new VaultServer(VaultSetup.FileOf(layout), new EndpointFiles(layout).Folder, kms, loggers, time, calls) { Versions = kms.Versions };
-        var health = new ServersHealth(kms, xks, vault, time);
+        var kmip = new KmipServer(
+            new KmipFile(Path.Combine(layout.Root, "kmip")),
+            new EndpointFiles(layout).Folder,
+            kms,
+            calls,
+            loggers.CreateLogger("kmip"),
+            time
+        );
+        var health = new ServersHealth(kms, xks, vault, kmip, time);
         var certificates = new CertificateTable(layout, new ConsoleFiles(layout).Certificates);
         var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, () => BackupCheck.Run(layout, time.GetUtcNow()), loggers, time)
         {
@@ -66,6 +75,7 @@ public static class ServersProcess
             kms.RunAsync(stop),
             xks.RunAsync(stop),
             vault.RunAsync(stop),
+            kmip.RunAsync(stop),
             new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync(stop),
             development is null ? metrics.RunAsync(stop) : Task.CompletedTask, // its port is fixed
             new ConsoleCalls(layout, () => endpoint.Apis, calls, loggers.CreateLogger("console"), time).RunAsync(stop),

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Services;
+using Strongroom.Kms.Tests.Kmip;
 
 namespace Strongroom.Kms.Tests;
 
@@ -90,6 +91,8 @@ public sealed class PagingTests(KmsWorld world)
                     }
                 ),
                 "DescribeCustomKeyStores" => ("CreateCustomKeyStore", Store(number)),
+                "ListKmipObjects" when number > 0 => ("CreateKmipKey", new JsonObject { ["ClientName"] = $"{operation}0", ["Name"] = $"{number}" }),
+                "ListKmipClients" or "ListKmipObjects" => ("CreateKmipClient", KmipUser.NewClient($"{operation}{number}", "stranger", key)),
                 _ => ("DescribeKey", new JsonObject()),
             };
             input["KeyId"] = key;

@@ -44,6 +44,12 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
         ["UpdatePrimaryRegion"] = """{"KeyId":"KEY","PrimaryRegion":"xx-west-1"}""",
         ["SendKey"] = """{"KeyId":"KEY","Address":"aGk="}""",
         ["ReceiveKey"] = """{"Parcel":"aGk="}""",
+        ["CreateKmipClient"] = """{"ClientName":"late","UserName":"withdrawn","KeyId":"KEY","Certificate":"aGk="}""",
+        ["RenewKmipClient"] = """{"ClientName":"late","Certificate":"aGk="}""",
+        ["RevokeKmipClient"] = """{"ClientName":"late"}""",
+        ["CreateKmipKey"] = """{"ClientName":"late","Name":"late"}""",
+        ["DestroyKmipObject"] = """{"ObjectId":"late"}""",
+        ["RestoreKmipObject"] = """{"ObjectId":"late"}""",
         ["RestoreRecords"] = """{"Records":[{"Path":"keys/a/b","Content":"aGk="}]}""",
     };
 

@@ -32,7 +32,7 @@ internal static class KeyPolicyPreview
     private static readonly string[] Actions =
     [
         .. ServiceModel
-            .Kms.Operations.Keys.Where(name => !name.Contains("CustomKeyStore", StringComparison.Ordinal))
+            .Kms.Operations.Keys.Where(name => !name.Contains("CustomKeyStore", StringComparison.Ordinal) && !name.Contains("Kmip", StringComparison.Ordinal))
             .Except(Others)
             .Concat(["ReEncryptFrom", "ReEncryptTo"])
             .Order(StringComparer.Ordinal),

@@ -32,11 +32,18 @@ public sealed class CallCounters
     public IEnumerable<Histogram> ReadLatencies() =>
         _cells.Select(cell => cell.Value.Latencies.Read("strongroom_call_seconds", Labels(cell.Key.Api, cell.Key.Operation)));
 
-    internal void Count(ServedCall call, HttpContext http)
+    internal void Count(ServedCall call, HttpContext http) =>
+        Count(
+            call,
+            http.Response.StatusCode >= StatusCodes.Status500InternalServerError,
+            !http.Response.HasStarted && http.RequestAborted.IsCancellationRequested
+        );
+
+    public void Count(ServedCall call, bool isOwnFault, bool hasClientLeft = false)
     {
         var cell = _cells.GetOrAdd((call.Api, call.Operation), static _ => new Cell());
         cell.Latencies.Observe(call.Began);
-        if (!http.Response.HasStarted && http.RequestAborted.IsCancellationRequested)
+        if (hasClientLeft)
         {
             cell.Left.Increment();
             return;
@@ -48,7 +55,7 @@ public sealed class CallCounters
             return;
         }
 
-        (http.Response.StatusCode >= StatusCodes.Status500InternalServerError ? cell.Failed : cell.Refused).Increment();
+        (isOwnFault ? cell.Failed : cell.Refused).Increment();
         _errors.GetOrAdd((call.Api, call.Operation, call.Error), static _ => new Tally()).Increment();
     }
 

@@ -71,19 +71,25 @@ public static class LastingServer
     )
     {
         await application.StartAsync(stop);
-        state?.Serves(what);
-        log.Serves(what);
         try
         {
-            while (isSame())
-            {
-                await Task.Delay(Interval, stop);
-            }
+            await WatchAsync(what, isSame, log, state, stop);
         }
         finally
         {
             using var deadline = new CancellationTokenSource(StopWithin);
             await application.StopAsync(deadline.Token);
+        }
+    }
+
+    /// <summary>Reports that a server has started, and waits until its settings change.</summary>
+    public static async Task WatchAsync(string what, Func<bool> isSame, ILogger log, ServingState? state, CancellationToken stop)
+    {
+        state?.Serves(what);
+        log.Serves(what);
+        while (isSame())
+        {
+            await Task.Delay(Interval, stop);
         }
     }
 }

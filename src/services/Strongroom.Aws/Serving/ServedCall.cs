@@ -6,7 +6,7 @@ namespace Strongroom.Aws.Serving;
 /// One call as the metrics describe it. The server fills in the properties while it answers. All texts come from tables, so that clients can't create metrics
 /// without limit, and none names a user or a key.
 /// </summary>
-/// <param name="api">kms, cloudhsm, sts, xks or vault; unknown until a server of several APIs knows</param>
+/// <param name="api">kms, cloudhsm, sts, xks, vault or kmip; unknown until a server of several APIs knows</param>
 public sealed class ServedCall(string api)
 {
     /// <summary>The name of all APIs and operations that do not exist.</summary>

@@ -45,6 +45,41 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <exception cref="AwsException">The key does not exist.</exception>
     public KnownKey RequireWithoutPolicy(AwsCall call) => Named(call, OperationRule.Of(call.Operation), call.Input.Text("KeyId")).Key;
 
+    /// <summary>Returns the key for a new KMIP client. A client works like a grant without constraints, so policies must allow kms:CreateGrant.</summary>
+    public KnownKey RequireNewKmipClient(AwsCall call)
+    {
+        var (key, alias) = Named(call, OperationRule.Of("CreateGrant") with { TakesAlias = true, OtherAccounts = false }, call.Input.Text("KeyId"));
+        call.IsAbout(key.Arn);
+        SetConditions(call, "CreateGrant", key.Record, null, alias);
+        call.Rights.Context["kms:GrantOperations"] = ["Decrypt", "GenerateDataKey", "GenerateDataKeyPair"];
+        if (Decide(call, "kms:CreateGrant", key) is var (own, byKey) && (own == Decision.Denied || byKey.IsDenied || !IsAllowed(call, key, own, byKey)))
+        {
+            throw call.Rights.Denied("kms:CreateGrant", key.Arn, "which a new KMIP client needs");
+        }
+
+        KeyStates.Require(key.Record, KeyNeed.Usable, state.IsAvailable(key.Record));
+        return key.Record.Spec == KeyKinds.Symmetric ? key : throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
+    }
+
+    /// <summary>Returns the key of a KMIP object. As with a grant, no policy needs to allow its use, but a denial takes precedence.</summary>
+    public KnownKey RequireForKmip(AwsCall call, string id, EncryptionContext context)
+    {
+        var key = state.Key(new KeyName(call.Region, id)) ?? throw KmsErrors.NotFound($"Key '{id}' does not exist");
+        call.IsAbout(key.Arn);
+        if (call.Rights.NeedsValues || key.Policy.NeedsValues)
+        {
+            SetConditions(call, call.Operation, key.Record, context, null);
+        }
+
+        if (OperationRule.Of(call.Operation).Action is var action && Decide(call, action, key) is { Own: Decision.Denied } or { ByKey.IsDenied: true })
+        {
+            throw call.Rights.Denied(action, key.Arn, "with an explicit deny");
+        }
+
+        KeyStates.Require(key.Record, KeyNeed.Usable, state.IsAvailable(key.Record));
+        return key;
+    }
+
     /// <summary>Returns the key that a request names, for conditions that compare keys. This does not check whether the caller can use the key.</summary>
     public KnownKey? Find(AwsCall call, string name) => Find(Parse(name, call, takesAlias: true), call.Region);
 

@@ -38,12 +38,14 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
             key.Name,
             KeyNeed.NotEnding,
             old =>
-                old with
-                {
-                    Decisions = old.Decisions + 1,
-                    DeletionWait = days,
-                    Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
-                },
+                kmsState.Kmip.NeedOf(old.Name) is { } needy
+                    ? throw KmsErrors.State(old.Arn, $"needed by {needy}. Disable the key, or revoke its clients and destroy its objects first")
+                    : old with
+                    {
+                        Decisions = old.Decisions + 1,
+                        DeletionWait = days,
+                        Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
+                    },
             cancel
         );
         if (IsLast(key, kmsState))

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.Kms.Kmip;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
 
@@ -63,6 +64,14 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
 
     public void Put(KeyName key, LastUse use) => Put(LastUse.PathOf(key), JsonSerializer.SerializeToUtf8Bytes(use, RecordJson.Default.LastUse));
 
+    public KmipClient? KmipClient(string path) => Has(path) ? state.Kmip.Client(path) : null;
+
+    public KmipObject? KmipObject(string id) => Has(Kmip.KmipObject.PathOf(id)) ? state.Kmip.Object(id) : null;
+
+    public void Put(KmipClient client) => Put(client.Path, JsonSerializer.SerializeToUtf8Bytes(client, RecordJson.Default.KmipClient));
+
+    public void Put(KmipObject stored) => Put(stored.Path, JsonSerializer.SerializeToUtf8Bytes(stored, RecordJson.Default.KmipObject));
+
     public bool Has(string path) => view.Version(path) is not null;
 
     /// <summary>Writes a record of any kind except for the identities.</summary>
@@ -84,6 +93,9 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
                 break;
             case KeyStoreRecord store:
                 Put(store);
+                break;
+            case KmipObject stored:
+                Put(stored);
                 break;
             default:
                 throw KmsErrors.Invalid($"{path} can't be restored by itself.");

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Strongroom.Kms.Kmip;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Heads;
 
@@ -17,6 +18,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     private readonly ConcurrentDictionary<KeyName, LastUse> _uses = new();
     private readonly ConcurrentDictionary<KeyName, KeyStoreRecord> _stores = new();
     private readonly ConcurrentDictionary<string, bool> _regions = new(StringComparer.Ordinal); // that have had a key
+
+    public KmipIndex Kmip { get; } = new();
 
     /// <summary>All keys as they are stored, including imported material that has expired.</summary>
     public IEnumerable<KnownKey> Keys => _keys.Values;
@@ -72,6 +75,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public void Apply(IReadOnlyList<RecordChange> changes, HeadPosition position)
     {
+        using var applying = Kmip.Applying.EnterScope();
         foreach (var change in changes)
         {
             if (change.Prepared is { } record)
@@ -117,6 +121,12 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
             case KeyStoreRecord store:
                 _stores[store.Place] = store;
                 break;
+            case KmipClient client:
+                Kmip.Put(path, client);
+                break;
+            case KmipObject stored:
+                Kmip.Put(stored);
+                break;
             case LastUse use:
                 _uses[KeyName.OfPath(path)] = use;
                 break;
@@ -143,6 +153,12 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
                 break;
             case ["stores", ..]:
                 _stores.TryRemove(KeyName.OfPath(path), out _);
+                break;
+            case ["kmip-clients", ..]:
+                Kmip.Put(path, null);
+                break;
+            case ["kmip-objects", var id]:
+                Kmip.RemoveObject(id);
                 break;
             case ["uses", ..]:
                 _uses.TryRemove(KeyName.OfPath(path), out _);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Strongroom.Kms.Kmip;
 
 namespace Strongroom.Kms.Records;
 
@@ -12,6 +13,8 @@ namespace Strongroom.Kms.Records;
 [JsonSerializable(typeof(LastUse))]
 [JsonSerializable(typeof(KeyStoreRecord))]
 [JsonSerializable(typeof(IdentitiesRecord))]
+[JsonSerializable(typeof(KmipClient))]
+[JsonSerializable(typeof(KmipObject))]
 internal sealed partial class RecordJson : JsonSerializerContext
 {
     /// <summary>The format that this version writes. Newer formats are refused.</summary>
@@ -27,6 +30,8 @@ internal sealed partial class RecordJson : JsonSerializerContext
             "uses/" => Read(path, content, Default.LastUse, record => record.Format),
             "stores/" => Read(path, content, Default.KeyStoreRecord, record => record.Format),
             "identities/" => Read(path, content, Default.IdentitiesRecord, record => record.Format),
+            "kmip-clients/" => Read(path, content, Default.KmipClient, record => record.Format),
+            "kmip-objects/" => Read(path, content, Default.KmipObject, record => record.Format),
             _ => throw new FormatException($"{path} is not a record that this version knows."),
         };
 

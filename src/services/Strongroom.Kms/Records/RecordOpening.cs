@@ -1,5 +1,6 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Crypto;
+using Strongroom.Kms.Kmip;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;
@@ -54,6 +55,11 @@ internal sealed class RecordOpening(
             var wentBack = accepted is not null || _older.WentBack;
             KeyName[] ending = [.. state.Keys.Select(key => key.Record).Where(key => wentBack && key.Deletion is not null).Select(key => key.Name)];
             await Task.WhenAll(ending.Select(key => CommitAsync(opened, state, set => WaitAgain(set, key), cancel)));
+            foreach (var some in state.Kmip.Objects.Where(one => wentBack && one.Deletion is not null).ToArray().Chunk(StoreLimits.Operations))
+            {
+                await Task.WhenAll(some.Select(one => CommitAsync(opened, state, set => WaitAgain(set, one.Id), cancel)));
+            }
+
             _damaged.End(opened.Damaged);
             _older.End();
             NoteRecords();
@@ -139,6 +145,14 @@ internal sealed class RecordOpening(
         if (set.Key(name) is { Deletion: not null, DeletionWait: { } days, IsUnmade: false } key)
         {
             set.Put(key with { Deletion = time.GetUtcNow().AddDays(days), Decisions = key.Decisions + 1 });
+        }
+    }
+
+    private void WaitAgain(ChangeSet set, string id)
+    {
+        if (set.KmipObject(id) is { Deletion: not null } destroyed)
+        {
+            set.Put(destroyed with { Deletion = time.GetUtcNow() + KmipObject.WaitingPeriod });
         }
     }
 

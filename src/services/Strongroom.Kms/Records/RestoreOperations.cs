@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Kmip;
 using Strongroom.Store;
 using Strongroom.Wire;
 
@@ -9,7 +10,7 @@ namespace Strongroom.Kms.Records;
 /// RestoreRecords, which AWS does not have. It restores records that were damaged and set aside. The records come from a backup and
 /// are still sealed. The cluster's admins must have approved them. The HSMs refuse a key if they know of its deletion.
 /// </summary>
-internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet)
+internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, TimeProvider time)
 {
     /// <summary>Restores missing records. Without an approval, nothing changes, and the answer contains the statement that admins must approve.</summary>
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
@@ -38,7 +39,14 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet)
         foreach (var (path, content) in given)
         {
             var record = Read(path, content);
-            records.Add(record is KeyRecord key ? await RenewAsync(key, cancel) : record);
+            records.Add(
+                record switch
+                {
+                    KeyRecord key => await RenewAsync(key, cancel),
+                    KmipObject { Deletion: not null } destroyed => destroyed with { Deletion = time.GetUtcNow() + KmipObject.WaitingPeriod },
+                    _ => record,
+                }
+            );
         }
 
         await kmsStore.ChangeAsync(set => Put(set, given, records), cancel);

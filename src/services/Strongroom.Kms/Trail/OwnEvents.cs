@@ -1,8 +1,9 @@
 using System.Globalization;
+using Strongroom.Kms.Kmip;
 
 namespace Strongroom.Kms.Trail;
 
-/// <summary>Logs what the KMS does by itself: DeleteKey, RotateKey and DeleteExpiredKeyMaterial. The events have the format of CloudTrail.</summary>
+/// <summary>Logs what the KMS does by itself: DeleteKey, RotateKey, DeleteExpiredKeyMaterial and DeleteKmipObject, in CloudTrail's format.</summary>
 internal sealed class OwnEvents(TrailLog log, TimeProvider time)
 {
     // CloudTrail's name for the service itself. Rules for CloudTrail's events compare with it.
@@ -14,7 +15,13 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
     /// <summary>Changes a key and logs the change. The change does not begin if there is no room for its event.</summary>
     /// <param name="change">Returns the event's details. Returns null if nothing has changed, for example because another server was faster.</param>
     /// <exception cref="IOException">The log can't be written.</exception>
-    public async Task RunAsync(string name, KeyRecord key, Func<Task<JsonObject?>> change)
+    public Task RunAsync(string name, KeyRecord key, Func<Task<JsonObject?>> change) =>
+        RunAsync(name, (key.Account, key.Region, key.Arn, "keyId", key.Id), change);
+
+    public Task RunAsync(string name, KmipObject stored, Func<Task<JsonObject?>> change) =>
+        RunAsync(name, (stored.Scope.Account, stored.Scope.Region, stored.Arn, "objectId", stored.Id), change);
+
+    private async Task RunAsync(string name, (string Account, string Region, string Arn, string IdName, string Id) key, Func<Task<JsonObject?>> change)
     {
         using var place = log.Promise(MaxEventLength);
         if (await change() is not { } details)
@@ -22,7 +29,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
             return;
         }
 
-        details["keyId"] = key.Id;
+        details[key.IdName] = key.Id;
         place.Append(
             JsonText.Bytes(
                 new JsonObject
@@ -41,7 +48,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
                         new JsonObject
                         {
                             ["accountId"] = key.Account,
-                            ["type"] = "AWS::KMS::Key",
+                            ["type"] = TrailEvent.TypeOf(key.Arn),
                             ["ARN"] = key.Arn,
                         }
                     ),

@@ -3,6 +3,7 @@ using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json;
 using Strongroom.Aws.Services;
+using KmipTable = Strongroom.Kmip.Operations;
 
 namespace Strongroom.Kms.Trail;
 
@@ -36,19 +37,26 @@ internal static class TrailEvent
         "Decapsulate",
     ];
 
-    private static readonly FrozenDictionary<string, Operation> Operations = ServiceModel.Kms.Operations.Values.ToFrozenDictionary(
-        model => model.Name,
-        model => new Operation(
-            model,
-            Array.Exists(ReadOnly, beginning => model.Name.StartsWith(beginning, StringComparison.Ordinal)),
-            [
-                .. model
-                    .Input.Members.Keys.Where(name => name.EndsWith("EncryptionAlgorithm", StringComparison.Ordinal))
-                    .Select(name => (name, JsonEncodedText.Encode(char.ToLowerInvariant(name[0]) + name[1..]))),
-            ]
-        ),
-        StringComparer.Ordinal
-    );
+    private static readonly FrozenDictionary<string, Operation> Operations = ServiceModel
+        .Kms.Operations.Values.Select(model =>
+            KeyValuePair.Create(
+                model.Name,
+                new Operation(
+                    model,
+                    Array.Exists(ReadOnly, beginning => model.Name.StartsWith(beginning, StringComparison.Ordinal)),
+                    [
+                        .. model
+                            .Input.Members.Keys.Where(name => name.EndsWith("EncryptionAlgorithm", StringComparison.Ordinal))
+                            .Select(name => (name, JsonEncodedText.Encode(char.ToLowerInvariant(name[0]) + name[1..]))),
+                    ]
+                )
+            )
+        )
+        .Concat(
+            Enum.GetValues<Strongroom.Kmip.Operation>()
+                .Select(one => KeyValuePair.Create(KmipTable.EventName(one), new Operation(null, KmipTable.IsReadOnly(one), [])))
+        )
+        .ToFrozenDictionary(StringComparer.Ordinal);
 
     // Each thread has its own, and uses them again for each event.
     [ThreadStatic]
@@ -63,6 +71,8 @@ internal static class TrailEvent
 
     /// <summary>Whether an operation changes neither keys nor anything else that the KMS stores.</summary>
     public static bool IsReadOnly(string operation) => Operations[operation].IsReadOnly;
+
+    public static string TypeOf(string arn) => arn.Contains(":kmip:", StringComparison.Ordinal) ? "Strongroom::KMIP::Object" : "AWS::KMS::Key";
 
     /// <returns>A JSON object in one line. It is valid until this thread writes the next event.</returns>
     public static ReadOnlyMemory<byte> Write(AwsCall call, DateTimeOffset time, JsonObject? answer, AwsException? refusal)
@@ -106,7 +116,7 @@ internal static class TrailEvent
 
         IList<string> keys = call.Resources.Count > 0 || answer?["KeyMetadata"] is not JsonObject made ? call.Resources : [made.Text("Arn")];
         WriteRequest(json, call.Input, operation);
-        WriteResponse(json, operation.IsReadOnly ? null : answer, operation.Model.Output, keys);
+        WriteResponse(json, operation.IsReadOnly || operation.Model is null ? null : answer, operation.Model?.Output, keys);
         if (keys.Count > 0)
         {
             WriteKeys(json, keys);
@@ -178,7 +188,14 @@ internal static class TrailEvent
 
     private static void WriteRequest(Utf8JsonWriter json, JsonObject input, Operation operation)
     {
-        json.WriteStartObject("requestParameters"u8);
+        json.WritePropertyName("requestParameters"u8);
+        if (operation.Model is null)
+        {
+            input.WriteTo(json);
+            return;
+        }
+
+        json.WriteStartObject();
         TrailMembers.Write(json, input, operation.Model.Input, isResponse: false);
         foreach (var (member, name) in operation.Algorithms)
         {
@@ -223,7 +240,7 @@ internal static class TrailEvent
             var front = keys[at].AsSpan(0, Math.Max(0, keys[at].LastIndexOf(':')));
             json.WriteStartObject();
             json.WriteString("accountId"u8, front[(front.LastIndexOf(':') + 1)..]);
-            json.WriteString("type"u8, "AWS::KMS::Key"u8);
+            json.WriteString("type"u8, TypeOf(keys[at]));
             json.WriteString("ARN"u8, keys[at]);
             json.WriteEndObject();
         }
@@ -231,6 +248,7 @@ internal static class TrailEvent
         json.WriteEndArray();
     }
 
+    /// <param name="Model">Null for KMIP, whose calls have only the input that the log shows.</param>
     /// <param name="Algorithms">Its members that name an encryption algorithm. The event has them even if the request omits them.</param>
-    private sealed record Operation(ServiceOperation Model, bool IsReadOnly, (string Member, JsonEncodedText Name)[] Algorithms);
+    private sealed record Operation(ServiceOperation? Model, bool IsReadOnly, (string Member, JsonEncodedText Name)[] Algorithms);
 }

@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Trail;
 internal static class TrailMembers
 {
     // Omitted from responses. The event has the long ones as parameters of the request, and CloudTrail has no grant tokens.
-    private static readonly string[] NotRepeated = ["Description", "GrantToken", "Policy", "ReplicaPolicy", "ReplicaTags"];
+    private static readonly string[] NotRepeated = ["Description", "GrantToken", "LostNames", "Names", "Policy", "ReplicaPolicy", "ReplicaTags"];
 
     /// <summary>Writes the members into the current object. Their names begin with a small letter, as in CloudTrail.</summary>
     /// <param name="members">A structure.</param>

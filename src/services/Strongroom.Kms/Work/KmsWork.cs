@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
+using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Materials;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
@@ -96,9 +97,30 @@ internal sealed class KmsWork(
             }
         }
 
+        foreach (
+            var due in state.Kmip.Objects.Where(one =>
+                !cancel.IsCancellationRequested && one.Deletion is { } end && end <= now && passed.IsOver(end, KmipObject.WaitingPeriod)
+            )
+        )
+        {
+            await TryAsync(due.Arn, () => events.RunAsync("DeleteKmipObject", due, () => records.ChangeAsync(set => Delete(set, due), cancel)));
+        }
+
         await TryAsync("new epoch of the HSMs", () => renewal.RunAsync(isAsked, cancel));
         await TryAsync("last uses", () => uses.WriteAsync(records, cancel));
         await TryAsync("log of calls", () => Task.Run(trail.Run, cancel));
+    }
+
+    // Returns null if the object was restored meanwhile.
+    private static JsonObject? Delete(ChangeSet set, KmipObject due)
+    {
+        if (set.KmipObject(due.Id)?.Deletion != due.Deletion)
+        {
+            return null;
+        }
+
+        set.Delete(due.Path);
+        return [];
     }
 
     // Returns the details for the log. Returns null if the material was deleted or imported again meanwhile.

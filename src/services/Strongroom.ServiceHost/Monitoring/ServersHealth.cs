@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Supervision;
+using Strongroom.Kmip;
 using Strongroom.Kms;
 using Strongroom.Vault;
 using Strongroom.Xks;
@@ -8,7 +9,7 @@ using Strongroom.Xks;
 namespace Strongroom.ServiceHost.Monitoring;
 
 /// <summary>Checks whether the servers of this process work. <c>strongroom status</c>, the metrics and load balancers use the results.</summary>
-internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer vault, TimeProvider time)
+internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer vault, KmipServer kmip, TimeProvider time)
 {
     // Commands wait five seconds for a report, and two commands may ask at the same time.
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(2);
@@ -23,6 +24,7 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
             ["kms"] = WatchedServer.Check(kms.FindTroubleAsync, time),
             ["xks"] = WatchedServer.Check(xks.FindTroubleAsync, time),
             ["vault"] = WatchedServer.Check(vault.FindTroubleAsync, time),
+            ["kmip"] = WatchedServer.Check(kmip.FindTroubleAsync, time),
         }.ToFrozenDictionary();
 
     /// <summary>The number of custom key stores that can't be used. Null if it is not known now.</summary>
@@ -33,10 +35,11 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(Within);
-        var (ofKms, ofXks, ofVault, ofStores) = (
+        var (ofKms, ofXks, ofVault, ofKmip, ofStores) = (
             kms.LookAsync(deadline.Token),
             xks.FindTroubleAsync(deadline.Token),
             vault.FindTroubleAsync(deadline.Token),
+            kmip.FindTroubleAsync(deadline.Token),
             kms.FindStoreTroublesAsync(deadline.Token)
         );
         return
@@ -44,6 +47,7 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
             Report(ChildReport.KmsName, await ofKms),
             .. Report("external key stores", xks.State.Now, await ofXks),
             .. Report("Vault's clients", vault.State.Now, await ofVault),
+            .. Report("KMIP clients", kmip.State.Now, await ofKmip),
             .. (await ofStores).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),
         ];
     }

@@ -1,0 +1,93 @@
+using Strongroom.Crypto;
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip.Keys;
+
+/// <summary>Reads the parameters of AES, and runs one request. A whole message is the first and the last part at once.</summary>
+internal static class AesCipher
+{
+    private const int MinTagSize = 12;
+
+    public static Ttlv?[] Run(KmipRequest request, Ttlv parameters, ReadOnlySpan<byte> key)
+    {
+        var (payload, encrypts) = (request.Payload, request.Operation == Operation.Encrypt);
+        if (payload.Find(CorrelationValue, ItemType.ByteString) is not null)
+        {
+            return CipherInParts.Continue(request);
+        }
+
+        var mode = parameters.Require(BlockCipherMode, null).Choice<BlockMode>();
+        var padding = parameters.Choice<Padding>(PaddingMethod) ?? Padding.None;
+        if (padding != Padding.None && (padding, mode) is not (Padding.Pkcs5, BlockMode.Cbc or BlockMode.Ecb))
+        {
+            throw Refusals.Invalid($"The mode {mode} does not take the padding {padding}.");
+        }
+
+        var algorithm = mode switch
+        {
+            BlockMode.Cbc => CipherAlgorithm.AesCbc,
+            BlockMode.Ecb => CipherAlgorithm.AesEcb,
+            BlockMode.Ctr => CipherAlgorithm.AesCtr,
+            _ => CipherAlgorithm.AesGcm,
+        };
+        var iv = ReadIv(payload, parameters, algorithm, encrypts);
+        var generated = payload.All(IvCounterNonce) is [] && !iv.IsEmpty ? Ttlv.Of(IvCounterNonce, iv) : null;
+        if (mode != BlockMode.Gcm)
+        {
+            payload.Only(UniqueIdentifier, CryptographicParameters, Data, IvCounterNonce, InitIndicator, FinalIndicator);
+            return parameters.Count(TagLength) > 0
+                ? throw Refusals.Invalid("Only GCM has a TagLength.")
+                : CipherInParts.Begin(request, parameters, new CipherStream(algorithm, encrypts, key, iv.Span, padding == Padding.Pkcs5), 0, generated);
+        }
+
+        var associated = payload.Find(AuthenticatedEncryptionAdditionalData, ItemType.ByteString)?.Bytes ?? default;
+        var tag = payload.Find(AuthenticatedEncryptionTag, ItemType.ByteString)?.Bytes;
+
+        // OASIS's test cases expect this reason.
+        var tagSize = (parameters.Count(TagLength) ?? tag?.Length ?? Aead.TagSize) is >= MinTagSize and <= Aead.TagSize and var size
+            ? size
+            : throw Refusals.Of(Reason.GeneralFailure, $"A tag has {MinTagSize} to {Aead.TagSize} bytes.");
+        if (encrypts)
+        {
+            return CipherInParts.Begin(request, parameters, new AeadSealStream(key, iv.Span, associated.Span), tagSize, generated);
+        }
+
+        if (payload.Flag(InitIndicator) && !payload.Flag(FinalIndicator))
+        {
+            throw Refusals.Of(Reason.FeatureNotSupported, "GCM does not decrypt in parts, because these would not be authenticated.");
+        }
+
+        byte[] whole = [.. payload.Require(Data, ItemType.ByteString).Bytes.Span, .. tag.GetValueOrDefault().Span];
+        var output = request.Batch.NewSecret(
+            whole.Length >= tagSize && (tag?.Length ?? tagSize) == tagSize ? whole.Length - tagSize : throw KmipCipher.Failure
+        );
+        return Aead.TryOpen(key, iv.Span, associated.Span, whole, output) ? [Ttlv.Of(Data, output)] : throw KmipCipher.Failure;
+    }
+
+    // EDB's client expects a generated IV without asking for one.
+    private static ReadOnlyMemory<byte> ReadIv(Ttlv payload, Ttlv parameters, CipherAlgorithm algorithm, bool encrypts)
+    {
+        var given = payload.Find(IvCounterNonce, ItemType.ByteString)?.Bytes;
+        var (random, bits) = (parameters.Find(RandomIv, ItemType.Boolean)?.Number, parameters.Count(IvLength));
+        var size = given?.Length ?? bits / 8 ?? algorithm.IvSize;
+        if (
+            (algorithm == CipherAlgorithm.AesGcm ? size < (given is null ? Aead.NonceSize : 1) || size > Aead.MaxNonceSize : size != algorithm.IvSize)
+            || (bits is not null && bits != size * 8 && bits != size)
+        ) // some clients give the length in bytes
+        {
+            throw Refusals.Invalid($"An IV of {size} bytes does not fit the mode or IvLength.");
+        }
+
+        if (given is not null && encrypts && random == 1)
+        {
+            throw Refusals.Invalid("The request has an IV, but RandomIv asks the server for one.");
+        }
+
+        return given
+            ?? (
+                size == 0 || (encrypts && random != 0)
+                    ? System.Security.Cryptography.RandomNumberGenerator.GetBytes(size)
+                    : throw Refusals.Of(Reason.MissingInitializationVector, "This mode needs IvCounterNonce.")
+            );
+    }
+}

@@ -1,0 +1,58 @@
+using Strongroom.Crypto;
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip.Keys;
+
+/// <summary>An encryption or decryption with AES whose data can come in several requests. A connection has at most one unfinished one.</summary>
+/// <param name="cipher">A <see cref="CipherStream"/> or an <see cref="AeadSealStream"/>.</param>
+/// <param name="purpose">The operation and the object. Each part is authorised for them.</param>
+internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purpose, byte[] parameters, int tagSize) : IDisposable
+{
+    private const int RoomForEnd = 48;
+
+    private readonly byte[] _correlation = Guid.NewGuid().ToByteArray();
+
+    public static Ttlv?[] Begin(KmipRequest request, Ttlv parameters, IDisposable cipher, int tagSize, Ttlv? iv)
+    {
+        request.Peer.EndCipher();
+        var parts = request.Peer.Cipher = new CipherInParts(cipher, (request.Operation, request.Id), TtlvCodec.Write(parameters), tagSize);
+        return parts.Run(request, isLast: !request.Payload.Flag(InitIndicator) || request.Payload.Flag(FinalIndicator), iv);
+    }
+
+    public static Ttlv?[] Continue(KmipRequest request) =>
+        request.Peer.Cipher is { } parts && parts.Fits(request)
+            ? parts.Run(request, request.Payload.Flag(FinalIndicator), null)
+            : throw Refusals.Invalid("This connection has no unfinished operation with this CorrelationValue, object and parameters.");
+
+    public void Dispose() => cipher.Dispose();
+
+    private bool Fits(KmipRequest request) =>
+        !request.Payload.Only(UniqueIdentifier, CryptographicParameters, Data, CorrelationValue, InitIndicator, FinalIndicator).Flag(InitIndicator)
+        && (request.Operation, request.Id) == purpose
+        && request.Payload.Require(CorrelationValue, null).Bytes.Span.SequenceEqual(_correlation)
+        && request.Payload.Find(CryptographicParameters, null)?.IsSameAs(TtlvCodec.Read(parameters)) != false;
+
+    private Ttlv?[] Run(KmipRequest request, bool isLast, Ttlv? iv)
+    {
+        var isWhole = isLast && request.Payload.All(CorrelationValue) is [];
+        var data = ((isWhole ? request.Payload.Require(Data, ItemType.ByteString) : request.Payload.Find(Data, ItemType.ByteString))?.Bytes ?? default).Span;
+        var output = request.Batch.NewSecret(data.Length + RoomForEnd);
+        var (gcm, block, end) = (cipher as AeadSealStream, cipher as CipherStream, 0);
+        gcm?.Update(data, output);
+        var length = block?.Update(data, output) ?? data.Length;
+        if (!isLast)
+        {
+            return [Ttlv.Of(Data, output.AsMemory(0, length)), iv, Ttlv.Of(CorrelationValue, _correlation)];
+        }
+
+        gcm?.Finish(output.AsSpan(length, tagSize));
+        var isRight = block?.TryFinish(output.AsSpan(length), out end) ?? true;
+        request.Peer.EndCipher();
+
+        // Before KMIP 1.4, the tag follows the ciphertext.
+        return !isRight ? throw KmipCipher.Failure
+            : gcm is not null && request.Version >= 14
+                ? [Ttlv.Of(Data, output.AsMemory(0, length)), iv, Ttlv.Of(AuthenticatedEncryptionTag, output.AsMemory(length, tagSize))]
+            : [Ttlv.Of(Data, output.AsMemory(0, length + end + tagSize)), iv];
+    }
+}

@@ -1,0 +1,127 @@
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip.Keys;
+
+/// <summary>The secret part of an object. It is stored as the item that Get returns, such as a SymmetricKey with its KeyBlock.</summary>
+public static class ObjectContent
+{
+    private const int MaxSize = 64 * 1024,
+        Password = 1;
+
+    /// <summary>Reads the object of Register, and adds the attributes that follow from it.</summary>
+    public static Ttlv Read(Ttlv request, AttributeSet attributes)
+    {
+        var type = attributes.Type;
+        var given = request.Only(KmipTag.ObjectType, TemplateAttribute, Attributes, TagOf(type)).Require(TagOf(type), ItemType.Structure);
+        if (TtlvCodec.SizeOf(given) > MaxSize)
+        {
+            throw Refusals.Of(Reason.ServerLimitExceeded, $"An object can have at most {MaxSize} bytes.");
+        }
+
+        switch (type)
+        {
+            case ObjectType.Template:
+                new AttributeSet().Include(given.Only(KmipTag.Attribute).Items.Select(KmipAttribute.Read));
+                attributes.Include(given.Items.Select(KmipAttribute.Read).Where(one => one.Value.Tag == Name));
+                return given;
+            case ObjectType.OpaqueObject:
+                given.Only(OpaqueDataType, OpaqueDataValue);
+                return Ttlv.Of(given.Tag, given.Require(OpaqueDataType, ItemType.Enumeration), given.Require(OpaqueDataValue, ItemType.ByteString));
+            case ObjectType.SecretData:
+                var kind = given.Only(SecretDataType, KeyBlock).Require(SecretDataType, ItemType.Enumeration);
+                var block = ReadBlock(given, attributes).Items[0];
+
+                // The digest would let people guess a password without Get and without the KMS key.
+                attributes.Remove(one => one.Value.Tag == Digest && kind.Number == Password);
+                return Ttlv.Of(given.Tag, kind, block);
+            default:
+                return ReadBlock(given.Only(KeyBlock), attributes);
+        }
+    }
+
+    /// <summary>Returns the content of a key, and adds its digest to the attributes.</summary>
+    public static Ttlv OfKey(KeyFormat format, ReadOnlyMemory<byte> material, AttributeSet attributes)
+    {
+        attributes.Set(
+            Ttlv.Of(
+                Digest,
+                Ttlv.Of(HashingAlgorithm, Hashing.Sha256),
+                Ttlv.Of(DigestValue, System.Security.Cryptography.SHA256.HashData(material.Span)),
+                Ttlv.Of(KeyFormatType, format)
+            )
+        );
+        return Ttlv.Of(TagOf(attributes.Type), Block(format, material, attributes));
+    }
+
+    /// <summary>Returns the content in the format that Get asks for.</summary>
+    public static Ttlv Export(Ttlv content, AttributeSet attributes, KmipRequest request)
+    {
+        // Objects are registered unwrapped, so both values mean the same.
+        request.Payload.Choice<Wrapping>(KeyWrapType);
+        if (request.Payload.Choice<KeyFormat>(KeyFormatType) is not { } wanted)
+        {
+            return content;
+        }
+
+        var (format, material) = content.All(KeyBlock) is [] ? throw Unsupported(wanted) : MaterialOf(content);
+        var converted = (attributes.Type, wanted) switch
+        {
+            _ when wanted == format => material,
+            (ObjectType.SymmetricKey, KeyFormat.TransparentSymmetricKey) or (ObjectType.SecretData, KeyFormat.Raw or KeyFormat.Opaque) => material,
+            (ObjectType.PublicKey or ObjectType.PrivateKey, _) => AsymmetricKeys.Convert(attributes, format, material.Span, wanted, request.Batch),
+            _ => throw Unsupported(wanted),
+        };
+        return Ttlv.Of(content.Tag, content.Find(SecretDataType, null), Block(wanted, converted, attributes));
+    }
+
+    internal static (KeyFormat Format, ReadOnlyMemory<byte> Material) MaterialOf(Ttlv content)
+    {
+        var block = content.Require(KeyBlock, ItemType.Structure);
+        var format = block.Require(KeyFormatType, null).Choice<KeyFormat>();
+        var material = block.Require(KeyValue, null).Only(KeyMaterial).Require(KeyMaterial, null);
+        return format == KeyFormat.TransparentSymmetricKey
+            ? (KeyFormat.Raw, material.Only(Key).Require(Key, ItemType.ByteString).Bytes)
+            : (format, material.Expect(ItemType.ByteString).Bytes);
+    }
+
+    internal static AwsException Unsupported(KeyFormat format) =>
+        Refusals.Of(Reason.KeyFormatTypeNotSupported, $"The format {format} is not supported for this object.");
+
+    private static KmipTag TagOf(ObjectType type) => Enum.Parse<KmipTag>(type.ToString());
+
+    private static Ttlv ReadBlock(Ttlv given, AttributeSet attributes)
+    {
+        // pg_tde sends a KeyCompressionType with AES keys. It only describes the points of EC keys, which are stored as they come.
+        var block = given.Require(KeyBlock, null).Only(KeyFormatType, KeyCompressionType, KeyValue, CryptographicAlgorithm, CryptographicLength);
+        foreach (var field in block.Items.Where(field => field.Tag is CryptographicAlgorithm or CryptographicLength))
+        {
+            attributes.Fix(field);
+        }
+
+        var (format, material) = MaterialOf(given);
+        if (
+            attributes.Type == ObjectType.SymmetricKey
+            && (format != KeyFormat.Raw ? throw Unsupported(format) : SymmetricKeys.SizeOf(attributes) != material.Length)
+        )
+        {
+            throw Refusals.Invalid($"The key has {material.Length} bytes, which does not fit its Cryptographic Length.");
+        }
+
+        return OfKey(format, material, attributes);
+    }
+
+    private static Ttlv Block(KeyFormat format, ReadOnlyMemory<byte> material, AttributeSet attributes) =>
+        Ttlv.Of(
+            KeyBlock,
+            Ttlv.Of(KeyFormatType, format),
+            Ttlv.Of(KeyValue, format == KeyFormat.TransparentSymmetricKey ? Ttlv.Of(KeyMaterial, Ttlv.Of(Key, material)) : Ttlv.Of(KeyMaterial, material)),
+            attributes.Type == ObjectType.SecretData ? attributes[CryptographicAlgorithm] : attributes.Require(CryptographicAlgorithm),
+            attributes.Type == ObjectType.SecretData ? attributes[CryptographicLength] : attributes.Require(CryptographicLength)
+        );
+
+    private enum Wrapping
+    {
+        NotWrapped = 1,
+        AsRegistered = 2,
+    }
+}

@@ -1,0 +1,55 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+
+namespace Strongroom.Kmip;
+
+/// <summary>What the items of one message share. They run one after the other.</summary>
+public sealed class KmipBatch : IDisposable
+{
+    private const int IdPlaceholder = 1;
+
+    private readonly List<ReadOnlyMemory<byte>> _secrets = [];
+    private string? _placeholder;
+
+    /// <summary>Returns a buffer that is cleared when the response has been written.</summary>
+    public byte[] NewSecret(int length)
+    {
+        var buffer = GC.AllocateArray<byte>(length, pinned: true);
+        _secrets.Add(buffer);
+        return buffer;
+    }
+
+    /// <summary>Clears these bytes when the response has been written.</summary>
+    public ReadOnlyMemory<byte> Own(ReadOnlyMemory<byte> secret)
+    {
+        _secrets.Add(secret);
+        return secret;
+    }
+
+    public void Dispose() => _secrets.ForEach(secret => CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(secret).Span));
+
+    internal string Resolve(Ttlv? id) =>
+        id is null or { Type: ItemType.Enumeration, Number: IdPlaceholder }
+            ? _placeholder ?? throw Refusals.Of(Reason.ItemNotFound, "The request names no object, and no earlier item of its batch returned exactly one.")
+            : id.Expect(ItemType.TextString).Text;
+
+    /// <param name="response">Null after a failure. Later items must not act on an older object then.</param>
+    internal void Remember(Operation operation, Ttlv? response)
+    {
+        if (
+            operation
+            is Operation.Create
+                or Operation.CreateKeyPair
+                or Operation.Register
+                or Operation.ReKey
+                or Operation.Locate
+                or Operation.Check
+                or Operation.Unknown
+        )
+        {
+            _placeholder = response?.All(operation == Operation.CreateKeyPair ? KmipTag.PrivateKeyUniqueIdentifier : KmipTag.UniqueIdentifier) is [var only]
+                ? only.Text
+                : null;
+        }
+    }
+}

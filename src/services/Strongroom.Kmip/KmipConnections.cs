@@ -1,0 +1,143 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Serving;
+using Strongroom.Tls;
+
+namespace Strongroom.Kmip;
+
+/// <summary>Serves connections. The handshake fails for a certificate that no client has, so strangers never reach the parser.</summary>
+internal sealed class KmipConnections(ServedCertificate certificate, IKmipService service, KmipMessages messages, CallCounters calls, ILogger log)
+{
+    public const int MaxConnections = 4096;
+    private const int MaxFromOneAddress = 1024;
+    private const long MillisecondsBetweenLogs = 1000;
+
+    private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10),
+        TransferWithin = TimeSpan.FromSeconds(30),
+        Linger = TimeSpan.FromSeconds(1);
+
+    // The open connections of each address. Guarded by itself.
+    private readonly Dictionary<string, int> _open = [];
+    private long _nextLog;
+
+    public async Task ServeAsync(Socket socket, CancellationToken stop)
+    {
+        // The thread that accepts connections must not serve one.
+        await Task.Yield();
+        var address = ((IPEndPoint)socket.RemoteEndPoint!).Address.ToString();
+        try
+        {
+            if (Count(address, +1) > MaxFromOneAddress)
+            {
+                Refuse(address, $"it has {MaxFromOneAddress} connections already");
+                return;
+            }
+
+            // Databases keep idle connections for days, so only TCP ends those of dead clients.
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 60);
+            socket.NoDelay = true;
+            await service.RequireServingAsync(stop);
+            await ServeAsync(socket, address, stop);
+        }
+        catch (AwsException unavailable)
+        {
+            Refuse(address, unavailable.Message);
+        }
+        catch (Exception ended) when (ended is IOException or SocketException or OperationCanceledException)
+        {
+            // The client has disconnected or is too slow.
+        }
+        finally
+        {
+            Count(address, -1);
+        }
+    }
+
+    private async Task ServeAsync(Socket socket, string address, CancellationToken stop)
+    {
+        string? cause = null;
+        var served = certificate.Current;
+        using var context = new TlsContext(
+            served.TargetCertificate,
+            served.IntermediateCertificates,
+            new() { AllowsTls12 = true, AcceptsClient = sent => (cause = service.RefuseCertificate(KmipPeer.FingerprintOf(sent[0]))) is null }
+        );
+        using var connection = new TlsConnection(socket, context);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        KmipPeer? peer = null;
+        try
+        {
+            deadline.CancelAfter(HandshakeWithin);
+            peer = new KmipPeer(KmipPeer.FingerprintOf(await connection.AcceptAsync(deadline.Token)), address);
+            while (await AnswerAsync(connection, peer, deadline) && !peer.IsRefused) { }
+        }
+        catch (IOException) when (connection.HasReceived)
+        {
+            if (peer is null)
+            {
+                Refuse(address, cause ?? "TLS failed. The client needs TLS 1.2 or 1.3, its own certificate, and the endpoint's CA");
+            }
+        }
+        finally
+        {
+            peer?.Dispose();
+        }
+
+        deadline.CancelAfter(Linger);
+        await connection.CloseAsync(deadline.Token);
+    }
+
+    // Returns false if the end of the message is unknown. No further message can be read then.
+    private async Task<bool> AnswerAsync(TlsConnection connection, KmipPeer peer, CancellationTokenSource deadline)
+    {
+        var head = new byte[TtlvCodec.HeadSize];
+        deadline.CancelAfter(Timeout.Infinite);
+        await connection.FillAsync(head.AsMemory(0, 1), deadline.Token);
+        deadline.CancelAfter(TransferWithin);
+        await connection.FillAsync(head.AsMemory(1), deadline.Token);
+        var size = SizeOf(head);
+        using var buffers = new KmipBatch();
+        var request = buffers.NewSecret(size ?? head.Length);
+        head.CopyTo(request, 0);
+        await connection.FillAsync(request.AsMemory(head.Length), deadline.Token);
+        deadline.CancelAfter(Timeout.Infinite);
+        var response = buffers.Own(await messages.AnswerAsync(request, peer, deadline.Token));
+        deadline.CancelAfter(TransferWithin);
+        await connection.WriteAsync(response, deadline.Token);
+        return size is not null;
+    }
+
+    private static int? SizeOf(byte[] head)
+    {
+        try
+        {
+            return TtlvCodec.SizeOfRequest(head);
+        }
+        catch (AwsException)
+        {
+            return null;
+        }
+    }
+
+    private int Count(string address, int change)
+    {
+        lock (_open)
+        {
+            _open.Remove(address, out var count);
+            return count + change == 0 ? 0 : _open[address] = count + change;
+        }
+    }
+
+    // Strangers must not fill the disk, so the metrics have every refusal, but the log has only one a second.
+    private void Refuse(string address, string cause)
+    {
+        calls.Count(new ServedCall("kmip") { Error = nameof(Reason.AuthenticationNotSuccessful) }, isOwnFault: false);
+        if (Environment.TickCount64 >= Volatile.Read(ref _nextLog))
+        {
+            Volatile.Write(ref _nextLog, Environment.TickCount64 + MillisecondsBetweenLogs);
+            log.Refused(address, cause);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+using Strongroom.Aws.Serving;
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip;
+
+/// <summary>Answers a message in its own version: reads the header, and runs the items of the batch.</summary>
+public sealed class KmipMessages(IKmipService service, UserCalls users, CallCounters calls, TimeProvider time)
+{
+    private const int MaxBatch = 100,
+        MaxResponseSize = 16 * 1024 * 1024,
+        MaxEchoLength = 256;
+
+    /// <returns>The response, which the caller must clear.</returns>
+    public async Task<byte[]> AnswerAsync(ReadOnlyMemory<byte> bytes, KmipPeer peer, CancellationToken cancel)
+    {
+        using var batch = new KmipBatch();
+        var header = ReadHeader(bytes);
+        List<Ttlv> answers = [];
+        var room = header.MaxSize - TtlvCodec.SizeOf(Response(header, []));
+        foreach (var item in header.Items)
+        {
+            var (answer, isDone) = await AnswerAsync(
+                item,
+                new KmipRequest(Operation.Unknown, header.Version, Ttlv.Of(RequestPayload), peer, batch, room) { Fault = header.Fault },
+                cancel
+            );
+            answers.Add(answer);
+            room -= TtlvCodec.SizeOf(answer);
+            if (!isDone && (!header.Continues || peer.IsRefused))
+            {
+                break;
+            }
+        }
+
+        return TtlvCodec.WriteSecret(Response(header, answers));
+    }
+
+    private static Header ReadHeader(ReadOnlyMemory<byte> bytes)
+    {
+        var header = new Header(Versions.All[^1], [Ttlv.Of(BatchItem)]);
+        try
+        {
+            TtlvCodec.SizeOfRequest(bytes.Length < TtlvCodec.HeadSize ? [] : bytes.Span);
+            var message = TtlvCodec.Read(bytes);
+            var (fields, items) = (message.Require(RequestHeader, ItemType.Structure), message.All(BatchItem));
+            header = items is [] ? header : header with { Items = items };
+            header = header with
+            {
+                Version = Versions.Read(fields.Require(ProtocolVersion, ItemType.Structure))
+                    ?? throw Refusals.Of(Reason.InvalidMessage, $"This server speaks KMIP {string.Join(", ", Versions.All.Select(Versions.Show))}."),
+            };
+            message.Only(RequestHeader, BatchItem);
+
+            // The certificate is the identity, so Authentication grants nothing. The other fields only permit something, or describe the client.
+            fields.Only(
+                ProtocolVersion,
+                MaximumResponseSize,
+                ClientCorrelationValue,
+                ServerCorrelationValue,
+                AsynchronousIndicator,
+                AttestationCapableIndicator,
+                AttestationType,
+                Authentication,
+                BatchErrorContinuationOption,
+                BatchOrderOption,
+                TimeStamp,
+                BatchCount
+            );
+            return items.Length is 0 or > MaxBatch || fields.Count(BatchCount) != items.Length
+                    ? throw Refusals.Of(Reason.InvalidMessage, $"A message has 1 to {MaxBatch} items, and its BatchCount is their number.")
+                : fields.Find(AsynchronousIndicator, null) is { Type: ItemType.Enumeration, Number: 1 }
+                    ? throw Refusals.Of(Reason.FeatureNotSupported, "Asynchronous responses are not supported.")
+                : header with
+                {
+                    MaxSize = fields.Count(MaximumResponseSize) is > 0 and < MaxResponseSize and var size ? size : MaxResponseSize,
+                    Continues = items.Length > 1 && fields.Choice<Continuation>(BatchErrorContinuationOption) == Continuation.Continue,
+                };
+        }
+        catch (AwsException fault)
+        {
+            return header with { Fault = fault };
+        }
+    }
+
+    private static KmipRequest ReadItem(Ttlv item, KmipRequest request)
+    {
+        try
+        {
+            var operation = unchecked((Operation)item.Require(KmipTag.Operation, ItemType.Enumeration).Number);
+            request = request with { Operation = Enum.IsDefined(operation) ? operation : Operation.Unknown };
+            item.Only(KmipTag.Operation, Ephemeral, UniqueBatchItemId, RequestPayload, MessageExtension);
+            return item.Flag(Ephemeral) || Array.Exists(item.All(MessageExtension), extension => extension.Flag(CriticalityIndicator))
+                    ? throw Refusals.Of(Reason.FeatureNotSupported, "Ephemeral items and critical extensions are not supported.")
+                : item.Find(UniqueBatchItemId, ItemType.ByteString)?.Bytes.Length > MaxEchoLength
+                    ? throw Refusals.Invalid($"UniqueBatchItemId has more than {MaxEchoLength} bytes.")
+                : request with { Payload = item.Require(RequestPayload, ItemType.Structure) };
+        }
+        catch (AwsException fault)
+        {
+            return request with { Fault = request.Fault ?? fault };
+        }
+    }
+
+    private async Task<(Ttlv Answer, bool IsDone)> AnswerAsync(Ttlv item, KmipRequest request, CancellationToken cancel)
+    {
+        Ttlv Answer(int status, params Ttlv[] rest) =>
+            Ttlv.Of(
+                BatchItem,
+                [.. item.All(KmipTag.Operation).Take(1), .. item.All(UniqueBatchItemId).Take(1), Ttlv.Of(ResultStatus, ItemType.Enumeration, status), .. rest]
+            );
+
+        request = ReadItem(item, request with { Room = request.Room - TtlvCodec.SizeOf(Answer(0)) });
+        var call = new ServedCall("kmip") { Operation = request.Operation == Operation.Unknown ? ServedCall.Unknown : request.Operation.ToString() };
+        try
+        {
+            var payload = await service.AnswerAsync(request, users, cancel);
+            request.Batch.Remember(request.Operation, payload);
+            calls.Count(call, isOwnFault: false);
+            return (Answer(0, payload), true);
+        }
+        catch (AwsException refusal)
+        {
+            var reason = Refusals.ReasonOf(refusal, request.Version);
+            request.Batch.Remember(request.Operation, null);
+            request.Peer.EndCipher();
+            request.Peer.IsRefused |= reason == Reason.AuthenticationNotSuccessful;
+            call.Error = refusal.Code;
+            calls.Count(call, isOwnFault: reason == Reason.GeneralFailure);
+            return (Answer(1, Ttlv.Of(ResultReason, reason), Ttlv.Of(ResultMessage, refusal.Message.Length > 0 ? refusal.Message : refusal.Code)), false);
+        }
+    }
+
+    private Ttlv Response(Header header, List<Ttlv> answers) =>
+        Ttlv.Of(
+            ResponseMessage,
+            [Ttlv.Of(ResponseHeader, Versions.Write(header.Version), Ttlv.Of(TimeStamp, time.GetUtcNow()), Ttlv.Of(BatchCount, answers.Count)), .. answers]
+        );
+
+    private sealed record Header(int Version, Ttlv[] Items, int MaxSize = MaxResponseSize, bool Continues = false, AwsException? Fault = null);
+}

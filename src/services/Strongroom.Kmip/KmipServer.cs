@@ -1,0 +1,57 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Serving;
+using Strongroom.Files;
+
+namespace Strongroom.Kmip;
+
+/// <summary>Listens for KMIP clients. It is off until an admin turns it on.</summary>
+/// <param name="file">The settings, which may not exist yet.</param>
+/// <param name="endpoint">The folder with the server's certificate and the IAM users.</param>
+public sealed class KmipServer(KmipFile file, string endpoint, IKmipService kms, CallCounters calls, ILogger log, TimeProvider time)
+{
+    public ServingState State { get; } = new();
+
+    /// <returns>Null if clients can get their objects.</returns>
+    public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel) =>
+        State.Now switch
+        {
+            null => Trouble.Absent,
+            (false, var cause) => new Trouble("the KMIP server does not serve", cause),
+            _ => await kms.FindTroubleAsync(cancel) ?? kms.FindTroubleOfClients(),
+        };
+
+    /// <summary>Serves until it is told to stop. Its own failures don't end it.</summary>
+    public Task RunAsync(CancellationToken stop) =>
+        LastingServer.RunAsync(
+            "KMIP clients",
+            cancel => file.Read() is { } settings ? ServeAsync(settings.Listens, cancel) : Task.FromResult(false),
+            log,
+            stop,
+            State
+        );
+
+    private async Task<bool> ServeAsync(string listens, CancellationToken stop)
+    {
+        using var identities = new IdentityStore(endpoint);
+        var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"));
+        _ = certificate.Current;
+        var connections = new KmipConnections(certificate, kms, new KmipMessages(kms, new UserCalls(identities, kms, time), calls, time), calls, log);
+        using var listener = new TcpListener(IPEndPoint.Parse(listens));
+        listener.Start();
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var serving = AcceptLoop.ServeAsync(listener.AcceptSocketAsync, connections.ServeAsync, KmipConnections.MaxConnections, log.Failed, ending.Token);
+        try
+        {
+            await LastingServer.WatchAsync($"KMIP clients at {listens}", () => file.Read()?.Listens == listens, log, State, stop);
+            return true;
+        }
+        finally
+        {
+            await ending.CancelAsync();
+            await serving;
+        }
+    }
+}

@@ -1,0 +1,58 @@
+namespace Strongroom.Kmip.Objects;
+
+/// <summary>The attributes of one object, while an operation reads or changes them. <see cref="ClientAttributes"/> has the rules for clients.</summary>
+public sealed class AttributeSet
+{
+    private readonly List<KmipAttribute> _all = [];
+
+    public IReadOnlyList<KmipAttribute> All => _all;
+
+    public string[] Names => [.. Values(KmipTag.Name).Select(name => name.Require(KmipTag.NameValue, ItemType.TextString).Text)];
+
+    public ObjectType Type => this[KmipTag.ObjectType]!.Choice<ObjectType>();
+
+    /// <summary>The first value of a standard attribute.</summary>
+    public Ttlv? this[KmipTag tag] => _all.Find(one => one.Value.Tag == tag)?.Value;
+
+    public static AttributeSet Read(byte[] stored)
+    {
+        var set = new AttributeSet();
+        set._all.AddRange(TtlvCodec.Read(stored).Items.Select(KmipAttribute.Read));
+        return set;
+    }
+
+    public byte[] Write() => TtlvCodec.Write(Ttlv.Of(KmipTag.Attributes, _all.Select(one => one.Store())));
+
+    public IEnumerable<Ttlv> Values(KmipTag tag) => _all.Select(one => one.Value).Where(value => value.Tag == tag);
+
+    public Ttlv Require(KmipTag tag) => this[tag] ?? throw Refusals.Of(Reason.MissingData, $"The attribute {AttributeRule.ByTag[tag].Name} is missing.");
+
+    /// <summary>Adds a value with the next index. The indexes of other values never change.</summary>
+    public KmipAttribute Add(KmipAttribute added)
+    {
+        _all.Add(added with { Index = _all.FindLast(one => one.Name == added.Name)?.Index + 1 ?? 0 });
+        return _all[^1];
+    }
+
+    public void Add(Ttlv value) => Add(KmipAttribute.Read(value));
+
+    public void Set(Ttlv value)
+    {
+        Remove(value.Tag);
+        Add(value);
+    }
+
+    public void SetDefault(Ttlv value) => Set(this[value.Tag] ?? value);
+
+    /// <summary>Sets a value that follows from the object itself, and refuses another one.</summary>
+    public void Fix(Ttlv value) =>
+        Set(this[value.Tag]?.IsSameAs(value) == false ? throw Refusals.Invalid($"The attribute {value.Tag} does not fit the object.") : value);
+
+    public void LinkTo(LinkType type, string id) => Add(Ttlv.Of(KmipTag.Link, Ttlv.Of(KmipTag.LinkType, type), Ttlv.Of(KmipTag.LinkedObjectIdentifier, id)));
+
+    public void Remove(KmipTag tag) => Remove(one => one.Value.Tag == tag);
+
+    public void Remove(Predicate<KmipAttribute> which) => _all.RemoveAll(which);
+
+    internal KmipAttribute Replace(KmipAttribute old, Ttlv value) => _all[_all.IndexOf(old)] = old with { Value = value };
+}

@@ -1,0 +1,100 @@
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip.Objects;
+
+/// <summary>One value of an attribute, in the same form for all versions.</summary>
+/// <param name="Name">The name in KMIP 1.x. Attributes of other vendors than x exist only in 2.x, and have a line feed between vendor and name.</param>
+/// <param name="Value">It has the attribute's own tag, or AttributeValue if the attribute is a custom one.</param>
+public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
+{
+    private const int MaxNameLength = 256,
+        MaxValueSize = 8192;
+
+    /// <summary>Null for a custom attribute.</summary>
+    internal AttributeRule? Rule => AttributeRule.ByTag.GetValueOrDefault(Value.Tag);
+
+    /// <summary>Reads an attribute in the form of any version.</summary>
+    public static KmipAttribute Read(Ttlv item)
+    {
+        if (item.Tag != KmipTag.Attribute)
+        {
+            return Of(AttributeRule.ByTag.GetValueOrDefault(item.Tag)?.Name ?? Ttlv.NameOf(item.Tag), item, 0);
+        }
+
+        item.Only(VendorIdentification, AttributeName, AttributeIndex, AttributeValue);
+        return Of(NameIn(item), item.Require(AttributeValue, null), item.Count(AttributeIndex) ?? 0);
+    }
+
+    /// <summary>Reads an AttributeName or an AttributeReference.</summary>
+    public static string ReadName(Ttlv item) =>
+        item.Type switch
+        {
+            ItemType.Enumeration => AttributeRule.ByTag.GetValueOrDefault(unchecked((KmipTag)item.Number))?.Name ?? $"0x{item.Number:X}",
+            ItemType.Structure => NameIn(item.Only(VendorIdentification, AttributeName)),
+            _ => NamePart(item),
+        };
+
+    public bool IsIn(int version) => Versions.Has(version, Value.Tag) && (version >= 20 || !Name.Contains('\n'));
+
+    public Ttlv Write(int version)
+    {
+        var value =
+            Rule is null || Value.Items is []
+                ? Value
+                : Ttlv.Of(
+                    Value.Tag,
+                    Value.Items.Where(field => Versions.Has(version, field.Tag) && (Value.Tag, field.Tag, version) != (Digest, KeyFormatType, 10))
+                );
+        return version >= 20 && Rule is not null
+            ? value
+            : Wrap(version < 20 ? [Ttlv.Of(AttributeName, Name)] : VendorAndName(), version < 20 ? Index : 0, value);
+    }
+
+    public Ttlv WriteName(int version) =>
+        version < 20 ? Ttlv.Of(AttributeName, Name)
+        : Rule is null ? Ttlv.Of(AttributeReference, VendorAndName())
+        : Ttlv.Of(AttributeReference, Value.Tag);
+
+    /// <summary>The form in records, which <see cref="Read"/> reads too.</summary>
+    internal Ttlv Store() => Rule is not null && Index == 0 ? Value : Wrap(Rule is null ? VendorAndName() : [Ttlv.Of(AttributeName, Name)], Index, Value);
+
+    private static Ttlv Wrap(Ttlv[] name, int index, Ttlv value) =>
+        Ttlv.Of(KmipTag.Attribute, [.. name, index == 0 ? null : Ttlv.Of(AttributeIndex, index), value.As(AttributeValue)]);
+
+    private static KmipAttribute Of(string name, Ttlv value, int index)
+    {
+        if (TtlvCodec.SizeOf(value) > MaxValueSize)
+        {
+            throw Refusals.Of(Reason.ServerLimitExceeded, $"The attribute {name} has more than {MaxValueSize} bytes.");
+        }
+
+        if (AttributeRule.ByName.TryGetValue(name, out var rule))
+        {
+            value = value.As(rule.Tag).Expect(rule.Type);
+            return new(name, rule.Type == ItemType.Structure ? value.Only(rule.Fields) : value, index);
+        }
+
+        return name.StartsWith("x-", StringComparison.Ordinal) || name.Contains('\n')
+            ? new(name, value, index)
+            : throw Refusals.Invalid($"The attribute {name} is not supported. The names of custom attributes begin with x-.");
+    }
+
+    private static string NameIn(Ttlv item) =>
+        (item.Find(VendorIdentification, null) is { } vendor ? NamePart(vendor) : null) switch
+        {
+            null => "",
+            "x" => "x-",
+            var other => other + '\n',
+        } + NamePart(item.Require(AttributeName, null));
+
+    private static string NamePart(Ttlv item) =>
+        item.Expect(ItemType.TextString).Text is { Length: <= MaxNameLength } text && !text.Contains('\n')
+            ? text
+            : throw Refusals.Invalid($"The name of an attribute is one line of at most {MaxNameLength} characters.");
+
+    private Ttlv[] VendorAndName()
+    {
+        var parts = Name.Split(Name.Contains('\n') ? '\n' : '-', 2);
+        return [Ttlv.Of(VendorIdentification, parts[0]), Ttlv.Of(AttributeName, parts[1])];
+    }
+}

@@ -1,0 +1,123 @@
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip.Objects;
+
+/// <summary>The states of an object (KMIP 1.4, section 3.22). A state that follows from a date is never stored, so a wrong clock changes nothing for good.</summary>
+public static class Lifecycle
+{
+    private const int MaxMessageLength = 1024;
+
+    public static ObjectState StateAt(this AttributeSet set, DateTimeOffset now) =>
+        set[State]!.Choice<ObjectState>() switch
+        {
+            var stored when set[DestroyDate] is not null => stored == ObjectState.Compromised ? ObjectState.DestroyedCompromised : ObjectState.Destroyed,
+            ObjectState.PreActive when !set.HasCome(ActivationDate, now) => ObjectState.PreActive,
+            ObjectState.PreActive or ObjectState.Active => set.HasCome(DeactivationDate, now) ? ObjectState.Deactivated : ObjectState.Active,
+            var stored => stored,
+        };
+
+    /// <summary>Adds the attributes that every new object has.</summary>
+    /// <param name="isGenerated">False if a client has registered the object.</param>
+    public static void Begin(this AttributeSet set, string id, bool isGenerated, DateTimeOffset now)
+    {
+        set.Set(Ttlv.Of(UniqueIdentifier, id));
+        set.Set(Ttlv.Of(State, ObjectState.PreActive));
+        set.Set(Ttlv.Of(InitialDate, now));
+        set.Set(Ttlv.Of(LastChangeDate, now));
+        set.SetDefault(Ttlv.Of(Fresh, true));
+        set.Set(Ttlv.Of(AlwaysSensitive, isGenerated && set[Sensitive]?.Number == 1));
+        set.Set(Ttlv.Of(NeverExtractable, isGenerated && set[Extractable]?.Number == 0));
+        set.ResetUsageLimits();
+        if (isGenerated)
+        {
+            set.Set(Ttlv.Of(OriginalCreationDate, now));
+            set.Set(Ttlv.Of(RandomNumberGenerator, Ttlv.Of(RngAlgorithm, ItemType.Enumeration, 3))); // DRBG
+        }
+    }
+
+    public static void Activate(this AttributeSet set, DateTimeOffset now)
+    {
+        set.RequireState(now, "be activated", ObjectState.PreActive);
+        set.Set(Ttlv.Of(State, ObjectState.Active));
+        set.Set(Ttlv.Of(ActivationDate, now));
+    }
+
+    /// <summary>Also revokes an object that was never active, because databases revoke every key before they destroy it.</summary>
+    public static void Revoke(this AttributeSet set, Ttlv request, DateTimeOffset now)
+    {
+        var reason = request.Require(RevocationReason, ItemType.Structure);
+        var occurred = request.Find(CompromiseOccurrenceDate, ItemType.DateTime);
+        if (reason.Find(RevocationMessage, ItemType.TextString)?.Bytes.Length > MaxMessageLength)
+        {
+            throw Refusals.Invalid($"RevocationMessage has more than {MaxMessageLength} bytes.");
+        }
+
+        if (reason.Require(RevocationReasonCode, null).Choice<Revocation>() is Revocation.KeyCompromise or Revocation.CaCompromise)
+        {
+            set.Set(Ttlv.Of(State, ObjectState.Compromised));
+            set.SetDefault(Ttlv.Of(CompromiseDate, now));
+            set.SetDefault(set[InitialDate]!.As(CompromiseOccurrenceDate));
+        }
+        else
+        {
+            set.RequireState(now, "be deactivated", ObjectState.PreActive, ObjectState.Active, ObjectState.Deactivated);
+            set.Set(Ttlv.Of(State, ObjectState.Deactivated));
+            set.Set(set.HasCome(DeactivationDate, now) ? set[DeactivationDate]! : Ttlv.Of(DeactivationDate, now));
+        }
+
+        set.Set(reason);
+        if (occurred is not null)
+        {
+            set.Set(occurred);
+        }
+    }
+
+    public static void Destroy(this AttributeSet set, DateTimeOffset now)
+    {
+        set.RequireState(now, "be destroyed before it is revoked", ObjectState.PreActive, ObjectState.Deactivated, ObjectState.Compromised);
+        set.Set(Ttlv.Of(DestroyDate, now));
+    }
+
+    /// <summary>Undoes a revocation. KMIP has no such operation, so only operators can do this.</summary>
+    public static void Reactivate(this AttributeSet set, DateTimeOffset now)
+    {
+        if (set.StateAt(now) != ObjectState.Active)
+        {
+            set.Remove(one => one.Value.Tag is DeactivationDate or RevocationReason or CompromiseDate or CompromiseOccurrenceDate);
+            set.Set(Ttlv.Of(State, ObjectState.Active));
+            set.Set(set.HasCome(ActivationDate, now) ? set[ActivationDate]! : Ttlv.Of(ActivationDate, now));
+        }
+    }
+
+    /// <summary>Returns the attributes that a key passes on to its replacement (KMIP 1.4, section 4.4).</summary>
+    /// <param name="offset">Seconds until the replacement becomes active. Its other dates move equally. Null keeps all dates.</param>
+    public static AttributeSet Inherit(this AttributeSet old, long? offset, DateTimeOffset now)
+    {
+        var set = AttributeSet.Read(old.Write());
+        set.Remove(one =>
+            one.Rule?.Settable == Settable.Never || one.Value.Tag is Link or Fresh || (one.Value.Tag == DeactivationDate && old[RevocationReason] is not null)
+        );
+        if (now.ToUnixTimeSeconds() + offset is { } active)
+        {
+            var shift = unchecked(active - (old[ActivationDate]?.Number ?? active));
+            foreach (var date in set.All.Where(one => one.Rule?.Settable == Settable.BeforeDate).ToArray())
+            {
+                set.Set(Ttlv.Of(date.Value.Tag, ItemType.DateTime, unchecked(date.Value.Number + shift)));
+            }
+
+            set.Set(Ttlv.Of(ActivationDate, ItemType.DateTime, active));
+        }
+
+        return set;
+    }
+
+    internal static bool HasCome(this AttributeSet set, KmipTag date, DateTimeOffset now) => set[date]?.Number <= now.ToUnixTimeSeconds();
+
+    internal static void RequireState(this AttributeSet set, DateTimeOffset now, string act, params ObjectState[] allowed)
+    {
+        if (set.StateAt(now) is var state && !allowed.Contains(state))
+        {
+            throw Refusals.Of(Reason.WrongKeyLifecycleState, $"The object is {state}, so it can't {act}.");
+        }
+    }
+}

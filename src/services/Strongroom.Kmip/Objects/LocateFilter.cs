@@ -1,0 +1,68 @@
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip.Objects;
+
+/// <summary>The conditions of Locate (KMIP 1.4, section 4.9). A condition that it does not understand is refused.</summary>
+public sealed class LocateFilter
+{
+    private const int MaxConditions = 64,
+        Online = 1,
+        Destroyed = 4;
+
+    private readonly ILookup<string, Ttlv> _wanted;
+    private readonly int _storage;
+
+    public LocateFilter(Ttlv request)
+    {
+        // FortiGate puts its conditions into a TemplateAttribute.
+        Ttlv[] conditions =
+        [
+            .. request.All(KmipTag.Attribute),
+            .. request.Find(TemplateAttribute, ItemType.Structure)?.Only(KmipTag.Attribute).Items ?? [],
+            .. request.Find(Attributes, ItemType.Structure)?.Items ?? [],
+            .. request.Choice<GroupMember>(ObjectGroupMember) is null ? [] : new[] { Ttlv.Of(Fresh, true) },
+        ];
+        _wanted = conditions.Select(KmipAttribute.Read).ToLookup(one => one.Name, one => one.Value);
+        _storage = request.Count(StorageStatusMask) is > 0 and var mask ? mask : Online;
+        if (conditions.Length > MaxConditions || _storage >= 2 * Destroyed || _wanted.Contains("Usage Limits"))
+        {
+            throw Refusals.Of(
+                Reason.FeatureNotSupported,
+                $"Locate takes at most {MaxConditions} attributes, no Usage Limits, and only the standard's StorageStatusMask."
+            );
+        }
+
+        Name = _wanted["Name"].FirstOrDefault()?.Find(NameValue, ItemType.TextString)?.Text;
+        Id = _wanted["Unique Identifier"].FirstOrDefault()?.Text;
+    }
+
+    private enum GroupMember
+    {
+        Fresh = 1,
+    }
+
+    /// <summary>A name that every match has, for the index. Null if there is none.</summary>
+    public string? Name { get; }
+
+    public string? Id { get; }
+
+    public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now) =>
+        (_storage & (isDestroyed ? Destroyed : Online)) != 0
+        && (
+            _wanted.Count == 0
+            || (
+                new ShownAttributes(attributes, now) is var shown
+                && _wanted.All(same => Matches([.. shown.Named(same.Key).Select(one => one.Value)], [.. same]))
+            )
+        );
+
+    // Two dates are a range.
+    private static bool Matches(Ttlv[] values, Ttlv[] wanted) =>
+        wanted is [{ Type: ItemType.DateTime } one, { Type: ItemType.DateTime } other]
+            ? Array.Exists(values, value =>
+                value.Type == ItemType.DateTime && value.Number >= Math.Min(one.Number, other.Number) && value.Number <= Math.Max(one.Number, other.Number)
+            )
+            : Array.TrueForAll(wanted, each =>
+                Array.Exists(values, value => each.Tag == CryptographicUsageMask ? (each.Number & ~value.Number) == 0 : value.Includes(each))
+            );
+}

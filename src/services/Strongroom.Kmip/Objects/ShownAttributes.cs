@@ -1,0 +1,52 @@
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip.Objects;
+
+/// <summary>The attributes as clients see them: with the present state and with default values.</summary>
+public sealed class ShownAttributes
+{
+    private readonly AttributeSet _set;
+    private readonly bool _hasNewerOnes;
+
+    public ShownAttributes(byte[] stored, DateTimeOffset now)
+    {
+        _set = AttributeSet.Read(stored);
+        _hasNewerOnes = _set.All.Any(one => one.Rule?.Settable == Settable.Always && !one.IsIn(11));
+        _set.Set(Ttlv.Of(State, _set.StateAt(now)));
+        _set.Set(Ttlv.Of(LeaseTime, ItemType.Interval, Usage.LeaseSeconds));
+        _set.SetDefault(Ttlv.Of(Sensitive, false));
+        _set.SetDefault(Ttlv.Of(Extractable, true));
+    }
+
+    internal IEnumerable<KmipAttribute> Named(string name) => _set.All.Where(one => one.Name == name);
+
+    /// <summary>The operation Get Attributes.</summary>
+    public IEnumerable<Ttlv> Get(Ttlv request, int version)
+    {
+        string[] names = [.. request.Items.Where(item => item.Tag != UniqueIdentifier).Select(KmipAttribute.ReadName).Distinct()];
+        var chosen = names is [] ? _set.All.Where(IsSentUnasked).OrderBy(one => one.Rule?.Rank) : names.SelectMany(Named);
+        var written = chosen.Where(one => one.IsIn(version)).Select(one => one.Write(version));
+        return version < 20 ? written : [Ttlv.Of(Attributes, written)];
+    }
+
+    /// <summary>The operation Get Attribute List.</summary>
+    public IEnumerable<Ttlv> List(int version) =>
+        _set
+            .All.Where(one => one.IsIn(version))
+            .DistinctBy(one => one.Name)
+            .OrderBy(one => one.Rule?.Rank)
+            .ThenBy(one => one.Name, StringComparer.Ordinal)
+            .Select(one => one.WriteName(version));
+
+    // PyKMIP fails on nearly all attributes that are newer than KMIP 1.1, in every version. So the server adds its own newer ones only if a
+    // client has used such an attribute on this object.
+    private bool IsSentUnasked(KmipAttribute one) =>
+        one.Value.Tag switch
+        {
+            Sensitive => one.Value.Number == 1,
+            Extractable => one.Value.Number == 0,
+            AlwaysSensitive or NeverExtractable => _hasNewerOnes && one.Value.Number == 1,
+            OriginalCreationDate or RandomNumberGenerator => _hasNewerOnes,
+            _ => true,
+        };
+}

@@ -1,0 +1,93 @@
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip.Objects;
+
+/// <summary>What an object's attributes allow.</summary>
+public static class Usage
+{
+    public const int Encrypt = 0x4,
+        Decrypt = 0x8;
+    internal const int LeaseSeconds = 3600;
+
+    // Sign, Encrypt, Wrap Key, MAC Generate, Certificate Sign and CRL Sign.
+    private const int Protecting = 0x1 | Encrypt | 0x10 | 0x80 | 0x1000 | 0x2000;
+
+    private enum Unit
+    {
+        Byte = 1,
+        Object = 2,
+    }
+
+    /// <summary>Get needs neither a state nor a usage, because some databases never activate their keys.</summary>
+    public static void RequireExportable(this AttributeSet set)
+    {
+        if (set[Extractable]?.Number == 0 || set[Sensitive]?.Number == 1)
+        {
+            throw Refusals.Of(set[Extractable]?.Number == 0 ? Reason.NotExtractable : Reason.Sensitive, "The object is sensitive or not extractable.");
+        }
+    }
+
+    /// <summary>Only an active key protects new data. A revoked key still decrypts.</summary>
+    public static void RequireUse(this AttributeSet set, long mask, DateTimeOffset now)
+    {
+        if ((mask & ~(set[CryptographicUsageMask]?.Number ?? 0)) != 0)
+        {
+            throw Refusals.Of(Reason.IncompatibleCryptographicUsageMask, "The object's Cryptographic Usage Mask does not allow this use.");
+        }
+
+        var protects = (mask & Protecting) != 0;
+        set.RequireState(now, "be used for this", protects ? [ObjectState.Active] : [ObjectState.Active, ObjectState.Deactivated, ObjectState.Compromised]);
+        if ((protects && set.HasCome(ProtectStopDate, now)) || ((mask & ~Protecting) != 0 && set[ProcessStartDate]?.Number > now.ToUnixTimeSeconds()))
+        {
+            throw Refusals.Of(Reason.WrongKeyLifecycleState, "The object's Protect Stop Date has passed, or its Process Start Date has not come.");
+        }
+    }
+
+    /// <summary>The operation Check.</summary>
+    public static void Check(this AttributeSet set, Ttlv request, DateTimeOffset now)
+    {
+        if (request.Find(CryptographicUsageMask, ItemType.Integer) is { Number: not 0 } mask)
+        {
+            set.RequireUse(mask.Number, now);
+        }
+
+        if (
+            request.Find(UsageLimitsCount, ItemType.LongInteger)?.Number > set[UsageLimits]?.Require(UsageLimitsCount, null).Number
+            || request.Find(LeaseTime, ItemType.Interval)?.Number > LeaseSeconds
+        )
+        {
+            throw Refusals.Of(Reason.UsageLimitExceeded, "The request exceeds the object's Usage Limits or Lease Time.");
+        }
+    }
+
+    /// <summary>Counts an Encrypt against the Usage Limits, which the object must have.</summary>
+    public static void Consume(this AttributeSet set, Ttlv request)
+    {
+        var limits = set[UsageLimits]!;
+        var used =
+            limits.Choice<Unit>(UsageLimitsUnit) == Unit.Byte ? request.Find(Data, ItemType.ByteString)?.Bytes.Length ?? 0
+            : request.All(CorrelationValue) is [] ? 1
+            : 0;
+        var left = limits.Require(UsageLimitsCount, null).Number;
+        SetCount(set, limits, left >= used ? left - used : throw Refusals.Of(Reason.UsageLimitExceeded, "The request exceeds the object's Usage Limits."));
+    }
+
+    // Section 3.21: the server sets the count of a new object, whatever the client has sent.
+    internal static void ResetUsageLimits(this AttributeSet set)
+    {
+        if (set[UsageLimits] is { } limits)
+        {
+            SetCount(set, limits, limits.Require(UsageLimitsTotal, ItemType.LongInteger).Number);
+        }
+    }
+
+    private static void SetCount(AttributeSet set, Ttlv limits, long count) =>
+        set.Set(
+            Ttlv.Of(
+                UsageLimits,
+                limits.Require(UsageLimitsTotal, null),
+                Ttlv.Of(UsageLimitsCount, ItemType.LongInteger, count),
+                Ttlv.Of(UsageLimitsUnit, limits.Require(UsageLimitsUnit, null).Choice<Unit>())
+            )
+        );
+}

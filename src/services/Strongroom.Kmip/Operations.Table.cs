@@ -1,0 +1,92 @@
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip;
+
+/// <summary>What the server knows of each operation.</summary>
+public static class Operations
+{
+    private const bool Changes = true,
+        Reads = false;
+
+    // The first version that has the operation, and the fields that its request can have.
+    private static readonly Dictionary<Operation, (int Since, bool Changes, KmipTag[] Fields)> Table = new()
+    {
+        [Operation.Unknown] = (int.MaxValue, Reads, []),
+        [Operation.Create] = (10, Changes, [KmipTag.ObjectType, TemplateAttribute, Attributes]),
+        [Operation.CreateKeyPair] = (
+            10,
+            Changes,
+            [CommonTemplateAttribute, PrivateKeyTemplateAttribute, PublicKeyTemplateAttribute, CommonAttributes, PrivateKeyAttributes, PublicKeyAttributes]
+        ),
+        [Operation.Register] = (
+            10,
+            Changes,
+            [KmipTag.ObjectType, TemplateAttribute, Attributes, SymmetricKey, PublicKey, PrivateKey, Template, SecretData, OpaqueObject]
+        ),
+        [Operation.ReKey] = (10, Changes, [UniqueIdentifier, Offset, TemplateAttribute, Attributes]),
+        [Operation.Locate] = (10, Reads, [MaximumItems, OffsetItems, StorageStatusMask, ObjectGroupMember, KmipTag.Attribute, TemplateAttribute, Attributes]),
+        [Operation.Check] = (10, Reads, [UniqueIdentifier, UsageLimitsCount, CryptographicUsageMask, LeaseTime]),
+        [Operation.Get] = (10, Reads, [UniqueIdentifier, KeyFormatType, KeyWrapType]),
+        [Operation.GetAttributes] = (10, Reads, [UniqueIdentifier, AttributeName, AttributeReference]),
+        [Operation.GetAttributeList] = (10, Reads, [UniqueIdentifier]),
+        [Operation.AddAttribute] = (10, Changes, [UniqueIdentifier, KmipTag.Attribute, NewAttribute]),
+        [Operation.ModifyAttribute] = (10, Changes, [UniqueIdentifier, KmipTag.Attribute, CurrentAttribute, NewAttribute]),
+        [Operation.DeleteAttribute] = (10, Changes, [UniqueIdentifier, AttributeName, AttributeIndex, CurrentAttribute, AttributeReference]),
+        [Operation.Activate] = (10, Changes, [UniqueIdentifier]),
+        [Operation.Revoke] = (10, Changes, [UniqueIdentifier, RevocationReason, CompromiseOccurrenceDate]),
+        [Operation.Destroy] = (10, Changes, [UniqueIdentifier]),
+        [Operation.Query] = (10, Reads, [QueryFunction]),
+        [Operation.DiscoverVersions] = (11, Reads, [ProtocolVersion]),
+        [Operation.Encrypt] = (
+            12,
+            Reads,
+            [
+                UniqueIdentifier,
+                CryptographicParameters,
+                Data,
+                IvCounterNonce,
+                CorrelationValue,
+                InitIndicator,
+                FinalIndicator,
+                AuthenticatedEncryptionAdditionalData,
+            ]
+        ),
+        [Operation.Decrypt] = (
+            12,
+            Reads,
+            [
+                UniqueIdentifier,
+                CryptographicParameters,
+                Data,
+                IvCounterNonce,
+                CorrelationValue,
+                InitIndicator,
+                FinalIndicator,
+                AuthenticatedEncryptionAdditionalData,
+                AuthenticatedEncryptionTag,
+            ]
+        ),
+        [Operation.SetAttribute] = (20, Changes, [UniqueIdentifier, NewAttribute]),
+    };
+
+    /// <summary>The names of all operations in the log of calls.</summary>
+    public static IEnumerable<string> EventNames => Table.Keys.Select(EventName);
+
+    public static string EventName(Operation operation) => $"Kmip{operation}";
+
+    public static bool IsReadOnly(Operation operation) => !Table[operation].Changes;
+
+    public static IEnumerable<Operation> In(int version) => Table.Where(row => row.Value.Since <= version).Select(row => row.Key);
+
+    /// <summary>Refuses an unknown operation, and a field that the operation does not have.</summary>
+    internal static void Check(Operation operation, int version, Ttlv payload)
+    {
+        // Clients ask for the versions in the oldest one that they have.
+        if (Table[operation].Since > version && operation != Operation.DiscoverVersions)
+        {
+            throw Refusals.Of(Reason.OperationNotSupported, $"In KMIP {Versions.Show(version)}, this server has only {string.Join(", ", In(version))}.");
+        }
+
+        payload.Only(Table[operation].Fields);
+    }
+}

@@ -1,0 +1,32 @@
+namespace Strongroom.Kmip;
+
+/// <summary>KMIP's errors. They have the type of the KMS's errors, so transactions and the log of calls treat both alike.</summary>
+public static class Refusals
+{
+    // A message can quote the request, and libkmip reads at most 8 KiB.
+    private const int MaxLength = 600;
+
+    public static AwsException Of(Reason reason, string message) => new(reason.ToString(), Shorten(message));
+
+    public static AwsException Invalid(string message) => Of(Reason.InvalidField, message);
+
+    public static string Shorten(string text) => text.Length <= MaxLength ? text : string.Concat(text.EnumerateRunes().Take(MaxLength / 2)) + "...";
+
+    /// <summary>Returns the nearest reason that a version has.</summary>
+    internal static Reason ReasonOf(AwsException refusal, int version) =>
+        (Enum.TryParse<Reason>(refusal.Code, out var own) ? own : OfKms(refusal.Code), version) switch
+        {
+            (Reason.Sensitive or Reason.NotExtractable, < 14) => Reason.PermissionDenied,
+            (Reason.UsageLimitExceeded or Reason.AttributeReadOnly or Reason.IncompatibleCryptographicUsageMask or Reason.WrongKeyLifecycleState, < 20) =>
+                Reason.PermissionDenied,
+            (Reason.AttributeNotFound or Reason.ObjectDestroyed, < 20) => Reason.ItemNotFound,
+            (Reason.AttributeSingleValued, < 20) => Reason.IllegalOperation,
+            (Reason.MissingInitializationVector, < 20) => Reason.InvalidMessage,
+            (Reason.NonUniqueNameAttribute or Reason.ServerLimitExceeded, < 20) => Reason.InvalidField,
+            var (reason, _) => reason,
+        };
+
+    // None of these is Item Not Found, because a database would then create a new master key.
+    private static Reason OfKms(string code) =>
+        code is "AccessDeniedException" or "DisabledException" or "KMSInvalidStateException" ? Reason.PermissionDenied : Reason.GeneralFailure;
+}

@@ -1,0 +1,114 @@
+using System.Text.Unicode;
+using static System.Buffers.Binary.BinaryPrimitives;
+
+namespace Strongroom.Kmip;
+
+/// <summary>Reads and writes items (KMIP 1.4, section 9.1).</summary>
+public static class TtlvCodec
+{
+    public const int HeadSize = 8,
+        MaxSize = 256 * 1024,
+        MaxDepth = 16,
+        MaxItems = 4096;
+
+    /// <summary>Returns the size of a whole request from its first <see cref="HeadSize"/> bytes.</summary>
+    /// <exception cref="AwsException">These bytes do not begin a request, or it is too large.</exception>
+    public static int SizeOfRequest(ReadOnlySpan<byte> head) =>
+        head is not [0x42, 0x00, 0x78, (byte)ItemType.Structure, ..] ? throw Malformed("is not a request in TTLV")
+        : ReadUInt32BigEndian(head[4..]) is <= MaxSize - HeadSize and var length ? HeadSize + (int)length
+        : throw Malformed($"has more than {MaxSize} bytes");
+
+    /// <exception cref="AwsException">The bytes are not exactly one item, or exceed a limit.</exception>
+    public static Ttlv Read(ReadOnlyMemory<byte> bytes)
+    {
+        var count = 0;
+        var item = bytes.Length <= MaxSize ? Read(ref bytes, 1, ref count) : throw Malformed($"has more than {MaxSize} bytes");
+        return bytes.IsEmpty ? item : throw Malformed("has bytes after its end");
+    }
+
+    /// <summary>The result is pinned, so that clearing it leaves no copy of a key.</summary>
+    public static byte[] WriteSecret(Ttlv item) => Write(item, GC.AllocateArray<byte>(SizeOf(item), pinned: true));
+
+    public static byte[] Write(Ttlv item) => Write(item, new byte[SizeOf(item)]);
+
+    public static int SizeOf(Ttlv item) => HeadSize + (int)Padded(LengthOf(item));
+
+    private static int LengthOf(Ttlv item) => FixedLength(item.Type) ?? item.Bytes.Length + item.Items.Sum(SizeOf);
+
+    private static long Padded(long length) => (length + 7) & ~7;
+
+    private static int? FixedLength(ItemType type) =>
+        type switch
+        {
+            ItemType.Integer or ItemType.Enumeration or ItemType.Interval => 4,
+            ItemType.LongInteger or ItemType.Boolean or ItemType.DateTime or ItemType.DateTimeExtended => 8,
+            _ => null,
+        };
+
+    private static Ttlv Read(ref ReadOnlyMemory<byte> rest, int depth, ref int count)
+    {
+        if (depth > MaxDepth || ++count > MaxItems)
+        {
+            throw Malformed($"has more than {MaxDepth} levels or {MaxItems} items");
+        }
+
+        if (rest.Length < HeadSize || (ReadUInt32BigEndian(rest.Span[4..]) is var length && Padded(length) > rest.Length - HeadSize))
+        {
+            throw Malformed("ends inside an item");
+        }
+
+        var (tag, type, value) = ((KmipTag)(ReadUInt32BigEndian(rest.Span) >> 8), (ItemType)rest.Span[3], rest.Slice(HeadSize, (int)length));
+        rest = rest[(HeadSize + (int)Padded(length))..];
+        if (type == ItemType.Structure)
+        {
+            List<Ttlv> items = [];
+            while (!value.IsEmpty)
+            {
+                items.Add(Read(ref value, depth + 1, ref count));
+            }
+
+            return new Ttlv(tag, type, 0, default, [.. items]);
+        }
+
+        return (type, length) switch
+        {
+            (ItemType.Integer, 4) => Ttlv.Of(tag, type, ReadInt32BigEndian(value.Span)),
+            (ItemType.Enumeration or ItemType.Interval, 4) => Ttlv.Of(tag, type, ReadUInt32BigEndian(value.Span)),
+            (ItemType.LongInteger or ItemType.DateTime or ItemType.DateTimeExtended, 8) => Ttlv.Of(tag, type, ReadInt64BigEndian(value.Span)),
+            (ItemType.Boolean, 8) when ReadInt64BigEndian(value.Span) is (0 or 1) and var flag => Ttlv.Of(tag, type, flag),
+            (ItemType.TextString, _) when Utf8.IsValid(value.Span) => new Ttlv(tag, type, 0, value, []),
+            (ItemType.BigInteger, _) when length % 8 == 0 => new Ttlv(tag, type, 0, value, []),
+            (ItemType.ByteString, _) => Ttlv.Of(tag, value),
+            _ => throw Malformed($"has a wrong type, length or value in {Ttlv.NameOf(tag)}"),
+        };
+    }
+
+    private static byte[] Write(Ttlv item, byte[] zeros)
+    {
+        WriteInto(item, zeros);
+        return zeros;
+    }
+
+    // Returns the size with padding.
+    private static int WriteInto(Ttlv item, Span<byte> zeros)
+    {
+        var value = zeros[HeadSize..];
+        var length = FixedLength(item.Type) ?? item.Bytes.Length;
+        item.Bytes.Span.CopyTo(value);
+        if (FixedLength(item.Type) is not null)
+        {
+            WriteInt64BigEndian(value, length == 4 ? item.Number << 32 : item.Number);
+        }
+
+        foreach (var field in item.Items)
+        {
+            length += WriteInto(field, value[length..]);
+        }
+
+        WriteInt32BigEndian(zeros, ((int)item.Tag << 8) | (int)item.Type);
+        WriteInt32BigEndian(zeros[4..], length);
+        return HeadSize + (int)Padded(length);
+    }
+
+    private static AwsException Malformed(string fault) => Refusals.Of(Reason.InvalidMessage, $"The message {fault}.");
+}

@@ -1,0 +1,35 @@
+namespace Strongroom.Kmip;
+
+/// <summary>The versions of the protocol. The code names them by number: 14 is KMIP 1.4.</summary>
+public static class Versions
+{
+    /// <summary>Newest first.</summary>
+    public static IReadOnlyList<int> All { get; } = [21, 20, 14, 13, 12, 11, 10];
+
+    /// <returns>Null if the server does not speak this version.</returns>
+    public static int? Read(Ttlv version)
+    {
+        version.Only(KmipTag.ProtocolVersionMajor, KmipTag.ProtocolVersionMinor);
+        var (major, minor) = (version.Count(KmipTag.ProtocolVersionMajor), version.Count(KmipTag.ProtocolVersionMinor));
+        return major < 10 && minor < 10 && (major * 10) + minor is { } number && All.Contains(number) ? number : null;
+    }
+
+    public static Ttlv Write(int version) =>
+        Ttlv.Of(KmipTag.ProtocolVersion, Ttlv.Of(KmipTag.ProtocolVersionMajor, version / 10), Ttlv.Of(KmipTag.ProtocolVersionMinor, version % 10));
+
+    public static string Show(int version) => $"{version / 10}.{version % 10}";
+
+    /// <summary>Whether a version has a tag. Each version has added its tags after those of the version before it.</summary>
+    internal static bool Has(int version, KmipTag tag) =>
+        (int)tag
+            <= version switch
+            {
+                10 => 0x4200A1,
+                11 => 0x4200B7,
+                12 => 0x4200D3,
+                13 => 0x4200F7,
+                14 => 0x420124,
+                _ => int.MaxValue,
+            }
+        && (tag != KmipTag.OperationPolicyName || version < 20);
+}

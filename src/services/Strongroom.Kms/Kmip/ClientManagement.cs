@@ -1,0 +1,170 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Kmip;
+using Strongroom.Kms.Access;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>The operations of the KMS API that create, renew, revoke and list KMIP's clients.</summary>
+internal sealed class ClientManagement(RecordStore records, KeyAccess access, TimeProvider time)
+{
+    private const int MaxClientsOfAccount = 10_000,
+        MaxCertificates = 4;
+    private const string Turn = "kmip-clients";
+
+    public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require("kms:CreateKmipClient", "*");
+        var (account, name) = (call.Caller.AccountId, call.Input.Text("UserName"));
+        var key = access.RequireNewKmipClient(call).Record;
+        var user = call.Rights.FindUser(account, name) ?? throw KmsErrors.NotFound($"The account {account} has no user {name}.");
+        RequireCredential(call, user.Arn);
+        var wanted = new KmipClient(
+            account,
+            call.Region,
+            call.Input.Text("ClientName"),
+            user.Id,
+            user.Arn,
+            call.Input.OptionalText("Scope") ?? user.Name,
+            key.Id,
+            []
+        );
+        var certificate = ReadCertificate(call);
+        return Show(
+            call,
+            await records.ChangeInTurnAsync(
+                Turn,
+                set =>
+                {
+                    KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.NotEnding);
+                    return set.KmipClient(wanted.Path) switch
+                    {
+                        null when set.State.Kmip.Clients.Count(other => other.Account == account) >= MaxClientsOfAccount => throw KmsErrors.Limit(
+                            $"An account can have at most {MaxClientsOfAccount} KMIP clients."
+                        ),
+                        null => Add(set, wanted, certificate),
+                        var old when old == wanted with { Certificates = old.Certificates } && old.Certificates.Contains(certificate) => old,
+                        _ => throw new AwsException(
+                            "AlreadyExistsException",
+                            $"The KMIP client {wanted.Name} exists with another user, scope, key or certificate."
+                        ),
+                    };
+                },
+                cancel
+            )
+        );
+    }
+
+    public async Task<JsonObject> RenewAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require("kms:RenewKmipClient", "*");
+        var certificate = ReadCertificate(call);
+        return Show(
+            call,
+            await records.ChangeInTurnAsync(
+                Turn,
+                set =>
+                {
+                    var old = Find(call, set.KmipClient);
+                    RequireCredential(call, old.UserArn);
+                    return !old.HasUser(call)
+                            ? throw KmsErrors.NotFound($"The user {old.UserName} was deleted. Create a client for another user, with the scope {old.Scope}.")
+                        : old.Certificates.Contains(certificate) ? old
+                        : old.Certificates.Length < MaxCertificates ? Add(set, old, certificate)
+                        : throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
+                },
+                cancel
+            )
+        );
+    }
+
+    public Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require("kms:RevokeKmipClient", "*");
+        var fingerprint = call.Input.OptionalText("Fingerprint");
+        return records.ChangeInTurnAsync(
+            Turn,
+            set =>
+            {
+                var old = Find(call, set.KmipClient);
+                var left = Array.FindAll(old.Certificates, one => fingerprint is not null && one.Fingerprint != fingerprint);
+                if (left is [])
+                {
+                    set.Delete(old.Path);
+                }
+                else
+                {
+                    set.Put(
+                        left.Length < old.Certificates.Length
+                            ? old with
+                            {
+                                Certificates = left,
+                            }
+                            : throw KmsErrors.NotFound($"The KMIP client {old.Name} has no certificate {fingerprint}.")
+                    );
+                }
+
+                return new JsonObject();
+            },
+            cancel
+        );
+    }
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require("kms:ListKmipClients", "*");
+        var own = records.State.Kmip.Clients.Where(client => (client.Account, client.Region) == (call.Caller.AccountId, call.Region));
+        return Task.FromResult(
+            Paging.Of(call, "Clients", 100, own.OrderBy(client => client.Name, StringComparer.Ordinal), client => client.Name, client => Show(call, client))
+        );
+    }
+
+    public static KmipClient Find(AwsCall call, Func<string, KmipClient?> byPath) =>
+        byPath(KmipClient.PathOf(call.Caller.AccountId, call.Region, call.Input.Text("ClientName")))
+        ?? throw KmsErrors.NotFound($"There is no KMIP client {call.Input.Text("ClientName")} in {call.Region}.");
+
+    // A certificate acts as the user, like an access key. Otherwise kms:* would be enough to read all objects.
+    private static void RequireCredential(AwsCall call, string user) => call.Rights.ForOtherResource().Require("iam:CreateAccessKey", user);
+
+    private static KmipClient Add(ChangeSet set, KmipClient client, KmipCertificate certificate)
+    {
+        var changed = client with { Certificates = [.. client.Certificates, certificate] };
+        set.Put(
+            set.State.Kmip.ClientWith(certificate.Fingerprint) is null
+                ? changed
+                : throw new AwsException("AlreadyExistsException", "Another KMIP client has this certificate.")
+        );
+        return changed;
+    }
+
+    private static JsonObject Show(AwsCall call, KmipClient client) =>
+        new()
+        {
+            ["ClientName"] = client.Name,
+            ["UserName"] = client.UserName,
+            ["UserExists"] = client.HasUser(call),
+            ["Scope"] = client.Scope,
+            ["KeyId"] = KeyRecord.ArnOf(client.Region, client.Account, client.Key),
+            ["Certificates"] = Members.Array(
+                client.Certificates.Select(one => new JsonObject { ["Fingerprint"] = one.Fingerprint, ["NotAfter"] = Members.Seconds(one.NotAfter) })
+            ),
+        };
+
+    private KmipCertificate ReadCertificate(AwsCall call)
+    {
+        try
+        {
+            using var certificate = X509CertificateLoader.LoadCertificate(call.Input.Blob("Certificate")!);
+            using var rsa = certificate.GetRSAPublicKey();
+            using var ec = certificate.GetECDsaPublicKey();
+            return certificate.NotAfter < time.GetUtcNow() ? throw KmsErrors.Invalid("The certificate has expired.")
+                : rsa?.KeySize >= 2048 || ec?.KeySize >= 256
+                    ? new KmipCertificate(KmipPeer.FingerprintOf(certificate.RawData), certificate.NotAfter.ToUniversalTime())
+                : throw KmsErrors.Invalid("The certificate needs an RSA key of at least 2048 bits, or an EC key of at least 256 bits.");
+        }
+        catch (Exception unreadable) when (unreadable is CryptographicException or PlatformNotSupportedException)
+        {
+            throw KmsErrors.Invalid("Certificate is not an X.509 certificate in DER.");
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using Strongroom.Kmip;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>
+/// The only place that authorises KMIP's requests. It checks the certificate, its user, and the user's policies. Then it finds the object, only
+/// in the client's scope. Objects are not KMS keys, so no identifier reaches one of those.
+/// </summary>
+internal static class KmipAccess
+{
+    /// <summary>Returns why a certificate is refused, or else null.</summary>
+    public static string? Refuse(KmipClient? client, string fingerprint, DateTimeOffset now) =>
+        client?.Certificate(fingerprint) is not { } certificate
+            ? $"the certificate {fingerprint} was revoked or belongs to no client. Run: strongroom kmip list-clients"
+        : certificate.NotAfter < now ? $"the certificate of the client {client.Name} has expired. Run: strongroom kmip renew-client"
+        : null;
+
+    public static KmipCall Authorise(AwsCall call, KmipRequest request, KmipClient? client, KmipIndex index, DateTimeOffset now)
+    {
+        if ((Refuse(client, request.Peer.Fingerprint, now) ?? (client!.HasUser(call) ? null : $"the user {client.UserName} was deleted")) is { } cause)
+        {
+            throw Refusals.Of(Reason.AuthenticationNotSuccessful, $"The client is refused: {cause}");
+        }
+
+        request.Check();
+        var authorised = new KmipCall(call, request, client!, null, now);
+        switch (request.Operation)
+        {
+            case Operation.Query or Operation.DiscoverVersions:
+                return authorised;
+            case Operation.Create or Operation.CreateKeyPair or Operation.Register or Operation.Locate:
+                call.Rights.Require($"kmip:{request.Operation}", client!.Place.ArnOf("*"));
+                return authorised;
+            default:
+                var id = Refusals.Shorten(request.Id);
+                call.Input["uniqueIdentifier"] = id;
+                return authorised with { Target = Require(authorised, request.Operation, id, index.Object(id)) };
+        }
+    }
+
+    /// <summary>Returns an object, if the caller may use it for an operation.</summary>
+    public static KmipObject Require(KmipCall call, Operation operation, string id, KmipObject? found)
+    {
+        found = found?.Scope == call.Client.Place ? found : null;
+        if (found is not null)
+        {
+            call.Call.IsAbout(found.Arn);
+        }
+
+        call.Call.Rights.Require($"kmip:{operation}", call.Client.Place.ArnOf(id));
+        return found is null ? throw Refusals.Of(Reason.ItemNotFound, $"The scope {call.Client.Scope} has no object {id}.")
+            : found.Deletion is null || operation is Operation.GetAttributes or Operation.GetAttributeList or Operation.Revoke ? found
+            : throw Refusals.Of(Reason.ObjectDestroyed, $"The object was destroyed. An operator can undo this: strongroom kmip restore --id {id}");
+    }
+
+    /// <summary>Checks again in a transaction. Returns the newest version of the request's object.</summary>
+    public static KmipObject? Confirm(KmipCall call, ChangeSet set) =>
+        set.KmipClient(call.Client.Path) is not { } client
+        || client with { Certificates = call.Client.Certificates } != call.Client
+        || client.Certificate(call.Request.Peer.Fingerprint) is null
+            ? throw Refusals.Of(Reason.AuthenticationNotSuccessful, "The client was revoked.")
+        : call.Target?.Id is { } id ? Require(call, call.Request.Operation, id, set.KmipObject(id))
+        : null;
+}

@@ -1,0 +1,125 @@
+using System.Diagnostics;
+using Strongroom.Kmip;
+using Strongroom.Kmip.Keys;
+using Strongroom.Kmip.Objects;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>Runs authorised requests.</summary>
+internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes)
+{
+    private readonly ObjectCreation _creation = new(index, encryption, writes);
+
+    /// <returns>The payload of the response.</returns>
+    public async Task<Ttlv> RunAsync(KmipCall call, CancellationToken cancel)
+    {
+        var (version, now) = (call.Request.Version, call.Now);
+        IEnumerable<Ttlv?> fields = call.Request.Operation switch
+        {
+            Operation.Query => ServerFacts.Query(call.Payload, version),
+            Operation.DiscoverVersions => ServerFacts.DiscoverVersions(call.Payload),
+            Operation.Create or Operation.Register => await _creation.CreateAsync(call, cancel),
+            Operation.CreateKeyPair => await _creation.CreatePairAsync(call, cancel),
+            Operation.ReKey => await _creation.ReKeyAsync(call, cancel),
+            Operation.Locate => Locate(call, cancel),
+            Operation.Check => Check(call),
+            Operation.Get => await GetAsync(call, cancel),
+            Operation.GetAttributes => new ShownAttributes(call.Target!.Attributes, now).Get(call.Payload, version).Prepend(call.Id),
+            Operation.GetAttributeList => new ShownAttributes(call.Target!.Attributes, now).List(version).Prepend(call.Id),
+            Operation.AddAttribute or Operation.ModifyAttribute or Operation.SetAttribute or Operation.DeleteAttribute => await ChangeAttributeAsync(
+                call,
+                cancel
+            ),
+            Operation.Activate => await ChangeAsync(call, attributes => attributes.Activate(now), cancel),
+            Operation.Revoke => await ChangeAsync(call, attributes => attributes.Revoke(call.Payload, now), cancel),
+            Operation.Destroy => await ChangeAsync(call, attributes => attributes.Destroy(now), cancel),
+            Operation.Encrypt or Operation.Decrypt => await UseAsync(call, cancel),
+            _ => throw new UnreachableException(),
+        };
+        return Respond(call, fields);
+    }
+
+    private static Ttlv Respond(KmipCall call, IEnumerable<Ttlv?> fields)
+    {
+        var payload = Ttlv.Of(KmipTag.ResponsePayload, fields);
+        call.Request.RequireRoom(TtlvCodec.SizeOf(payload));
+        return payload;
+    }
+
+    private static Ttlv[] Check(KmipCall call)
+    {
+        call.ReadAttributes().Check(call.Payload, call.Now);
+        return [call.Id];
+    }
+
+    private IEnumerable<Ttlv> Locate(KmipCall call, CancellationToken cancel)
+    {
+        var (filter, scope) = (new LocateFilter(call.Payload), call.Client.Place);
+        var candidates =
+            filter.Id is { } id ? new[] { index.Object(id) }.OfType<KmipObject>()
+            : filter.Name is { } name ? index.Named(scope, name)
+            : index.After(scope.Account, scope.Region, scope.Name + "/");
+        return candidates
+            .TakeWhile(one => cancel.IsCancellationRequested ? throw new OperationCanceledException(cancel) : one.Scope == scope)
+            .Where(one => filter.Matches(one.Attributes, one.Deletion is not null, call.Now))
+            .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
+            .Take(call.Payload.Count(KmipTag.MaximumItems) ?? int.MaxValue)
+            .Select(one => Ttlv.Of(KmipTag.UniqueIdentifier, one.Id));
+    }
+
+    private async Task<Ttlv[]> GetAsync(KmipCall call, CancellationToken cancel)
+    {
+        var attributes = call.ReadAttributes();
+        attributes.RequireExportable();
+        var content = ObjectContent.Export(await encryption.OpenAsync(call, call.Target!, cancel), attributes, call.Request);
+        var response = Respond(call, [attributes[KmipTag.ObjectType], call.Id, content]);
+        if (attributes[KmipTag.Fresh]?.Number == 1)
+        {
+            try
+            {
+                await writes.ChangeAsync(call, newest => newest.Set(Ttlv.Of(KmipTag.Fresh, false)), cancel);
+            }
+            catch (AwsException unwritten) when (unwritten.Code == "KMSInternalException")
+            {
+                // A full store must not keep a database from starting. The next Get tries again.
+            }
+        }
+
+        return response.Items;
+    }
+
+    private async Task<Ttlv?[]> UseAsync(KmipCall call, CancellationToken cancel)
+    {
+        var (attributes, encrypts) = (call.ReadAttributes(), call.Request.Operation == Operation.Encrypt);
+        attributes.RequireUse(encrypts ? Usage.Encrypt : Usage.Decrypt, call.Now);
+        var response = Respond(call, [call.Id, .. KmipCipher.Run(call.Request, attributes, await encryption.OpenAsync(call, call.Target!, cancel))]);
+        if (encrypts && attributes[KmipTag.UsageLimits] is not null)
+        {
+            await writes.ChangeAsync(call, newest => newest.Consume(call.Payload), cancel);
+        }
+
+        return response.Items;
+    }
+
+    private async Task<Ttlv[]> ChangeAttributeAsync(KmipCall call, CancellationToken cancel)
+    {
+        Ttlv[] fields = [];
+        await writes.ChangeAsync(
+            call,
+            attributes =>
+            {
+                var changed = attributes.Change(call.Request, call.Now);
+                call.Call.Input["attributeName"] = changed.Name;
+                fields = Respond(call, [call.Id, call.Request.Version < 20 ? changed.Write(call.Request.Version) : null]).Items;
+            },
+            cancel
+        );
+        return fields;
+    }
+
+    private async Task<Ttlv[]> ChangeAsync(KmipCall call, Action<AttributeSet> change, CancellationToken cancel)
+    {
+        await writes.ChangeAsync(call, change, cancel);
+        return [call.Id];
+    }
+}

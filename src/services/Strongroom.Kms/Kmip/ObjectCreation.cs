@@ -1,0 +1,123 @@
+using Strongroom.Kmip;
+using Strongroom.Kmip.Keys;
+using Strongroom.Kmip.Objects;
+using static Strongroom.Kmip.KmipTag;
+using LinkType = Strongroom.Kmip.LinkType;
+using ObjectType = Strongroom.Kmip.ObjectType;
+using Operation = Strongroom.Kmip.Operation;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>Create, Register, Create Key Pair and Re-key.</summary>
+internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes)
+{
+    private const int MaxTemplates = 8;
+
+    public async Task<Ttlv?[]> CreateAsync(KmipCall call, CancellationToken cancel)
+    {
+        var (id, type) = (NewId(), call.Payload.Require(KmipTag.ObjectType, null).Choice<ObjectType>());
+        var attributes = Merge(new(), type, await ReadAsync(call, [TemplateAttribute, Attributes], cancel));
+        var isGenerated = call.Request.Operation == Operation.Create;
+        var content = isGenerated ? await GenerateAsync(call, id, attributes, cancel) : ObjectContent.Read(call.Payload, attributes);
+        attributes.Begin(id, isGenerated, call.Now);
+        var made = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
+        await writes.WriteAsync(call, _ => [made], cancel);
+        return [isGenerated ? Ttlv.Of(KmipTag.ObjectType, type) : null, Ttlv.Of(UniqueIdentifier, id)];
+    }
+
+    public async Task<Ttlv?[]> CreatePairAsync(KmipCall call, CancellationToken cancel)
+    {
+        var (privateId, publicId) = (NewId(), NewId());
+        var common = await ReadAsync(call, [CommonTemplateAttribute, CommonAttributes], cancel);
+        var ofPrivate = Merge(new(), ObjectType.PrivateKey, [.. common, .. await ReadAsync(call, [PrivateKeyTemplateAttribute, PrivateKeyAttributes], cancel)]);
+        var ofPublic = Merge(new(), ObjectType.PublicKey, [.. common, .. await ReadAsync(call, [PublicKeyTemplateAttribute, PublicKeyAttributes], cancel)]);
+        var spec = AsymmetricKeys.SpecOf(ofPrivate);
+        if (spec != AsymmetricKeys.SpecOf(ofPublic))
+        {
+            throw Refusals.Invalid("Both keys of a pair must have the same algorithm and length.");
+        }
+
+        ofPrivate.LinkTo(LinkType.PublicKey, publicId);
+        ofPublic.LinkTo(LinkType.PrivateKey, privateId);
+        var pair = await encryption.GeneratePairAsync(call, privateId, spec, cancel);
+        KmipObject[] made = [await SealAsync(privateId, ofPrivate, pair.Private), await SealAsync(publicId, ofPublic, pair.Public)];
+        await writes.WriteAsync(call, _ => made, cancel);
+        return [Ttlv.Of(PrivateKeyUniqueIdentifier, privateId), Ttlv.Of(PublicKeyUniqueIdentifier, publicId)];
+
+        async Task<KmipObject> SealAsync(string id, AttributeSet attributes, ReadOnlyMemory<byte> key)
+        {
+            attributes.Begin(id, isGenerated: true, call.Now);
+            return (await encryption.SealAsync(call, id, AsymmetricKeys.ContentOf(key, attributes, call.Request.Batch), cancel)).With(attributes, call.Now);
+        }
+    }
+
+    public async Task<Ttlv?[]> ReKeyAsync(KmipCall call, CancellationToken cancel)
+    {
+        var (id, given) = (NewId(), await ReadAsync(call, [TemplateAttribute, Attributes], cancel));
+        var planned = Inherit(call.ReadAttributes());
+        var made = await encryption.SealAsync(call, id, await GenerateAsync(call, id, planned, cancel), cancel);
+        await writes.WriteAsync(
+            call,
+            old =>
+            {
+                var attributes = Inherit(AttributeSet.Read(old!.Attributes));
+                attributes.Set(planned[Digest]!);
+                attributes.LinkTo(LinkType.Replaced, old.Id);
+                attributes.Begin(id, isGenerated: true, call.Now);
+                return [made.With(attributes, call.Now), ObjectWrites.Change(old, Replace, call.Now)];
+            },
+            cancel
+        );
+        return [Ttlv.Of(UniqueIdentifier, id)];
+
+        AttributeSet Inherit(AttributeSet old) =>
+            old.Values(Link).FirstOrDefault(link => link.Find(KmipTag.LinkType, null)?.Number == (int)LinkType.Replacement) is { } earlier
+                ? throw Refusals.Of(Reason.IllegalOperation, $"The key was already replaced by {earlier.Find(LinkedObjectIdentifier, null)?.Text}.")
+                : Merge(old.Inherit(call.Payload.Find(Offset, ItemType.Interval)?.Number, call.Now), old.Type, given);
+
+        void Replace(AttributeSet old)
+        {
+            old.Remove(Name);
+            old.LinkTo(LinkType.Replacement, id);
+        }
+    }
+
+    private static string NewId() => Guid.NewGuid().ToString();
+
+    private static AttributeSet Merge(AttributeSet attributes, ObjectType type, List<KmipAttribute[]> lists)
+    {
+        lists.ForEach(attributes.Include);
+        attributes.Fix(Ttlv.Of(KmipTag.ObjectType, type));
+        return attributes;
+    }
+
+    private async Task<Ttlv> GenerateAsync(KmipCall call, string id, AttributeSet attributes, CancellationToken cancel) =>
+        SymmetricKeys.ContentOf((await encryption.GenerateAsync(call, id, SymmetricKeys.SizeOfNew(attributes), cancel)).Span, attributes, call.Request.Batch);
+
+    // Returns lists of attributes, of which later ones take precedence. In the first field, that of KMIP 1.x, a Name is that of a template.
+    private async Task<List<KmipAttribute[]>> ReadAsync(KmipCall call, KmipTag[] fields, CancellationToken cancel)
+    {
+        List<KmipAttribute[]> lists = [];
+        var given = call.Payload.Find(fields[0], ItemType.Structure)?.Only(Name, KmipTag.Attribute);
+        foreach (var named in given?.All(Name) ?? [])
+        {
+            var name =
+                lists.Count < MaxTemplates
+                    ? named.Require(NameValue, ItemType.TextString).Text
+                    : throw Refusals.Invalid($"A request can name at most {MaxTemplates} templates.");
+            var found = Array.Find(index.Named(call.Client.Place, name), one =>
+                one.Deletion is null && AttributeSet.Read(one.Attributes).Type == ObjectType.Template
+            );
+            var template = await encryption.OpenAsync(call, KmipAccess.Require(call, Operation.Get, found?.Id ?? Refusals.Shorten(name), found), cancel);
+            lists.Add([.. template.Items.Select(KmipAttribute.Read).Where(one => one.Value.Tag != Name)]);
+        }
+
+        lists.Add(
+            Array.ConvertAll<Ttlv, KmipAttribute>(
+                [.. given?.All(KmipTag.Attribute) ?? [], .. call.Payload.Find(fields[1], ItemType.Structure)?.Items ?? []],
+                KmipAttribute.Read
+            )
+        );
+        return lists;
+    }
+}

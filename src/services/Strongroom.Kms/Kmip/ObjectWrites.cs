@@ -1,0 +1,79 @@
+using Strongroom.Files;
+using Strongroom.Kmip;
+using Strongroom.Kmip.Objects;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>Writes objects. The writes of one scope run one after the other, because changes in the same commit would not see each other's names.</summary>
+internal sealed class ObjectWrites(RecordStore records, PassedTime passed)
+{
+    private const int MaxObjectsOfScope = 1_000_000;
+
+    /// <summary>Changes the attributes of the request's object.</summary>
+    public Task ChangeAsync(KmipCall call, Action<AttributeSet> change, CancellationToken cancel) =>
+        WriteAsync(call, target => [Change(target!, change, call.Now)], cancel);
+
+    /// <param name="write">Gets the newest version of the request's object, and returns the records. It can run several times.</param>
+    public async Task WriteAsync(KmipCall call, Func<KmipObject?, KmipObject[]> write, CancellationToken cancel)
+    {
+        foreach (var written in await WriteAsync(call.Client.Place, set => write(KmipAccess.Confirm(call, set)), cancel))
+        {
+            call.Call.IsAbout(written.Arn);
+        }
+    }
+
+    public async Task<KmipObject[]> WriteAsync(KmipScope scope, Func<ChangeSet, KmipObject[]> write, CancellationToken cancel)
+    {
+        // A waiting period may begin.
+        passed.Look();
+        return await records.ChangeInTurnAsync(
+            scope.ArnOf(""),
+            set =>
+            {
+                var written = write(set);
+                foreach (var one in written)
+                {
+                    Check(set, one, written);
+                    set.Put(one);
+                }
+
+                return written;
+            },
+            cancel
+        );
+    }
+
+    public static KmipObject Change(KmipObject old, Action<AttributeSet> change, DateTimeOffset now)
+    {
+        var attributes = AttributeSet.Read(old.Attributes);
+        change(attributes);
+        attributes.Set(Ttlv.Of(KmipTag.LastChangeDate, now));
+        return old.With(attributes, now);
+    }
+
+    // Objects that are written together can share a name, like the halves of a pair.
+    private static void Check(ChangeSet set, KmipObject one, KmipObject[] written)
+    {
+        var (index, old) = (set.State.Kmip, set.KmipObject(one.Id));
+        if (old is null)
+        {
+            KeyStates.Require(
+                set.Key(new KeyName(one.Scope.Region, one.Key)) ?? throw KmsErrors.NotFound($"Key '{one.Key}' does not exist"),
+                KeyNeed.NotEnding
+            );
+        }
+
+        if (old is null && index.CountIn(one.Scope) >= MaxObjectsOfScope)
+        {
+            throw Refusals.Of(Reason.ServerLimitExceeded, $"A scope can have at most {MaxObjectsOfScope} objects, including destroyed ones.");
+        }
+
+        foreach (var name in one.Names.Except(old?.Names ?? []))
+        {
+            if (Array.Find(index.Named(one.Scope, name), other => other.Deletion is null && !Array.Exists(written, own => own.Id == other.Id)) is { } owner)
+            {
+                throw Refusals.Of(Reason.NonUniqueNameAttribute, $"The object {owner.Id} already has the name {name}.");
+            }
+        }
+    }
+}
