@@ -47,6 +47,7 @@ var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourse
     TrailCommand.Create(),
     XksCommand.Create(),
     VaultCommand.Create(),
+    KmipCommand.Create(),
     VolumeCommand.Create(),
     MigrateCommand.Create(),
 };

@@ -10,7 +10,7 @@ public sealed class DevelopmentFolder : IDisposable
     private static readonly string[] OwnNames =
     [
         .. "strongroom.json cloudhsm-api.json time.json usage.json env ceremony customer client clusters hsms endpoint".Split(' '),
-        .. "kms kms-anchor console xks vault regions backups backup-keys audit-of-lost-hsms tested-backups".Split(' '),
+        .. "kms kms-anchor console xks vault kmip regions backups backup-keys audit-of-lost-hsms tested-backups".Split(' '),
     ];
 
     private readonly FileStream _lock;

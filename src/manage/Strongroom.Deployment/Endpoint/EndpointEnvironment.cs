@@ -1,3 +1,4 @@
+using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 
 namespace Strongroom.Deployment.Endpoint;
@@ -94,6 +95,28 @@ public static class EndpointEnvironment
             ["AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"] = "false",
             ["AWS_CA_BUNDLE"] = files.Authority,
         };
+    }
+
+    /// <summary>Returns access to this deployment's KMS. It has the shell's credentials if they are for this deployment, and otherwise those of DIR/env.</summary>
+    /// <param name="shell">Returns the value of an environment variable.</param>
+    public static KmsAccess KmsAccessOf(Layout layout, Func<string, string?> shell)
+    {
+        var files = new EndpointFiles(layout);
+        var endpoint = files.Read() ?? throw EndpointFiles.Missing(layout);
+        using var identities = new IdentityStore(files.Folder);
+        var isForHere =
+            shell("AWS_ACCESS_KEY_ID") is { Length: > 0 } id
+            && (shell("AWS_ENDPOINT_URL") == endpoint.Url || identities.Read().Record.Users.Any(user => user.Keys.Any(key => key.Id == id)));
+        return KmsAccess.Read(isForHere || AdministratorKey(files) is null ? OfShell : Variables(layout).GetValueOrDefault);
+
+        string? OfShell(string name) =>
+            name switch
+            {
+                "AWS_ENDPOINT_URL_KMS" => endpoint.Url,
+                "AWS_CA_BUNDLE" => files.Authority,
+                "AWS_DEFAULT_REGION" => shell(name) ?? endpoint.Region,
+                _ => shell(name),
+            };
     }
 
     private static AccessKey? AdministratorKey(EndpointFiles files)

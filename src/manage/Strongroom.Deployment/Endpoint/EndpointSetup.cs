@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.KmipServing;
 
 namespace Strongroom.Deployment.Endpoint;
 
@@ -139,6 +140,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         var authority = new EndpointAuthority(layout, _files);
         authority.CreateMissing(now);
         authority.Issue(address, record.AllNames, now);
+        new KmipSetup(layout, time).MoveTo(address);
         _files.Write(record);
         EndpointEnvironment.Write(layout);
         return record;

@@ -11,12 +11,12 @@ namespace Strongroom.Deployment.Kms;
 
 /// <summary>
 /// The KMS's part in the backups of the cluster that makes its keys. It contains the KMS's records and identity, the endpoint with its accounts, users and
-/// access keys, and the files of the XKS proxy and of the server for Vault clients. It does not contain the log of calls.
+/// access keys, and the files of the XKS proxy and of the servers for Vault and KMIP clients. It does not contain the log of calls.
 /// </summary>
 public sealed class KmsInBackups(Layout layout)
 {
     // In the order in which they are restored. The endpoint is last, because it is served as soon as it exists.
-    private static readonly string[] Folders = ["kms", "vault", "xks", "endpoint"];
+    private static readonly string[] Folders = ["kms", "vault", "kmip", "xks", "endpoint"];
 
     private readonly KmsFiles _kms = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);

@@ -9,4 +9,6 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
 {
     public const string EndpointName = "endpoint";
     public const string KmsName = "kms";
+
+    public const string KmipName = "KMIP clients";
 }

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Strongroom.Deployment.Supervision;
 
-/// <summary>Describes the start of <c>strongroom serve</c>. This process contains all servers for AWS and Vault clients.</summary>
+/// <summary>Describes the start of <c>strongroom serve</c>. This process contains all servers for AWS, Vault and KMIP clients.</summary>
 internal static class ServersProgram
 {
     public const string Name = "servers";

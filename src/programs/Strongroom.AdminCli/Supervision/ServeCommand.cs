@@ -10,7 +10,7 @@ internal static class ServeCommand
     {
         var serve = CommandLineOptions.Command(
             "serve",
-            "Run the servers for AWS's and Vault's clients. The supervisor starts this.",
+            "Run the servers for AWS, Vault and KMIP clients. The supervisor starts this.",
             "strongroom serve --dir .strongroom",
             RunAsync,
             CommandLineOptions.Directory

@@ -31,6 +31,13 @@ public sealed class KnownIdentities
     /// <summary>The first bytes of the file. They differ in a newer file.</summary>
     internal byte[] Mark { get; }
 
+    /// <summary>Whether a user's policies allow an action at some time and from some address. This does not authorise a call.</summary>
+    public bool MayAllow(User user, string action, string resource, string region, DateTimeOffset now)
+    {
+        var rights = new CallerRights(this, new Caller(user.Account, user.Arn, user.Id), new CallOrigin("", IsSecure: true, region), now, action.Split(':')[0]);
+        return rights.Forecast(action, resource, Known.Arn | Known.Session) == Decision.Allowed;
+    }
+
     /// <summary>Returns the secret and the owner of an access key, or null if there is no such key.</summary>
     internal Credential? FindKey(string id) => _keys.GetValueOrDefault(id);
 
