@@ -1,5 +1,3 @@
-using Strongroom.Aws.Serving;
-
 namespace Strongroom.Kmip;
 
 /// <summary>The owner of clients and objects. It authorises, runs and logs each request.</summary>
@@ -15,7 +13,4 @@ public interface IKmipService : IAwsApi
     /// <returns>The payload of the response.</returns>
     /// <exception cref="AwsException">The request is refused.</exception>
     Task<Ttlv> AnswerAsync(KmipRequest request, UserCalls users, CancellationToken cancel);
-
-    /// <returns>Null if the KMS keys of all clients can be used.</returns>
-    Trouble? FindTroubleOfClients();
 }

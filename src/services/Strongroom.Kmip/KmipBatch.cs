@@ -6,10 +6,19 @@ namespace Strongroom.Kmip;
 /// <summary>What the items of one message share. They run one after the other.</summary>
 public sealed class KmipBatch : IDisposable
 {
-    private const int IdPlaceholder = 1;
+    private const int IdPlaceholder = 1,
+        MaxSearched = 2_000_000;
 
     private readonly List<ReadOnlyMemory<byte>> _secrets = [];
     private string? _placeholder;
+    private int _searched;
+
+    /// <summary>Counts an object that Locate looks at. Returns true, or refuses a message that would keep a core busy for minutes.</summary>
+    public bool CountSearched(CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        return ++_searched <= MaxSearched ? true : throw Refusals.Of(Reason.ServerLimitExceeded, $"A message can search at most {MaxSearched} objects.");
+    }
 
     /// <summary>Returns a buffer that is cleared when the response has been written.</summary>
     public byte[] NewSecret(int length)

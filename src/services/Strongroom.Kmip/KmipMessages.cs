@@ -113,7 +113,7 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         var call = new ServedCall("kmip") { Operation = request.Operation == Operation.Unknown ? ServedCall.Unknown : request.Operation.ToString() };
         try
         {
-            var payload = await service.AnswerAsync(request, users, cancel);
+            var payload = await Refusals.GuardAsync(() => service.AnswerAsync(request, users, cancel));
             request.Batch.Remember(request.Operation, payload);
             calls.Count(call, isOwnFault: false);
             return (Answer(0, payload), true);

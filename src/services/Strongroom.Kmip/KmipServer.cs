@@ -14,13 +14,13 @@ public sealed class KmipServer(KmipFile file, string endpoint, IKmipService kms,
 {
     public ServingState State { get; } = new();
 
-    /// <returns>Null if clients can get their objects.</returns>
+    /// <returns>Null if the server and the KMS work.</returns>
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel) =>
         State.Now switch
         {
             null => Trouble.Absent,
             (false, var cause) => new Trouble("the KMIP server does not serve", cause),
-            _ => await kms.FindTroubleAsync(cancel) ?? kms.FindTroubleOfClients(),
+            _ => await kms.FindTroubleAsync(cancel),
         };
 
     /// <summary>Serves until it is told to stop. Its own failures don't end it.</summary>

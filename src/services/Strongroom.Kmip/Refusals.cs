@@ -12,6 +12,19 @@ public static class Refusals
 
     public static string Shorten(string text) => text.Length <= MaxLength ? text : string.Concat(text.EnumerateRunes().Take(MaxLength / 2)) + "...";
 
+    /// <summary>Turns an unexpected failure into an error. So it is logged, and the client still gets the responses to the earlier items of its batch.</summary>
+    public static async Task<Ttlv> GuardAsync(Func<Task<Ttlv>> operation)
+    {
+        try
+        {
+            return await operation();
+        }
+        catch (Exception failed) when (failed is not (AwsException or OperationCanceledException))
+        {
+            throw Of(Reason.GeneralFailure, $"The server has failed with {failed.GetType().Name}: {failed.Message}");
+        }
+    }
+
     /// <summary>Returns the nearest reason that a version has.</summary>
     internal static Reason ReasonOf(AwsException refusal, int version) =>
         (Enum.TryParse<Reason>(refusal.Code, out var own) ? own : OfKms(refusal.Code), version) switch

@@ -114,6 +114,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public string? RefuseCertificate(string fingerprint) =>
         _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.Kmip.Refuse(fingerprint) : $"the KMS does not serve: {_trouble}";
 
+    /// <summary>Null if the keys of all KMIP clients can be used. Not for load balancers, because the other clients still work.</summary>
     public Trouble? FindTroubleOfClients() => _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.Kmip.FindTrouble() : null;
 
     public async Task<Ttlv> AnswerAsync(KmipRequest request, UserCalls users, CancellationToken cancel)

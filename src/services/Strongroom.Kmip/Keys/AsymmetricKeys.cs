@@ -5,6 +5,9 @@ namespace Strongroom.Kmip.Keys;
 /// <summary>The kinds and formats of public and private keys.</summary>
 public static class AsymmetricKeys
 {
+    // Another format adds at most a header and a public point.
+    private const int MaxGrowth = 512;
+
     /// <summary>Returns the KMS's name for the pair that one half's attributes describe. Adds the length of an EC key.</summary>
     public static string SpecOf(AttributeSet attributes)
     {
@@ -56,7 +59,8 @@ public static class AsymmetricKeys
         try
         {
             FormOf(key, attributes.Type, from).Import(material, out _);
-            return secrets.Own(FormOf(key, attributes.Type, to).Export());
+            var output = secrets.NewSecret(material.Length + MaxGrowth);
+            return FormOf(key, attributes.Type, to).Export(output, out var length) ? output.AsMemory(0, length) : throw ObjectContent.Unsupported(to);
         }
         catch (Exception unreadable) when (unreadable is CryptographicException or PlatformNotSupportedException)
         {
@@ -64,16 +68,18 @@ public static class AsymmetricKeys
         }
     }
 
-    private static (Importer Import, Func<byte[]> Export) FormOf(AsymmetricAlgorithm key, ObjectType type, KeyFormat format) =>
+    private static (Importer Import, Exporter Export) FormOf(AsymmetricAlgorithm key, ObjectType type, KeyFormat format) =>
         (type, format, key) switch
         {
-            (ObjectType.PrivateKey, KeyFormat.Pkcs1, RSA rsa) => (rsa.ImportRSAPrivateKey, rsa.ExportRSAPrivateKey),
-            (ObjectType.PrivateKey, KeyFormat.EcPrivateKey, ECDsa ec) => (ec.ImportECPrivateKey, ec.ExportECPrivateKey),
-            (ObjectType.PrivateKey, KeyFormat.Pkcs8, _) => (key.ImportPkcs8PrivateKey, key.ExportPkcs8PrivateKey),
-            (ObjectType.PublicKey, KeyFormat.Pkcs1, RSA rsa) => (rsa.ImportRSAPublicKey, rsa.ExportRSAPublicKey),
-            (ObjectType.PublicKey, KeyFormat.X509, _) => (key.ImportSubjectPublicKeyInfo, key.ExportSubjectPublicKeyInfo),
+            (ObjectType.PrivateKey, KeyFormat.Pkcs1, RSA rsa) => (rsa.ImportRSAPrivateKey, rsa.TryExportRSAPrivateKey),
+            (ObjectType.PrivateKey, KeyFormat.EcPrivateKey, ECDsa ec) => (ec.ImportECPrivateKey, ec.TryExportECPrivateKey),
+            (ObjectType.PrivateKey, KeyFormat.Pkcs8, _) => (key.ImportPkcs8PrivateKey, key.TryExportPkcs8PrivateKey),
+            (ObjectType.PublicKey, KeyFormat.Pkcs1, RSA rsa) => (rsa.ImportRSAPublicKey, rsa.TryExportRSAPublicKey),
+            (ObjectType.PublicKey, KeyFormat.X509, _) => (key.ImportSubjectPublicKeyInfo, key.TryExportSubjectPublicKeyInfo),
             _ => throw ObjectContent.Unsupported(format),
         };
 
     private delegate void Importer(ReadOnlySpan<byte> source, out int read);
+
+    private delegate bool Exporter(Span<byte> destination, out int written);
 }

@@ -38,7 +38,7 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
         var data = ((isWhole ? request.Payload.Require(Data, ItemType.ByteString) : request.Payload.Find(Data, ItemType.ByteString))?.Bytes ?? default).Span;
         var output = request.Batch.NewSecret(data.Length + RoomForEnd);
         var (gcm, block, end) = (cipher as AeadSealStream, cipher as CipherStream, 0);
-        gcm?.Update(data, output);
+        gcm?.Update(data, output.AsSpan(0, data.Length));
         var length = block?.Update(data, output) ?? data.Length;
         if (!isLast)
         {

@@ -58,7 +58,7 @@ public static class ObjectContent
     {
         // Objects are registered unwrapped, so both values mean the same.
         request.Payload.Choice<Wrapping>(KeyWrapType);
-        if (request.Payload.Choice<KeyFormat>(KeyFormatType) is not { } wanted)
+        if (request.Payload.Choice<KeyFormat>(KeyFormatType) is not { } wanted || (content.Tag, wanted) == (OpaqueObject, KeyFormat.Opaque))
         {
             return content;
         }
@@ -67,7 +67,8 @@ public static class ObjectContent
         var converted = (attributes.Type, wanted) switch
         {
             _ when wanted == format => material,
-            (ObjectType.SymmetricKey, KeyFormat.TransparentSymmetricKey) or (ObjectType.SecretData, KeyFormat.Raw or KeyFormat.Opaque) => material,
+            (ObjectType.SymmetricKey, KeyFormat.TransparentSymmetricKey or KeyFormat.Opaque) or (ObjectType.SecretData, KeyFormat.Raw or KeyFormat.Opaque) =>
+                material,
             (ObjectType.PublicKey or ObjectType.PrivateKey, _) => AsymmetricKeys.Convert(attributes, format, material.Span, wanted, request.Batch),
             _ => throw Unsupported(wanted),
         };

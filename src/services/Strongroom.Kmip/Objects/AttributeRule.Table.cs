@@ -90,4 +90,26 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
 
     /// <summary>The attribute's place in lists.</summary>
     public int Rank => Array.FindIndex(All, rule => rule.Tag == Tag);
+
+    /// <summary>Refuses fields that are unknown, repeated or of the wrong type, because other clients could not read them.</summary>
+    public Ttlv CheckFields(Ttlv structure)
+    {
+        foreach (var field in structure.Only(Fields).Items)
+        {
+            structure.Find(field.Tag, TypeOf(field.Tag));
+        }
+
+        return structure;
+    }
+
+    private static ItemType TypeOf(KmipTag field) =>
+        field switch
+        {
+            AlternativeNameValue or ApplicationNamespace or ApplicationData or LinkedObjectIdentifier or NameValue or RevocationMessage => ItemType.TextString,
+            Qlength or IvLength or TagLength => ItemType.Integer,
+            UsageLimitsTotal or UsageLimitsCount => ItemType.LongInteger,
+            DigestValue or PSource => ItemType.ByteString,
+            RandomIv => ItemType.Boolean,
+            _ => ItemType.Enumeration,
+        };
 }

@@ -50,6 +50,8 @@ public sealed class AttributeSet
 
     public void LinkTo(LinkType type, string id) => Add(Ttlv.Of(KmipTag.Link, Ttlv.Of(KmipTag.LinkType, type), Ttlv.Of(KmipTag.LinkedObjectIdentifier, id)));
 
+    public void RemoveNames(string[] names) => Remove(one => one.Value.Tag == KmipTag.Name && names.Contains(one.Value.Require(KmipTag.NameValue, null).Text));
+
     public void Remove(KmipTag tag) => Remove(one => one.Value.Tag == tag);
 
     public void Remove(Predicate<KmipAttribute> which) => _all.RemoveAll(which);

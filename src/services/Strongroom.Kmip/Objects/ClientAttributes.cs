@@ -95,9 +95,12 @@ public static class ClientAttributes
             _ => false,
         };
 
+    // The other attributes are few and small, and the server adds most of them.
+    private static bool IsOptional(KmipAttribute one) => one.Rule is null or { Settable: Settable.Always };
+
     private static void RequireCount(AttributeSet set)
     {
-        if (set.All.Count > MaxCount)
+        if (set.All.Count(IsOptional) > MaxCount)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"An object can have at most {MaxCount} attributes.");
         }
@@ -105,7 +108,7 @@ public static class ClientAttributes
 
     private static void Check(AttributeSet set)
     {
-        if (set.Write().Length > MaxSize)
+        if (set.All.Where(IsOptional).Sum(one => TtlvCodec.SizeOf(one.Store())) > MaxSize)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"The attributes of an object can have at most {MaxSize} bytes.");
         }

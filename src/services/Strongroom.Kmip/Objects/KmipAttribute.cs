@@ -71,7 +71,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         if (AttributeRule.ByName.TryGetValue(name, out var rule))
         {
             value = value.As(rule.Tag).Expect(rule.Type);
-            return new(name, rule.Type == ItemType.Structure ? value.Only(rule.Fields) : value, index);
+            return new(name, rule.Type == ItemType.Structure ? rule.CheckFields(value) : value, index);
         }
 
         return name.StartsWith("x-", StringComparison.Ordinal) || name.Contains('\n')

@@ -78,12 +78,12 @@ public static class Lifecycle
         set.Set(Ttlv.Of(DestroyDate, now));
     }
 
-    /// <summary>Undoes a revocation. KMIP has no such operation, so only operators can do this.</summary>
+    /// <summary>Undoes a revocation, but keeps the dates of a compromise. KMIP has no such operation, so only operators can do this.</summary>
     public static void Reactivate(this AttributeSet set, DateTimeOffset now)
     {
         if (set.StateAt(now) != ObjectState.Active)
         {
-            set.Remove(one => one.Value.Tag is DeactivationDate or RevocationReason or CompromiseDate or CompromiseOccurrenceDate);
+            set.Remove(one => one.Value.Tag is DeactivationDate or RevocationReason);
             set.Set(Ttlv.Of(State, ObjectState.Active));
             set.Set(set.HasCome(ActivationDate, now) ? set[ActivationDate]! : Ttlv.Of(ActivationDate, now));
         }

@@ -38,15 +38,15 @@ public sealed class ShownAttributes
             .ThenBy(one => one.Name, StringComparer.Ordinal)
             .Select(one => one.WriteName(version));
 
-    // PyKMIP fails on nearly all attributes that are newer than KMIP 1.1, in every version. So the server adds its own newer ones only if a
-    // client has used such an attribute on this object.
+    // PyKMIP fails on these attributes, and on nearly all others that are newer than KMIP 1.1. So they are sent without being named only if a
+    // client has used a newer attribute on this object.
     private bool IsSentUnasked(KmipAttribute one) =>
         one.Value.Tag switch
         {
             Sensitive => one.Value.Number == 1,
             Extractable => one.Value.Number == 0,
             AlwaysSensitive or NeverExtractable => _hasNewerOnes && one.Value.Number == 1,
-            OriginalCreationDate or RandomNumberGenerator => _hasNewerOnes,
+            RevocationReason or OriginalCreationDate or RandomNumberGenerator => _hasNewerOnes,
             _ => true,
         };
 }

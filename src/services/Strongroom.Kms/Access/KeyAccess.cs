@@ -58,7 +58,10 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         }
 
         KeyStates.Require(key.Record, KeyNeed.Usable, state.IsAvailable(key.Record));
-        return key.Record.Spec == KeyKinds.Symmetric ? key : throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
+        return key.Record.Origin == KeyRecord.Imported
+                ? throw KmsErrors.Invalid($"{key.Arn} has imported key material, which can expire or be deleted at once. KMIP needs another key.")
+            : key.Record.Spec == KeyKinds.Symmetric ? key
+            : throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
     }
 
     /// <summary>Returns the key of a KMIP object. As with a grant, no policy needs to allow its use, but a denial takes precedence.</summary>

@@ -42,6 +42,9 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ti
                         null when set.State.Kmip.Clients.Count(other => other.Account == account) >= MaxClientsOfAccount => throw KmsErrors.Limit(
                             $"An account can have at most {MaxClientsOfAccount} KMIP clients."
                         ),
+                        null when !call.Input.ContainsKey("Scope") && IsOfEarlierUser(wanted, user.Created) => throw KmsErrors.Invalid(
+                            $"The scope {wanted.Scope} has objects that are older than this user. Name the scope to confirm that the user gets them."
+                        ),
                         null => Add(set, wanted, certificate),
                         var old when old == wanted with { Certificates = old.Certificates } && old.Certificates.Contains(certificate) => old,
                         _ => throw new AwsException(
@@ -167,4 +170,10 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ti
             throw KmsErrors.Invalid("Certificate is not an X.509 certificate in DER.");
         }
     }
+
+    private bool IsOfEarlierUser(KmipClient wanted, DateTimeOffset userCreated) =>
+        records.State.Kmip.After(wanted.Account, wanted.Region, wanted.Scope + "/").FirstOrDefault() is { } newest
+        && newest.Scope == wanted.Place
+        && newest.Created < userCreated
+        && !records.State.Kmip.Clients.Any(other => (other.Place, other.UserId) == (wanted.Place, wanted.UserId));
 }

@@ -44,7 +44,7 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Ti
                 // If Locate missed a key that another server has just stored, the client would create a second one.
                 await (records.IsShared ? records.LookAsync() : Task.CompletedTask);
                 var newest = index.ClientWith(peer.Fingerprint) is { } known && (known.Path, known.UserId) == (client?.Path, client?.UserId) ? known : null;
-                payload = await operations.RunAsync(KmipAccess.Authorise(call, request, newest, index, time.GetUtcNow()), cancel);
+                payload = await Refusals.GuardAsync(() => operations.RunAsync(KmipAccess.Authorise(call, request, newest, index, time.GetUtcNow()), cancel));
                 return [];
             },
             cancel

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Strongroom.Kmip.Objects;
 
 namespace Strongroom.Kms.Kmip;
 
@@ -6,6 +7,9 @@ namespace Strongroom.Kms.Kmip;
 internal sealed class KmipIndex
 {
     private const int Page = 256;
+
+    // PyKMIP gives these names to all objects that have none.
+    private static readonly string[] CommonNames = ["Symmetric Key", "Public Key", "Private Key", "Secret Data", "Opaque Object"];
 
     private readonly ConcurrentDictionary<string, KmipClient> _clients = new(); // by path
     private readonly ConcurrentDictionary<string, KmipClient> _certificates = new(); // by fingerprint
@@ -20,6 +24,9 @@ internal sealed class KmipIndex
     public ICollection<KmipClient> Clients => _clients.Values;
 
     public IEnumerable<KmipObject> Objects => _objects.Select(entry => entry.Value);
+
+    /// <summary>Only such names are in the index.</summary>
+    public static bool IsUnique(string name) => !CommonNames.Contains(name);
 
     public KmipClient? Client(string path) => _clients.GetValueOrDefault(path);
 
@@ -36,6 +43,14 @@ internal sealed class KmipIndex
         {
             return [.. _named.GetValueOrDefault((scope, name), []).Select(id => _objects[id]).OrderByDescending(one => one.Created)];
         }
+    }
+
+    /// <summary>Returns the names of a returning object that others have now. The other half of its pair does not count.</summary>
+    public string[] TakenNames(KmipObject old)
+    {
+        bool IsRival(KmipObject other) =>
+            other.Deletion is null && (other.Created != old.Created || AttributeSet.Read(other.Attributes).Type == AttributeSet.Read(old.Attributes).Type);
+        return Array.FindAll(old.Names, name => Array.Exists(Named(old.Scope, name), IsRival));
     }
 
     /// <summary>Returns the objects that follow a <see cref="KmipObject.Position"/>.</summary>
@@ -93,7 +108,7 @@ internal sealed class KmipIndex
         _objects[added.Id] = added;
         _counts[added.Scope] = CountIn(added.Scope) + 1;
         _positions.GetOrAdd((added.Scope.Account, added.Scope.Region), _ => new OrderedNames()).Add(added.Position);
-        foreach (var name in added.Names)
+        foreach (var name in added.Names.Where(IsUnique))
         {
             _named[(added.Scope, name)] = [.. _named.GetValueOrDefault((added.Scope, name), []), added.Id];
         }

@@ -32,6 +32,13 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
 
     public static string PathOf(string id) => $"kmip-objects/{id}";
 
+    public KmipObject Without(string[] names)
+    {
+        var attributes = AttributeSet.Read(Attributes);
+        attributes.RemoveNames(names);
+        return this with { Attributes = attributes.Write(), Names = attributes.Names };
+    }
+
     public KmipObject With(AttributeSet attributes, DateTimeOffset now) =>
         this with
         {

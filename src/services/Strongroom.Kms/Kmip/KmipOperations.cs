@@ -8,6 +8,8 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>Runs authorised requests.</summary>
 internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes)
 {
+    private const int SizeOfId = 48;
+
     private readonly ObjectCreation _creation = new(index, encryption, writes);
 
     /// <returns>The payload of the response.</returns>
@@ -57,13 +59,14 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         var (filter, scope) = (new LocateFilter(call.Payload), call.Client.Place);
         var candidates =
             filter.Id is { } id ? new[] { index.Object(id) }.OfType<KmipObject>()
-            : filter.Name is { } name ? index.Named(scope, name)
+            : filter.Name is { } name && KmipIndex.IsUnique(name) ? index.Named(scope, name)
             : index.After(scope.Account, scope.Region, scope.Name + "/");
         return candidates
-            .TakeWhile(one => cancel.IsCancellationRequested ? throw new OperationCanceledException(cancel) : one.Scope == scope)
+            .TakeWhile(one => one.Scope == scope && call.Request.Batch.CountSearched(cancel))
             .Where(one => filter.Matches(one.Attributes, one.Deletion is not null, call.Now))
             .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
             .Take(call.Payload.Count(KmipTag.MaximumItems) ?? int.MaxValue)
+            .Take((call.Request.Room / SizeOfId) + 1)
             .Select(one => Ttlv.Of(KmipTag.UniqueIdentifier, one.Id));
     }
 

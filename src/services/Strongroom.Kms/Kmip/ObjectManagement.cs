@@ -11,6 +11,19 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     {
         call.Rights.Require("kms:CreateKmipKey", "*");
         var (client, name, now) = (ClientManagement.Find(call, index.Client), call.Input.Text("Name"), time.GetUtcNow());
+        if (!KmipIndex.IsUnique(name))
+        {
+            throw KmsErrors.Invalid($"Many objects can have the name {name}. Choose another one.");
+        }
+
+        if (index.Named(client.Place, name) is [var newest, ..] namesakes && Array.TrueForAll(namesakes, one => one.Deletion is not null))
+        {
+            throw new AwsException(
+                "AlreadyExistsException",
+                $"The destroyed object {newest.Id} had this name, and data may still need it. Restore it, or choose another name."
+            );
+        }
+
         Ttlv[] kind =
         [
             Ttlv.Of(KmipTag.ObjectType, ObjectType.SymmetricKey),
@@ -95,14 +108,9 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
                 call,
                 (old, attributes) =>
                 {
-                    // The halves of a pair were created at the same time, and can share a name.
-                    bool IsRival(KmipObject other) =>
-                        other.Deletion is null && (other.Created != old.Created || AttributeSet.Read(other.Attributes).Type == attributes.Type);
-                    lost = Array.FindAll(old.Names, name => old.Deletion is not null && Array.Exists(index.Named(old.Scope, name), IsRival));
-                    attributes.Remove(one =>
-                        one.Value.Tag == KmipTag.DestroyDate
-                        || (one.Value.Tag == KmipTag.Name && lost.Contains(one.Value.Require(KmipTag.NameValue, null).Text))
-                    );
+                    lost = old.Deletion is null ? [] : index.TakenNames(old);
+                    attributes.RemoveNames(lost);
+                    attributes.Remove(KmipTag.DestroyDate);
                     if (call.Input.Flag("Activate"))
                     {
                         attributes.Reactivate(time.GetUtcNow());

@@ -95,7 +95,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
                 Put(store);
                 break;
             case KmipObject stored:
-                Put(stored);
+                Put(stored.Deletion is null ? stored.Without(state.Kmip.TakenNames(stored)) : stored);
                 break;
             default:
                 throw KmsErrors.Invalid($"{path} can't be restored by itself.");

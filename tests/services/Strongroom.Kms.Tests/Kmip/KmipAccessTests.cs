@@ -81,12 +81,17 @@ public sealed class KmipAccessTests(KmsWorld world)
     }
 
     [Fact]
-    public async Task Later_user_with_the_same_name_does_not_get_the_client()
+    public async Task Later_user_with_the_same_name_gets_neither_the_client_nor_the_objects()
     {
         using var user = await KmipUser.CreateAsync(world);
+        await user.RegisterAsync();
         world.DeleteUser(user.Name);
         world.AddUser(user.Name, """{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}""");
         await user.ExpectAsync("AuthenticationNotSuccessful", Operation.Query);
+        var request = KmipUser.NewClient($"{user.Name}-2", user.Name, user.Key);
+        Assert.Contains("older than this user", (await world.CallAsync("CreateKmipClient", request)).Message, StringComparison.Ordinal);
+        request["Scope"] = user.Name;
+        Assert.Equal("OK", (await world.CallAsync("CreateKmipClient", request)).Result);
     }
 
     [Theory]

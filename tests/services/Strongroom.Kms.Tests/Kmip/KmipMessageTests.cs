@@ -127,8 +127,12 @@ public sealed class KmipMessageTests(KmsWorld world)
                 var (sample, version) = (Sample(operation, id), Pick([14, 21]));
                 var damaged = Message(version, null, sample);
                 damaged[random.Next(damaged.Length)] ^= (byte)(1 << random.Next(8));
-                Assert.NotEmpty((await user.SendAsync(damaged)).Result());
-                Assert.NotEmpty((await user.SendAsync(Message(version, null, Ttlv.Of(BatchItem, sample.Items[0], Change(sample.Items[1]))))).Result());
+                Assert.DoesNotContain("GeneralFailure", (await user.SendAsync(damaged)).Result(), StringComparison.Ordinal);
+                Assert.DoesNotContain(
+                    "GeneralFailure",
+                    (await user.SendAsync(Message(version, null, Ttlv.Of(BatchItem, sample.Items[0], Change(sample.Items[1]))))).Result(),
+                    StringComparison.Ordinal
+                );
             }
 
             Assert.Equal(Secret, await user.GetAsync(id));

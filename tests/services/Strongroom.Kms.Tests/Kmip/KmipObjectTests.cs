@@ -178,4 +178,37 @@ public sealed class KmipObjectTests(KmsWorld world)
             Assert.Equal(Assert.Single(made, response => response.Result() == "OK OK").BytesOf(KeyMaterial), found.BytesOf(KeyMaterial));
         }
     }
+
+    [Fact]
+    public async Task Repeated_CreateKmipKey_never_gives_the_name_to_another_key()
+    {
+        using var user = await KmipUser.CreateAsync(world);
+        Task<Answer> CreateAsync() => world.CallAsync("CreateKmipKey", new() { ["ClientName"] = user.Name, ["Name"] = "objects" });
+        var id = Ttlv.Of(UniqueIdentifier, (string)(await CreateAsync()).Ok["ObjectId"]!);
+        Assert.Equal(id.Text, (string?)(await CreateAsync()).Ok["ObjectId"]);
+        await user.ExpectAsync("OK", Operation.Revoke, id, Because(Revocation.Superseded));
+        Assert.Equal("AlreadyExistsException", (await CreateAsync()).Result);
+        await user.ExpectAsync("OK", Operation.Destroy, id);
+        Assert.Equal("AlreadyExistsException", (await CreateAsync()).Result);
+    }
+
+    [Fact]
+    public async Task Client_can_not_depend_on_imported_key_material()
+    {
+        var key = await world.KeyAsync(more: new() { ["Origin"] = "EXTERNAL" });
+        Assert.Equal("OK", (await ImportTests.ImportAsync(world, key, new byte[32])).Result);
+        Assert.Contains(
+            "imported key material",
+            (await world.CallAsync("CreateKmipClient", KmipUser.NewClient(key, "admin", key))).Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public async Task Default_name_of_PyKMIP_can_repeat()
+    {
+        using var user = await KmipUser.CreateAsync(world);
+        Ttlv[] ids = [await user.RegisterAsync(Named("Symmetric Key")), await user.RegisterAsync(Named("Symmetric Key"))];
+        Assert.Equal(ids.Select(id => id.Text).Order(), (await user.LocateAsync(Old(Named("Symmetric Key")))).Order());
+    }
 }
