@@ -151,7 +151,7 @@ tests:
           - exp_labels: { job: strongroom-servers, instance: s, severity: critical }
             exp_annotations:
               summary: The servers at s do not answer
-              description: AWS's and Vault's clients can't use their keys. `strongroom status` on the host says why.
+              description: AWS, Vault and KMIP clients can't use their keys. `strongroom status` on the host says why.
       - alertname: ServerNotWorking
         eval_time: 5m
       - alertname: ServerNotWorking

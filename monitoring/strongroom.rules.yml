@@ -189,7 +189,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The servers at {{ $labels.instance }} do not answer"
-          description: AWS's and Vault's clients can't use their keys. `strongroom status` on the host says why.
+          description: AWS, Vault and KMIP clients can't use their keys. `strongroom status` on the host says why.
       - alert: ServerNotWorking
         expr: strongroom_server_up == 0
         for: 1m

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.KmipServing;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Pool;
 using Strongroom.Deployment.Regions;
@@ -20,4 +21,5 @@ namespace Strongroom.Deployment;
 [JsonSerializable(typeof(PoolRecord))]
 [JsonSerializable(typeof(ChildReport[]))]
 [JsonSerializable(typeof(UsageRecord))]
+[JsonSerializable(typeof(KmipCertificateDates.Row[]))]
 internal sealed partial class DeploymentJson : JsonSerializerContext;

@@ -51,6 +51,9 @@ internal static partial class Log
     [LoggerMessage(1032, LogLevel.Warning, "it is not known whether HSMs serve at other addresses now: {Cause}")]
     public static partial void AddressesNotFollowed(this ILogger log, string cause);
 
+    [LoggerMessage(1033, LogLevel.Warning, "the expiry dates of KMIP clients were not saved, so warnings may be outdated: {Cause}")]
+    public static partial void KmipDatesNotWritten(this ILogger log, string cause);
+
     [LoggerMessage(1030, LogLevel.Warning, "the clusters' use was not measured: {Cause}; the next measurement includes it")]
     public static partial void NotMetered(this ILogger log, string cause);
 }

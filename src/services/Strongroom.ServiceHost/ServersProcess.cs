@@ -5,6 +5,7 @@ using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.KmipServing;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
@@ -52,14 +53,7 @@ public static class ServersProcess
             calls
         );
         var vault = new VaultServer(VaultSetup.FileOf(layout), new EndpointFiles(layout).Folder, kms, loggers, time, calls) { Versions = kms.Versions };
-        var kmip = new KmipServer(
-            new KmipFile(Path.Combine(layout.Root, "kmip")),
-            new EndpointFiles(layout).Folder,
-            kms,
-            calls,
-            loggers.CreateLogger("kmip"),
-            time
-        );
+        var kmip = new KmipServer(KmipSetup.FileOf(layout), new EndpointFiles(layout).Folder, kms, calls, loggers.CreateLogger("kmip"), time);
         var health = new ServersHealth(kms, xks, vault, kmip, time);
         var certificates = new CertificateTable(layout, new ConsoleFiles(layout).Certificates);
         var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, () => BackupCheck.Run(layout, time.GetUtcNow()), loggers, time)
@@ -76,6 +70,7 @@ public static class ServersProcess
             xks.RunAsync(stop),
             vault.RunAsync(stop),
             kmip.RunAsync(stop),
+            new KmipCertificateDates(layout).RunAsync(() => kms.KmipClients, loggers.CreateLogger("kmip"), time, stop),
             new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync(stop),
             development is null ? metrics.RunAsync(stop) : Task.CompletedTask, // its port is fixed
             new ConsoleCalls(layout, () => endpoint.Apis, calls, loggers.CreateLogger("console"), time).RunAsync(stop),

@@ -10,7 +10,7 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
 {
     private const string NoApplication = "no application connects";
     private const string NoNewHsm = "no HSM can join or be restored";
-    private const string NoAwsClient = "AWS's and Vault's clients refuse the endpoint";
+    private const string NoAwsClient = "AWS, Vault and KMIP clients refuse the endpoint";
     private const string NoStore = "the HSMs can't reach etcd";
 
     public static CertificateKind Cluster { get; } = new("cluster", NoApplication, Request);
@@ -43,6 +43,12 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     public static CertificateKind KmsClient { get; } = new("kms-client", "custom key stores refuse the KMS", ReplaceAndRestart);
     public static CertificateKind KmsProxyCa { get; } = new("kms-proxy-ca", "the KMS refuses external key stores", ReplaceAndRestart);
     public static CertificateKind KmsAttestationCa { get; } = new("kms-attestation-ca", "the KMS refuses attested programs", ReplaceAndRestart);
+    public static CertificateKind KmipClient { get; } =
+        new("kmip-client", "this client can't fetch its keys", (layout, one) => OwnCommand.In(layout, "kmip renew-client", "--name", one.Of));
+    public static CertificateKind OldKmipClient { get; } =
+        new("kmip-client-old", "this client needs its newer certificate", (layout, one) =>
+            $"Install the newer certificate, then run: {OwnCommand.In(layout, "kmip revoke-client", "--name", one.Of, "--fingerprint", one.Source)}"
+        );
     public static CertificateKind AuditReceiverCa { get; } =
         new("audit-receiver-ca", "the audit log is not forwarded", (layout, one) =>
             $"Replace {one.Source}, then run: {OwnCommand.In(layout, "hsm restart", "--hsm", one.Of)}"

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.KmipServing;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
@@ -39,6 +40,7 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
             .. Readable(console),
             .. Readable(OfXks),
             .. Readable(OfKms),
+            .. Readable(new KmipCertificateDates(layout).Read),
         ];
         return [.. all.Distinct().OrderBy(one => one.Expires)];
     }

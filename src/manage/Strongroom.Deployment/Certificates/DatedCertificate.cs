@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Strongroom.Deployment.Certificates;
 
 /// <summary>A row of the <see cref="CertificateTable"/>.</summary>
-/// <param name="Of">Its owner: the id of a cluster or HSM, or the name of a server.</param>
-/// <param name="Source">Where it is: a file, the address of a server, or the reference of a trust anchor.</param>
+/// <param name="Of">Its owner: the id of a cluster or HSM, or the name of a server or KMIP client.</param>
+/// <param name="Source">Where it is: a file, the address of a server, a fingerprint, or the reference of a trust anchor.</param>
 /// <param name="Expires">The last moment at which it is valid. Null if the file can't be read.</param>
 public sealed record DatedCertificate(CertificateKind Kind, string Of, string Source, DateTimeOffset? Expires)
 {

@@ -113,6 +113,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             );
         }
 
+        new KmipSetup(layout, time).MoveTo(record.Listens.Address);
         EndpointEnvironment.Write(layout);
         return record;
     }

@@ -12,7 +12,7 @@ public sealed record CallFilter
     /// <summary>The name or ARN of a user or role. A user's calls include those in the roles that the user assumed.</summary>
     public string? User { get; init; }
 
-    /// <summary>A key's id, its beginning, its ARN or an alias.</summary>
+    /// <summary>The id of a key or KMIP object, its beginning, its ARN or an alias.</summary>
     public string? Key { get; init; }
 
     /// <summary>The id of the key that the alias in <see cref="Key"/> names now.</summary>
@@ -57,6 +57,6 @@ public sealed record CallFilter
         call.NamedKey == key
         || call.NamedAlias == key
         || call.Keys.Any(arn =>
-            arn == key || (LoggedCall.NameIn(arn) is var id && (id == KeyOfAlias || (key.Length >= ShortId && id.StartsWith(key, StringComparison.Ordinal))))
+            arn == key || (LoggedCall.IdIn(arn) is var id && (id == KeyOfAlias || (key.Length >= ShortId && id.StartsWith(key, StringComparison.Ordinal))))
         );
 }

@@ -57,6 +57,9 @@ public sealed record LoggedCall(
     /// <summary>Returns what follows the resource's type in an ARN: a name, a key's id or <c>ROLE/SESSION</c>. Other texts are returned unchanged.</summary>
     public static string NameIn(string arn) => arn.StartsWith("arn:", StringComparison.Ordinal) ? ResourceOf(arn).Split('/', 2)[^1] : arn;
 
+    /// <summary>Returns the id in the ARN of a key or KMIP object. Other texts are returned unchanged.</summary>
+    public static string IdIn(string arn) => arn.Split(':') is ["arn", _, "kmip", ..] ? arn.Split('/')[^1] : NameIn(arn);
+
     /// <summary>Returns the last part of an ARN, such as <c>alias/orders</c>. Other texts are returned unchanged.</summary>
     public static string ResourceOf(string arn) => arn.Split(':', 6) is ["arn", _, _, _, _, var resource] ? resource : arn;
 

@@ -9,7 +9,7 @@ using Strongroom.Kms.Trail;
 namespace Strongroom.Evidence.Sections;
 
 /// <summary>
-/// Statements about who has managed KMS keys. The HSMs' logs name only the KMS server. The KMS's log of calls names the caller. The id of the
+/// Statements about who has managed KMS keys and KMIP objects. The HSMs' logs name only the KMS server. The KMS's log of calls names the caller. The id of the
 /// request connects the two.
 /// </summary>
 internal static class KmsStatements
@@ -38,19 +38,21 @@ internal static class KmsStatements
         "RotateKey",
         "DeleteKey",
         "DeleteExpiredKeyMaterial",
+        .. "CreateKmipClient RenewKmipClient RevokeKmipClient CreateKmipKey DestroyKmipObject RestoreKmipObject DeleteKmipObject".Split(' '),
+        .. "KmipCreate KmipCreateKeyPair KmipRegister KmipReKey KmipActivate KmipRevoke KmipDestroy".Split(' '),
     ];
 
     /// <summary>Returns nothing if this machine has no KMS server that uses the cluster. Adds missing calls to <paramref name="gaps"/>.</summary>
-    public static IEnumerable<EvidenceStatement> Calls(Layout layout, string cluster, LogHistory history, List<string> gaps)
+    public static IEnumerable<EvidenceStatement> Calls(Layout layout, string cluster, LogHistory history, List<string> gaps, KmipExports exports)
     {
         var files = new KmsFiles(layout);
-        return Calls(files.Read() is { } kms && kms.Cluster == cluster ? kms : null, KmsSetup.TrailIn(files.Folder), history, gaps);
+        return Calls(files.Read() is { } kms && kms.Cluster == cluster ? kms : null, KmsSetup.TrailIn(files.Folder), history, gaps, exports);
     }
 
     /// <param name="kms">This machine's KMS server, or null.</param>
     /// <param name="folder">Its log of calls.</param>
     /// <param name="gaps">Receives the parts of the period that the log of calls does not cover.</param>
-    internal static IEnumerable<EvidenceStatement> Calls(KmsRecord? kms, string folder, LogHistory history, List<string> gaps)
+    internal static IEnumerable<EvidenceStatement> Calls(KmsRecord? kms, string folder, LogHistory history, List<string> gaps, KmipExports? exports = null)
     {
         // A KMS that is not shared has one log, even if its server was replaced by one with another name.
         gaps.AddRange(
@@ -97,16 +99,33 @@ internal static class KmsStatements
 
         // Nearly all calls only use a key. The test of the text avoids parsing them.
         var confirmed = calls;
-        return TrailFiles
+        var lines = TrailFiles
             .Read(folder)
             .TakeWhile(_ => confirmed-- > 0)
-            .Where(line => line.Contains("\"readOnly\":false", StringComparison.Ordinal))
-            .Select(Parse)
-            .OfType<JsonObject>()
-            .Where(call => Shown.Contains((string?)call["eventName"]) && TimeOf(call) is { } at && history.Period.Contains(at))
-            .Select(call => Of(call, [.. entries[(string?)call["requestID"] ?? "none"]]))
-            .Prepend(verification)
-            .ToList();
+            .Where(line =>
+                line.Contains("\"readOnly\":false", StringComparison.Ordinal) || line.Contains($"\"{KmipExports.EventName}\"", StringComparison.Ordinal)
+            );
+        List<EvidenceStatement> statements = [verification];
+        foreach (var call in lines.Select(Parse).OfType<JsonObject>().Where(call => TimeOf(call) is { } at && history.Period.Contains(at)))
+        {
+            if ((string?)call["eventName"] == KmipExports.EventName)
+            {
+                exports?.Add(call, TimeOf(call)!.Value);
+            }
+            else if (Shown.Contains((string?)call["eventName"]))
+            {
+                statements.Add(Of(call, [.. entries[(string?)call["requestID"] ?? "none"]]));
+            }
+        }
+
+        return statements;
+    }
+
+    /// <summary>Returns the ARN of the call's KMIP object, or else of its first key.</summary>
+    internal static string? ResourceOf(JsonObject call)
+    {
+        string[] arns = [.. (call["resources"] as JsonArray ?? []).Select(resource => $"{resource?["ARN"]}")];
+        return Array.Find(arns, arn => arn.Contains(":kmip:", StringComparison.Ordinal)) ?? arns.FirstOrDefault();
     }
 
     private static string? FindGap(KmsRecord kms, string folder, LogHistory history, DateTimeOffset? oldest)
@@ -163,13 +182,14 @@ internal static class KmsStatements
 
     private static EvidenceStatement Of(JsonObject call, AuditEntry[] entries)
     {
-        var key = (string?)(call["resources"]?[0]?["ARN"] ?? call["requestParameters"]?["keyId"]);
+        var key = ResourceOf(call) ?? (string?)call["requestParameters"]?["keyId"];
+        var client = call["requestParameters"]?["clientName"] is { } name ? $" (KMIP client {name})" : "";
         var error = (string?)call["errorCode"];
         var actor = (string?)call["eventType"] != "AwsServiceEvent" ? $"{(string?)call["userIdentity"]?["arn"]} called" : "The KMS itself performed";
         var forKey = key is null ? "" : $" for {key}";
         var refusal = error is null ? "" : $" The KMS refused it with {error}.";
         return new EvidenceStatement(
-            $"{Period.Text(TimeOf(call)!.Value)}: {actor} {(string?)call["eventName"]}{forKey}.{refusal}",
+            $"{Period.Text(TimeOf(call)!.Value)}: {actor} {(string?)call["eventName"]}{forKey}{client}.{refusal}",
             EvidenceStatement.KmsLogged,
             call,
             entries

@@ -11,6 +11,8 @@ internal static class ReportBuilder
     {
         var keys = new PresentKeyStatements(state, history, rules);
         var roots = state.Hsms.Where(hsm => hsm.Info is not null).ToDictionary(hsm => hsm.Place.Hsm, hsm => hsm.Info!.Value.RootOfTrust);
+        var exports = new KmipExports();
+        EvidenceStatement[] calls = [.. KmsStatements.Calls(layout, state.Cluster, history, gaps, exports)];
         EvidenceSection[] sections =
         [
             new("violations", "Rules for keys and their violations", [.. keys.Violations(gaps)]),
@@ -21,11 +23,11 @@ internal static class ReportBuilder
             new("failed_logins", "Failed logins", [.. UserStatements.FailedLogins(history)]),
             new("quorum", "Quorum and settings", [.. ClusterStatements.Rules(state, history), .. Events(Topic.Rules)]),
             new("key_creations", "Creation and import of keys", [.. Events(Topic.KeyCreation), .. PresentKeyStatements.SessionKeys(history)]),
-            new("key_exports", "Export of keys", Events(Topic.KeyExport)),
+            new("key_exports", "Export of keys", [.. Events(Topic.KeyExport), .. exports.Statements()]),
             new("key_destructions", "Destruction of keys", Events(Topic.KeyDestruction)),
             new("key_changes", "Sharing and attributes of keys", Events(Topic.KeyChange)),
             new("key_ages", "Present keys and their ages", [.. keys.Ages()]),
-            new("kms_calls", "Management of KMS keys", [.. KmsStatements.Calls(layout, state.Cluster, history, gaps)]),
+            new("kms_calls", "Management of KMS keys and KMIP objects", calls),
             new("backups", "Backups and restores", [.. BackupStatements.All(history), .. BackupStatements.FailedTests(layout, state.Cluster, history.Period)]),
             new("logs", "Verification of the logs", [.. LogStatements.Verification(history, gaps)]),
             new("time", "Clocks", [.. LogStatements.Clocks(state, history, KernelClock.IsSynchronised())]),

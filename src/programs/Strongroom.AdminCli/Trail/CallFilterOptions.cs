@@ -41,9 +41,10 @@ internal static class CallFilterOptions
         };
 
         // Only a warning, because the log also contains what the KMS does by itself.
-        if (filter.Operation is { } operation && !ServiceModel.Kms.Operations.Keys.Contains(operation, StringComparer.OrdinalIgnoreCase))
+        string[] known = [.. ServiceModel.Kms.Operations.Keys, .. Kmip.Operations.EventNames, "DeleteKmipObject"];
+        if (filter.Operation is { } operation && !known.Contains(operation, StringComparer.OrdinalIgnoreCase))
         {
-            var nearest = Spelling.Nearest(operation, ServiceModel.Kms.Operations.Keys);
+            var nearest = Spelling.Nearest(operation, known);
             Screen.Warning($"The KMS API has no operation {operation}.{(nearest is null ? "" : $" Did you mean {nearest}?")}");
         }
 

@@ -38,7 +38,7 @@ internal static class CallTable
             call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(Key(call)))?.Name;
 
         Cell[] Named(LoggedCall call, string timeFormat, int idLength) =>
-            [Time(call, timeFormat), call.User, call.Operation, Alias(call) ?? string.Concat(LoggedCall.NameIn(Key(call)).Take(idLength))];
+            [Time(call, timeFormat), call.User, call.Operation, Alias(call) ?? string.Concat(LoggedCall.IdIn(Key(call)).Take(idLength))];
     }
 
     // A request that is refused can name a key by any text.

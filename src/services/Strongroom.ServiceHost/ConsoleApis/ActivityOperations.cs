@@ -69,7 +69,9 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
                 {
                     "changes" => $"{logged["readOnly"]}" == "false",
                     "refused" => logged["errorCode"] is not null,
-                    "uses" => !Array.Exists(["Describe", "Get", "List"], reading => $"{logged["eventName"]}".StartsWith(reading, StringComparison.Ordinal)),
+                    "uses" => !Array.Exists(["Describe", "Get", "List", "KmipDiscover", "KmipGetAttribute", "KmipLocate", "KmipQuery"], reading =>
+                        $"{logged["eventName"]}".StartsWith(reading, StringComparison.Ordinal)
+                    ),
                     _ => true,
                 };
         }

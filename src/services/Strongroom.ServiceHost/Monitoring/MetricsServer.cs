@@ -13,7 +13,7 @@ namespace Strongroom.ServiceHost.Monitoring;
 /// <summary>
 /// Serves GET /metrics for all servers of this process, as each HSM does for itself. It has its own port and uses Prometheus' text format (version 0.0.4).
 /// Everyone who can reach the port can read the metrics, so they contain no names of users or keys.
-/// /healthz/xks is for load balancers that have no client certificate for the XKS proxy. There are also /healthz/kms and /healthz/vault.
+/// /healthz/xks is for load balancers that have no client certificate for the XKS proxy. There are also /healthz/kms, /healthz/kmip and /healthz/vault.
 /// </summary>
 /// <param name="address">Returns the address at which clients reach the servers. Returns null if there is none yet.</param>
 /// <param name="backups">Returns the state of the clusters' backups.</param>

@@ -47,7 +47,7 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
             Report(ChildReport.KmsName, await ofKms),
             .. Report("external key stores", xks.State.Now, await ofXks),
             .. Report("Vault's clients", vault.State.Now, await ofVault),
-            .. Report("KMIP clients", kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients()),
+            .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients()),
             .. (await ofStores).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),
         ];
     }

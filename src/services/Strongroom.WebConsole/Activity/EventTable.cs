@@ -51,12 +51,16 @@ internal static class EventTable
             one.IsOfCluster ? "cluster"
             : one.User.StartsWith("arn:", StringComparison.Ordinal) ? "IAM"
             : "";
-        var target = RegionOfKey(one.Target) is { } region
-            ? Link(To("key", ("id", one.Target), ("region", region)), aliases.GetValueOrDefault(one.Target) ?? one.Target.ShortName())
+        var target =
+            RegionOfKey(one.Target) is { } region
+                ? Link(To("key", ("id", one.Target), ("region", region)), aliases.GetValueOrDefault(one.Target) ?? one.Target.ShortName())
+            : one.Target.Split(':', '/') is ["arn", _, "kmip", var place, _, "object", var scope, _]
+                ? Link(To("kmip/objects", ("scope", scope), ("region", place)), one.Target.ShortName())
             : one.Target;
         var facts = Facts(
             ("Request id", Id(one.Request)),
             ("User", Id(one.User)),
+            ("KMIP client", Id(one.Logged["requestParameters"].Text("clientName"))),
             ("Source", one.Source),
             ("Error", one.Logged.Text("errorMessage").OrNull() ?? one.Error)
         );

@@ -12,6 +12,9 @@ internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string 
     private static readonly string[] Targets =
     [
         "keyId",
+        "objectId",
+        "uniqueIdentifier",
+        "clientName",
         "aliasName",
         "customKeyStoreId",
         "customKeyStoreName",

@@ -10,6 +10,7 @@ internal static class Frame
         ("KMS keys", "keys"),
         ("Use a key", "use"),
         ("Key stores", "stores"),
+        ("KMIP", "kmip"),
         ("Key rules", "rules"),
         ("People and programs", "people"),
         ("Activity", "activity"),

@@ -53,6 +53,11 @@ internal static class Routes
         Get("key/public", KeyDetailsTab.DownloadPublicKeyAsync, Api("kms:GetPublicKey")),
         Get("use", UseKeyPage.ShowAsync, Session(Parts)),
         Get("use/ca", UseKeyPage.DownloadAuthorityAsync, Session("The certificate of the endpoint's CA is public.")),
+        // KMIP
+        Get("kmip", KmipPage.ShowClientsAsync, Api("kms:ListKmipClients")),
+        Get("kmip/objects", KmipPage.ShowObjectsAsync, Api("kms:ListKmipObjects")),
+        Post("kmip/revoke", KmipPage.RevokeAsync, Api("kms:RevokeKmipClient")),
+        Post("kmip/restore", KmipPage.RestoreAsync, Api("kms:RestoreKmipObject")),
         // Key stores
         Get("stores", KeyStoresPage.ShowAsync, Api("kms:DescribeCustomKeyStores")),
         Post("stores/change", KeyStoreChanges.RunAsync, Api("kms:CreateCustomKeyStore"), "create-cluster"),

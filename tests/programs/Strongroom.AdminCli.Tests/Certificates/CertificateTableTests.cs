@@ -7,6 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.KmipServing;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.ServiceHost.Monitoring;
@@ -142,6 +143,12 @@ public sealed class CertificateTableTests : IDisposable
             }
         );
         XksSetup.FileOf(Layout).Change(_ => new XksRecord(1, foreign.Value, "127.0.0.1:1", any, key, "user", "password", []) { ClientAuthority = any });
+
+        // The first certificate is not listed, because it has expired and has a successor.
+        new KmipCertificateDates(Layout).Write(
+            [new("account", "region", "db1", "id", "arn", "scope", "key", [new("a", End.AddYears(-2)), new("b", End), new("c", End.AddMilliseconds(1))])],
+            End.AddYears(-1)
+        );
         var anchors = new Dictionary<string, ulong>
         {
             ["strongroom_certificate_expiry_timestamp_seconds{certificate=\"client-ca-2\"}"] = (ulong)End.ToUnixTimeSeconds(),

@@ -58,6 +58,7 @@ public sealed class AccessTests(ServedConsole console)
                         + $"&policy={Uri.EscapeDataString(policy)}&grantee=arn:aws:iam::{console.Account}:user/admin",
                 ("stores", "create-cluster" or "create-external") => "name=walked",
                 ("stores", _) => "id=cks-1234567890abcdef0",
+                ("kmip", _) => "id=nobody&confirmation=nobody&item=a",
                 ("backups", _) => $"id=backup-nowherenowh&destination={West}",
                 ("clusters", _) => "zones=1",
                 ("cluster", _) => $"id={console.Cluster}&confirmation={console.Cluster}&zone=xx-central-1a&item=hsm-nowherenowh&days=7&certificate=a&anchor=a",

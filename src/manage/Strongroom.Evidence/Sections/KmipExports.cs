@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Evidence.Sections;
+
+/// <summary>Counts which client has fetched which KMIP object. Some clients fetch a key for each request, so single calls are not listed.</summary>
+internal sealed class KmipExports
+{
+    public const string EventName = "KmipGet";
+
+    private readonly Dictionary<(string Client, string User, string? Object, string? Error), (long Count, DateTimeOffset First, DateTimeOffset Last)> _gets =
+    [];
+
+    /// <summary>Counts a call. The calls must be added in the order of the log.</summary>
+    public void Add(JsonObject call, DateTimeOffset time)
+    {
+        var key = (
+            $"{call["requestParameters"]?["clientName"]}",
+            $"{call["userIdentity"]?["arn"]}",
+            KmsStatements.ResourceOf(call),
+            (string?)call["errorCode"]
+        );
+        _gets[key] = _gets.TryGetValue(key, out var old) ? (old.Count + 1, old.First, time) : (1, time, time);
+    }
+
+    public IEnumerable<EvidenceStatement> Statements()
+    {
+        foreach (var ((client, user, arn, error), (count, first, last)) in _gets)
+        {
+            var when = count == 1 ? $"at {Period.Text(first)}" : $"{count} times from {Period.Text(first)} to {Period.Text(last)}";
+            var result = error is null ? "The client received it, so this key exists outside the HSMs." : $"The KMS refused it with {error}.";
+            var facts = new JsonObject
+            {
+                ["operation"] = EventName,
+                ["client"] = client,
+                ["user"] = user,
+                ["object"] = arn,
+                ["error"] = error,
+                ["calls"] = count,
+                ["first"] = Period.Iso(first),
+                ["last"] = Period.Iso(last),
+            };
+            yield return new EvidenceStatement(
+                $"The KMIP client {client} of {user} requested {arn ?? "an unknown object"} {when}. {result}",
+                EvidenceStatement.KmsLogged,
+                facts
+            )
+            {
+                NeedsAttention = true,
+            };
+        }
+    }
+}

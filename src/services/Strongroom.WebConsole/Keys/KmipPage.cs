@@ -1,0 +1,116 @@
+using Strongroom.Deployment.Certificates;
+
+namespace Strongroom.WebConsole.Keys;
+
+/// <summary>KMIP's clients and objects. Only commands create certificates, so that no private key passes through a browser.</summary>
+internal static class KmipPage
+{
+    private const string Section = "KMIP";
+    private const int PageSize = 50;
+
+    public static async Task<Reply> ShowClientsAsync(Visit visit)
+    {
+        var page = await visit.KmsAsync("ListKmipClients", new() { ["Limit"] = PageSize, ["Marker"] = visit["after"].OrNull() });
+        var table = Table(
+            ["Client", "User", "Scope", "Certificate", "Expires", "Action"],
+            from client in page.Items("Clients")
+            from certificate in client.Items("Certificates")
+            select ClientRow(client, certificate, visit.Site.Time.GetUtcNow()),
+            "There are no KMIP clients yet. To add one, run: strongroom kmip create-client --user USER"
+        );
+        var hint = Hint("Databases and storage systems store their keys here through KMIP. Unlike KMS keys, these keys leave the HSMs: clients fetch them.");
+        return Show("Clients", Join(hint, table, Links(visit, page)), "strongroom kmip list-clients", "strongroom kmip renew-client --name NAME");
+    }
+
+    public static async Task<Reply> ShowObjectsAsync(Visit visit)
+    {
+        var page = await visit.KmsAsync(
+            "ListKmipObjects",
+            new()
+            {
+                ["Scope"] = visit["scope"].OrNull(),
+                ["OnlyDestroyed"] = visit["show"] == "destroyed",
+                ["Limit"] = PageSize,
+                ["Marker"] = visit["after"].OrNull(),
+            }
+        );
+        var filter = Form.Filter(
+            "kmip/objects",
+            Field.Optional("Scope", "scope", visit["scope"]),
+            Field.Choice("Show", "show", [("", "All objects"), ("destroyed", "Only destroyed objects")], visit["show"])
+        );
+        var table = Table(["Object", "Scope", "Type", "State", "Created", "Action"], page.Items("Objects").Select(ObjectRow), "No objects match.");
+        return Show("Objects", Join(filter, table, Links(visit, page)), "strongroom kmip list-objects", "strongroom kmip restore --id ID");
+    }
+
+    public static async Task<Reply> RevokeAsync(Visit visit)
+    {
+        visit.RequireConfirmation(visit.Id);
+        await visit.KmsAsync("RevokeKmipClient", new() { ["ClientName"] = visit.Id, ["Fingerprint"] = visit["item"] });
+        return new Done("kmip", "The certificate was revoked.");
+    }
+
+    public static async Task<Reply> RestoreAsync(Visit visit)
+    {
+        var restored = await visit.KmsAsync("RestoreKmipObject", new() { ["ObjectId"] = visit.Id, ["Activate"] = visit.IsSet("activate") });
+        var lost = restored.Texts("LostNames") is [_, ..] names ? $" Other objects now have its names: {string.Join(", ", names)}." : "";
+        return new Done(ObjectsOf(restored), "The object was restored." + lost);
+    }
+
+    private static Page Show(string tab, Html body, params string[] commands) =>
+        new(Section, Section, Join(Tabs(tab, ("Clients", "kmip"), ("Objects", "kmip/objects")), Card(tab, body))) { Commands = commands };
+
+    private static string ObjectsOf(JsonNode member) => To("kmip/objects", ("scope", member.Text("Scope")));
+
+    private static Html? Links(Visit visit, JsonNode page)
+    {
+        return Pager(visit.IsSet("after") ? After(null) : null, page["NextMarker"] is null ? null : After(page.Text("NextMarker")));
+
+        string After(string? marker) => To(visit.Path, ("scope", visit["scope"]), ("show", visit["show"]), ("after", marker));
+    }
+
+    private static Html?[] ClientRow(JsonNode client, JsonNode certificate, DateTimeOffset now)
+    {
+        var (name, fingerprint, end) = (client.Text("ClientName"), certificate.Text("Fingerprint"), certificate.Moment("NotAfter"));
+        var effect =
+            client.Items("Certificates").Length == 1
+                ? "This is the client's only certificate, so the client is deleted and can't fetch its keys. Its objects are kept."
+                : "The client's other certificates continue to work.";
+        return
+        [
+            name,
+            Below(client.Text("UserName"), client.Flag("UserExists") ? "" : "Deleted, so the client is refused"),
+            Link(ObjectsOf(client), client.Text("Scope")),
+            ShortId(fingerprint),
+            Join(Time(end), " ", end < now ? Badge("Expired", "bad") : When(end - now < DatedCertificate.Notice, Badge("Expires soon", "warn"))),
+            Form.Danger(
+                "Revoke",
+                $"Revoke this certificate of {name}?",
+                To("kmip/revoke", ("id", name), ("item", fingerprint)),
+                Hint(effect),
+                Field.Confirmation(name)
+            ),
+        ];
+    }
+
+    private static Html?[] ObjectRow(JsonNode one)
+    {
+        var (id, deletion) = (one.Text("ObjectId"), one.Moment("DeletionDate"));
+        var restore = Form.Dialog(
+            "Restore",
+            "Restore this object?",
+            To("kmip/restore", id),
+            Hint($"Clients of the scope {one.Text("Scope")} can then fetch it again."),
+            Field.Check("Also activate it, even if it was revoked", "activate")
+        );
+        return
+        [
+            Below(ShortId(id), string.Join(", ", one.Texts("Names"))),
+            one.Text("Scope"),
+            Below(Words(one.Text("ObjectType")), one.Text("Algorithm")),
+            Join(Badge(one.Text("State")), When(deletion is not null, $"""<div class="muted">Restorable until {Time(deletion)}</div>""")),
+            Time(one.Moment("CreationDate")),
+            Actions(Link(To("activity", ("key", id)), "Events"), When(deletion is not null, restore)),
+        ];
+    }
+}
