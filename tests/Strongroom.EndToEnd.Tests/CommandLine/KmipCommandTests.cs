@@ -41,6 +41,13 @@ public sealed class KmipCommandTests : IDisposable
         Json($"create-client --user db --name node --scope shop --certificate {_files["b"]}/client.crt --out {_files["own"]}");
         Assert.False(File.Exists(_files["own/client.key"]));
 
+        File.WriteAllText(Path.Combine(_first.Dir, "kms", "records", "set-aside"), "kmip-clients/account/region/lost");
+        Assert.Contains(
+            "kmip create-client",
+            _first.Strongroom("kms", "restore-records", "--from", _restored.Dir).MustSucceed().Errors,
+            StringComparison.Ordinal
+        );
+
         client["host"] = RestoreAtAnotherAddress();
         Assert.Equal(key, Get(client, id));
     }
@@ -68,6 +75,8 @@ public sealed class KmipCommandTests : IDisposable
         Assert.Contains($"rgw crypt kmip client key = {_files["a/client.key"]}", repeated.Output, StringComparison.Ordinal);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_files["a/client.key"]));
         Kmip($"create-client --user db --out {_files["other"]}").MustFail("renew-client");
+        File.WriteAllText(_files["ca.crt"], "another CA");
+        Kmip($"create-client --user db --name other --out {_files["."]}").MustFail("is not overwritten");
         return Json(create);
     }
 

@@ -76,6 +76,16 @@ internal sealed class KmipClientFolder(string path)
         return Read(Both);
     }
 
+    internal void WriteAuthority(string pem)
+    {
+        if (File.Exists(Authority) && File.ReadAllText(Authority) != pem)
+        {
+            throw new RefusalException($"{Authority} contains another CA, and is not overwritten.", "Name another folder with --out.");
+        }
+
+        PrivateFile.Write(Authority, pem, PrivateFile.Everyone);
+    }
+
     internal void MarkRegistered()
     {
         File.Delete(PendingFile);

@@ -82,6 +82,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         }
 
         using var held = folder.Lock();
+        folder.WriteAuthority(await File.ReadAllTextAsync(endpoint.Authority, cancel));
         using var certificate = OwnCertificate is null ? folder.Prepare(name, Days ?? DefaultDays, time.GetUtcNow()) : KmipClientFolder.Read(OwnCertificate);
         if (OwnCertificate is null && !folder.IsPending)
         {
@@ -93,7 +94,6 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             throw new RefusalException($"{folder.Root} already has a certificate for {Lifetime(certificate)} days.", OtherFolder);
         }
 
-        PrivateFile.Write(folder.Authority, await File.ReadAllTextAsync(endpoint.Authority, cancel), PrivateFile.Everyone);
         (request["ClientName"], request["Certificate"]) = (name, Convert.ToBase64String(certificate.RawData));
         var client = await kms.CallJsonAsync(isRenewal ? "RenewKmipClient" : "CreateKmipClient", request, cancel);
         folder.MarkRegistered();

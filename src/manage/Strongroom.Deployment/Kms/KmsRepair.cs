@@ -65,9 +65,20 @@ public sealed class KmsRepair(
     public async Task RestoreAsync(string folder, CancellationToken cancel)
     {
         var (made, records) = (_files.Require(), new DamagedRecords(_files.Folder));
+
+        // The KMS refuses a request that contains a KMIP client, because the old record could bring back a revoked certificate.
+        string[] clients = [.. records.SetAside.Where(path => path.StartsWith("kmip-clients/", StringComparison.Ordinal))];
+        foreach (var client in clients)
+        {
+            progress.Warning(
+                $"{client} is not restored. Create the client again with `strongroom kmip create-client` and its old scope. Its objects are kept."
+            );
+            records.Restored([client]);
+        }
+
         if (records.SetAside is not { Count: > 0 } wanted)
         {
-            progress.Line("No records of the KMS were set aside.");
+            progress.Line($"No {(clients is [] ? "" : "other ")}records of the KMS were set aside.");
             return;
         }
 
