@@ -9,6 +9,7 @@ spec:
   ports:
     - { name: hsm, port: 2223 }
     - { name: kms, port: 2226 }
+    - { name: kmip, port: 5696 }
 ---
 apiVersion: apps/v1
 kind: StatefulSet

@@ -21,7 +21,7 @@ spec:
       ports: [{ port: etcd }]
     {{- else if $.Values.networkPolicy.clients }}
     - from: {{ toJson $.Values.networkPolicy.clients }}
-      ports: [{ port: hsm }, { port: kms }]
+      ports: [{ port: hsm }, { port: kms }, { port: 5696 }]
     {{- end }}
     {{- with $.Values.networkPolicy.monitoring }}
     - from: {{ toJson . }}

@@ -12,6 +12,7 @@ spec:
   selector: {{ include "strongroom.labels" (list . "hsm") }}
   ports:
     - { name: kms, port: 2226 }
+    - { name: kmip, port: 5696 }
 {{- range $component, $port := dict "hsm" 2223 "etcd" 2379 }}
 ---
 # Gives each pod a DNS name. The members of etcd need these names before they are ready.

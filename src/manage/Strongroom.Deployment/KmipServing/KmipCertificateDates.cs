@@ -46,7 +46,7 @@ public sealed class KmipCertificateDates(Layout layout)
         [
             .. from client in clients
             from one in client.Certificates
-            let isReplaced = Array.Exists(client.Certificates, other => other.NotAfter > one.NotAfter)
+            let isReplaced = one != client.Certificates[^1]
             where !isReplaced || one.NotAfter >= now
             select new Row(client.Name, one.Fingerprint, one.NotAfter, isReplaced),
         ];

@@ -89,6 +89,11 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             RequireRepetition(folder, certificate, Fingerprints(await FindAsync(cancel)), isRenewal);
         }
 
+        if (isRenewal && OwnCertificate is not null && Fingerprints(await FindAsync(cancel)).Contains(KmipPeer.FingerprintOf(certificate.RawData)))
+        {
+            throw new RefusalException($"The client {name} already has this certificate, so nothing was renewed.", "Name a new one with --certificate.");
+        }
+
         if (Days is { } days && Lifetime(certificate) != days)
         {
             throw new RefusalException($"{folder.Root} already has a certificate for {Lifetime(certificate)} days.", OtherFolder);

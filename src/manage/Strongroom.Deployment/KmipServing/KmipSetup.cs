@@ -42,10 +42,10 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         ListenAddress.RequireFree(listens, old?.Listens);
         key ??= old?.Key ?? await CreateDefaultKeyAsync(kms, cancel);
         var found = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = key }, cancel))["KeyMetadata"]!.AsObject();
-        if ((found.Text("KeySpec"), found.Text("KeyState")) is not ("SYMMETRIC_DEFAULT", "Enabled"))
+        if ((found.Text("KeySpec"), found.Text("KeyState"), found.Text("Origin")) is not ("SYMMETRIC_DEFAULT", "Enabled", not "EXTERNAL"))
         {
             throw new RefusalException(
-                $"KMIP needs an enabled symmetric key, but {key} is {found["KeySpec"]} and {found["KeyState"]}.",
+                $"KMIP needs an enabled symmetric key that is not imported, but {key} is {found["KeySpec"]} and {found["KeyState"]}, from {found["Origin"]}.",
                 "Name another key with --key."
             );
         }

@@ -12,7 +12,7 @@ public sealed record CallFilter
     /// <summary>The name or ARN of a user or role. A user's calls include those in the roles that the user assumed.</summary>
     public string? User { get; init; }
 
-    /// <summary>The id of a key or KMIP object, its beginning, its ARN or an alias.</summary>
+    /// <summary>A key or KMIP object, by id, beginning of the id, ARN or alias.</summary>
     public string? Key { get; init; }
 
     /// <summary>The id of the key that the alias in <see cref="Key"/> names now.</summary>

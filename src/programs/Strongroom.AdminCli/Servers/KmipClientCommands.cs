@@ -92,7 +92,9 @@ internal static class KmipClientCommands
         // OpenSSL prints fingerprints in upper case, with colons.
         var (name, fingerprint) = (parsed.GetValue(Name), parsed.GetValue(Fingerprint)?.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant());
         await kms.CallJsonAsync("RevokeKmipClient", Members.Compact(new() { ["ClientName"] = name, ["Fingerprint"] = fingerprint }), cancel);
-        Screen.Done($"{(fingerprint is null ? "" : "this certificate of ")}the client {name} is revoked; its objects are kept");
+        var isGone =
+            fingerprint is null || !(await kms.ListAsync("ListKmipClients", "Clients", [], cancel)).Exists(client => client.Text("ClientName") == name);
+        Screen.Done($"{(isGone ? "" : "this certificate of ")}the client {name} is revoked; its objects are kept");
     }
 
     private static async Task ListAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)

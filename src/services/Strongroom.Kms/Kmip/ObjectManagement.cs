@@ -13,7 +13,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         var (client, name, now) = (ClientManagement.Find(call, index.Client), call.Input.Text("Name"), time.GetUtcNow());
         if (!KmipIndex.IsUnique(name))
         {
-            throw KmsErrors.Invalid($"Many objects can have the name {name}. Choose another one.");
+            throw KmsErrors.Invalid($"{name} is one of PyKMIP's default names, which are not unique. Choose another one.");
         }
 
         if (index.Named(client.Place, name) is [var newest, ..] namesakes && Array.TrueForAll(namesakes, one => one.Deletion is not null))

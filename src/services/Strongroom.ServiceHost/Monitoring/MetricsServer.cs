@@ -100,7 +100,8 @@ internal sealed class MetricsServer(
     public static async Task<Counter[]> ReadCertificatesAsync(CertificateTable table, CancellationToken cancel) =>
         [
             .. from one in await table.ReadAsync([], cancel)
-            group one.Expires?.ToUnixTimeSeconds() ?? 0 by (one.Kind.Name, Of: one.Of.Replace('"', '_').Replace('\\', '_').Replace('\n', '_')) into same
+            let of = one.Kind == CertificateKind.KmipClient || one.Kind == CertificateKind.OldKmipClient ? "kmip" : one.Of // often named after users
+            group one.Expires?.ToUnixTimeSeconds() ?? 0 by (one.Kind.Name, Of: of.Replace('"', '_').Replace('\\', '_').Replace('\n', '_')) into same
             select new Counter($"{CertificateMetric}{{certificate=\"{same.Key.Name}\",of=\"{same.Key.Of}\"}}", (ulong)Math.Max(0, same.Min()), IsGauge: true),
         ];
 
