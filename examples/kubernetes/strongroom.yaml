@@ -101,3 +101,4 @@ spec:
       ports:
         - { port: hsm }
         - { port: kms }
+        - { port: 5696 } # KMIP
