@@ -1,0 +1,32 @@
+"""The current programs open the clients and objects of tests/released/kmip-1.tar.gz."""
+import json
+import subprocess
+from pathlib import Path
+
+from kmip.core.enums import Operation
+
+from client import Client, aes, name
+from deployment import Deployment, eventually
+
+ROOT = Path(__file__).parents[2]
+
+
+def test_released_objects_have_the_same_content_and_attributes(deployment):
+    old = Deployment(deployment.programs, deployment.work / "deployment", deployment.work)
+    subprocess.run(["tar", "-C", old.work, "-xzf", ROOT / "tests/released/kmip-1.tar.gz"], check=True)
+    for file in (old.folder / "env", *old.folder.glob("hsms/*/hsm.json"), *old.folder.glob("client/*.json")):
+        file.write_text(file.read_text().replace("@DIR@", str(old.folder)).replace("@PROGRAMS@", str(ROOT)))
+    made = json.loads((old.folder / "made/objects.json").read_text())
+    client = Client(old.host, 5696, old.folder / "made/client")
+    try:
+        old.run("start")
+
+        # The destroyed object is never listed. It may be deleted by now.
+        assert sorted(eventually(client.locate)) == sorted(made)
+        for key, one in made.items():
+            assert client.locate(name(one["name"])) == [key]
+            assert bytes(client.on(key, Operation.GET)).hex() == one["content"]
+            assert [bytes(item).hex() for item in client.attributes(key, *one["labels"])] == one["attributes"]
+        assert len(client.get(client.create(aes()))) == 32
+    finally:
+        old.run("stop")
