@@ -18,6 +18,7 @@ internal sealed class Site
     {
         (Layout, Machine) = (layout, machine);
         (Admins, Operator, Programs, Aws, Backups, Passphrases) = (new(this), new(this), new(this), new(this), new(this), new(machine));
+        Kmip = new(this);
     }
 
     /// <summary>The folder for everything that people keep away from the machine.</summary>
@@ -45,6 +46,8 @@ internal sealed class Site
     public HsmPrograms Programs { get; }
 
     public AwsPrograms Aws { get; }
+
+    public KmipDatabase Kmip { get; }
 
     public BackupRules Backups { get; }
 
@@ -100,6 +103,7 @@ internal sealed class Site
         }
 
         Aws.CreateUsers();
+        Kmip.StartServer();
         await setup.BackUpAsync(CancellationToken.None);
         Model.Set(Admins.Quorum, "2");
         Model.Set(Acts.UserActs.Retention, "30d");
@@ -111,6 +115,7 @@ internal sealed class Site
     {
         await Programs.DisconnectAsync();
         Aws.Disconnect();
+        Kmip.Disconnect();
     }
 
     public async Task StopAsync()

@@ -4,6 +4,12 @@ use-key 0
 create-kms-key 0
 use-kms-key 0
 
+# KMIP objects must survive all that follows. One is destroyed, and is restored after the loss of the machine.
+create-kmip-client 0
+register-object 0
+register-object 0 PowerLoss 30
+destroy-object 0
+
 # An accepted older store must keep the newer epoch keys. A store that fails while it is closed must release its lock.
 copy-disk 0
 rotate-metadata-key 0
@@ -31,4 +37,5 @@ install-certificate 8 WrongClock
 # An interrupted restore can be repeated.
 back-up 0
 lose-machine 0 PowerLoss 150
+restore-object 0
 collect-evidence 0

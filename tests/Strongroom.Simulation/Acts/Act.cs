@@ -10,6 +10,7 @@ internal sealed record Act(string Name, int Weight, int Writes, Func<Site, int, 
     [
         .. ClusterKeyActs.All,
         .. KmsKeyActs.All,
+        .. KmipActs.All,
         .. UserActs.All,
         .. HsmActs.All,
         .. TrustActs.All,

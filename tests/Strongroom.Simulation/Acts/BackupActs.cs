@@ -90,10 +90,10 @@ internal static class BackupActs
             message.Contains(Kms.KmsServer.NotEnrolled, StringComparison.Ordinal) || message.Contains("expired", StringComparison.Ordinal);
     }
 
-    /// <summary>An older state may lack a cancellation, so no key may be deleted for another week: docs/operate/kms-servers.md.</summary>
+    /// <summary>An older state may lack a cancellation, so every waiting period begins again: docs/operate/kms-servers.md.</summary>
     public static void RestartWaitingPeriods(Model model)
     {
-        foreach (var key in model.Facts.In(KmsKeyActs.Keys))
+        foreach (var key in WaitingPeriods.Subjects(model))
         {
             model.Scheduled[key] = Clock.Passed;
         }

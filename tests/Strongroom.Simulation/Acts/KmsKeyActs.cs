@@ -16,10 +16,6 @@ internal static class KmsKeyActs
 
     private static readonly byte[] Message = "a message"u8.ToArray();
 
-    // The product allows the clocks a minute of difference. After a restart, it counts time late rather than early.
-    private static readonly TimeSpan MinWait = TimeSpan.FromDays(7) - TimeSpan.FromMinutes(2),
-        MaxWait = TimeSpan.FromDays(30);
-
     public static Act[] All =>
         [
             new("create-kms-key", 50, 30, (site, number) => site.Model.Facts.In(Keys).Length < MaxKeys ? Create(site, number) : null),
@@ -31,9 +27,7 @@ internal static class KmsKeyActs
             OnKey("rotate-yearly", 5, Model.Enabled, (site, key) => !Rotates(key) ? null : Call(site, "EnableKeyRotation", key)),
             OnKey("disable-kms-key", 8, Model.Enabled, (site, key) => Call(site, "DisableKey", key) with { Change = (key, Model.Disabled) }),
             OnKey("enable-kms-key", 30, Model.Disabled, (site, key) => Call(site, "EnableKey", key) with { Change = (key, Model.Enabled) }),
-            OnKey("schedule-deletion", 20, Model.Enabled, (site, key) =>
-                key == site.Model.Facts.In(Keys).MinBy(one => one.Length) ? null : Schedule(site, key)
-            ),
+            OnKey("schedule-deletion", 20, Model.Enabled, (site, key) => key == Kept(site) ? null : Schedule(site, key)),
             OnKey("cancel-deletion", 12, Pending, (site, key) =>
                 site.Model.Deleted.Contains(key) ? null : Call(site, "CancelKeyDeletion", key) with { Change = (key, Model.Disabled) }
             ),
@@ -47,11 +41,7 @@ internal static class KmsKeyActs
         foreach (var key in model.Facts.In(Keys).Where(key => model.Facts[key].Contains(Pending)))
         {
             model.Deleted.UnionWith(keys.ContainsKey(Path.GetFileName(key)) ? [] : [key]);
-            var waited = Clock.Passed - model.Scheduled.GetValueOrDefault(key, Clock.Passed - MinWait);
-            model.Facts =
-                waited > MaxWait && waited > MaxWait + Uncounted(site) ? model.Facts.With(key, Facts.Absent)
-                : waited >= MinWait || !model.Scheduled.ContainsKey(key) ? model.Facts.Allowing(key, Facts.Absent)
-                : model.Facts;
+            WaitingPeriods.AllowEnd(site, key, days: 7);
         }
 
         model.SeeAll(Keys, keys.ToDictionary(key => key.Key, key => (string)key.Value["KeyState"]!));
@@ -70,9 +60,8 @@ internal static class KmsKeyActs
         }
     }
 
-    // The time between two boots is counted gradually, and delays deletions: docs/internals/decisions/0027-time-that-passed.md.
-    private static TimeSpan Uncounted(Site site) =>
-        Directory.GetFiles(site.Layout.Root, "time.json", SearchOption.AllDirectories).Max(file => Files.PassedTime.Read(file)?.Owed) ?? TimeSpan.Zero;
+    /// <summary>The key whose deletion is never scheduled. It is the oldest AES key, if the story began with one.</summary>
+    public static string? Kept(Site site) => site.Model.Facts.In(Keys).MinBy(one => one.Length);
 
     private static Act OnKey(string name, int weight, string state, Func<Site, string, Plan?> plan) =>
         new(name, weight, 30, (site, number) => Act.On(site.Model.Facts.In(Keys).Where(key => site.Model.Is(key, state)), number, key => plan(site, key)));
@@ -253,9 +242,9 @@ internal static class KmsKeyActs
         return keys;
     }
 
-    private static bool Rotates(string key) => key.Contains("aes", StringComparison.Ordinal);
+    public static bool Rotates(string key) => key.Contains("aes", StringComparison.Ordinal);
 
     private static bool Signs(string key) => key.Contains("ecdsa", StringComparison.Ordinal);
 
-    private static string IdOf(Site site, string key) => site.Model.Facts[$"{key}/id"].Single();
+    public static string IdOf(Site site, string key) => site.Model.Facts[$"{key}/id"].Single();
 }

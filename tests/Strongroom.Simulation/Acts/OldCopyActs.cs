@@ -73,7 +73,7 @@ internal static class OldCopyActs
     {
         // The copy may lack a cancellation, so keys that are in use now must get a new waiting period.
         site.Model.Scheduled.Clear();
-        foreach (var key in site.Model.Facts.In(KmsKeyActs.Keys).Where(key => !site.Model.Is(key, KmsKeyActs.Pending)))
+        foreach (var key in WaitingPeriods.Subjects(site.Model).Where(key => !WaitingPeriods.IsWaiting(site.Model, key)))
         {
             site.Model.Scheduled[key] = Clock.Passed;
         }

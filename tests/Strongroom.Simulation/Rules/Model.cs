@@ -27,7 +27,7 @@ internal sealed class Model
     /// <summary>Evidence of a period that begins at this date or later must be complete. Null: no fault has affected a log.</summary>
     public DateTimeOffset? LogsAreWholeSince { get; private set; }
 
-    /// <summary>When the waiting period of each scheduled KMS key began, by <see cref="Clock.Passed"/>.</summary>
+    /// <summary>When the waiting period of each scheduled KMS key and destroyed KMIP object began, by <see cref="Clock.Passed"/>.</summary>
     public Dictionary<string, TimeSpan> Scheduled { get; } = [];
 
     /// <summary>KMS keys that were deleted. Older records can list them again, but the HSMs may refuse to cancel their deletion.</summary>

@@ -24,7 +24,10 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
                 )
             ),
         ]);
-        foreach (var name in (string[])["create-key", "use-key", "create-kms-key", "use-kms-key", "create-kms-key", "copy-disk"])
+        foreach (
+            var name in (string[])
+                ["create-key", "use-key", "create-kms-key", "use-kms-key", "create-kms-key", "create-kmip-client", "register-object", "copy-disk"]
+        )
         {
             yield return Parse([name]);
         }

@@ -99,6 +99,7 @@ internal sealed class StepRunner(Site site)
         await site.Programs.RequireLoginsAsync();
         await ClusterKeyActs.CheckAsync(site);
         await KmsKeyActs.CheckAsync(site);
+        await KmipActs.CheckAsync(site);
         await UserActs.CheckAsync(site);
         await HsmActs.CheckAsync(site);
     }
