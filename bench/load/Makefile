@@ -1,10 +1,10 @@
-# make: builds the two load generators. `load` calls any PKCS#11 module, or OpenSSL with the provider cloudhsm. `kms` sends requests to a KMS over TLS.
-# `limit` measures TLS and the cryptography alone.
+# make: builds the load generators. `load` calls any PKCS#11 module, or OpenSSL with the provider cloudhsm. `kms` sends requests to a KMS over TLS.
+# `kmip` sends KMIP requests. `limit` measures TLS and the cryptography alone.
 CC ?= gcc
 CFLAGS ?= -O2 -g
 STRICT = -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror
 
-all: load kms limit
+all: load kms kmip limit
 
 load: load.c work.c fill.c provider.c session.c histogram.c provider.h work.h fill.h session.h histogram.h
 	$(CC) $(STRICT) $(CFLAGS) -I../../native/include -o $@ load.c work.c fill.c provider.c session.c histogram.c -lcrypto -ldl -lpthread
@@ -12,10 +12,13 @@ load: load.c work.c fill.c provider.c session.c histogram.c provider.h work.h fi
 kms: kms.c https.c signature.c histogram.c https.h signature.h histogram.h
 	$(CC) $(STRICT) $(CFLAGS) -o $@ kms.c https.c signature.c histogram.c -lssl -lcrypto -lpthread
 
+kmip: kmip.c https.c histogram.c https.h histogram.h
+	$(CC) $(STRICT) $(CFLAGS) -o $@ kmip.c https.c histogram.c -lssl -lcrypto -lpthread
+
 limit: limit.c
 	$(CC) $(STRICT) $(CFLAGS) -o $@ limit.c -lssl -lcrypto -lpthread
 
 clean:
-	rm -f load kms limit
+	rm -f load kms kmip limit
 
 .PHONY: all clean
