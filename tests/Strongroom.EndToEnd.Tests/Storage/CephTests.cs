@@ -2,7 +2,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Storage;
 
-/// <summary>Objects that the AWS CLI stores in Debian's Ceph with server-side encryption under a KMS key, set up by docs/use-cases/objects.md.</summary>
+/// <summary>Objects that the AWS CLI stores in Debian's Ceph with server-side encryption under a KMS key, set up by objects.md and kmip.md in docs/use-cases.</summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
 {
@@ -23,7 +23,7 @@ public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
         # The disk contains the plaintext of the unencrypted object, but not that of the encrypted one.
         sync osd/block
         echo "in the clear: $(grep --text --only-matching 'for our eyes only' osd/block | wc -l)"
-        id=$(aws kms describe-key --key-id alias/objects --query KeyMetadata.KeyId --output text)
+        id=$(aws kms describe-key --key-id "$KMS_KEY" --query KeyMetadata.KeyId --output text)
         aws kms disable-key --key-id "$id"
         fails s3 s3 cp s3://papers/secret - >/dev/null 2>&1
         aws kms enable-key --key-id "$id"
@@ -59,13 +59,16 @@ public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
     private readonly Scratch _scratch = new();
 
     // Its packages and its start take a minute and a half.
-    [Fact(Explicit = true)]
-    public void Objects_are_ciphertext_on_the_disk_and_are_read_only_while_the_KMS_key_is_enabled()
+    [Theory(Explicit = true)]
+    [InlineData("objects.md", "alias/objects", "GenerateDataKey")]
+    [InlineData("kmip.md", "alias/kmip", "KmipGet")]
+    public void Objects_are_ciphertext_on_the_disk_and_are_read_only_while_the_KMS_key_is_enabled(string page, string key, string call)
     {
-        var manual = string.Concat(ManualPage.Examples("use-cases/objects.md", "Ceph").Select(example => example.Text));
+        var manual = string.Concat(ManualPage.Examples($"use-cases/{page}", "Ceph").Select(example => example.Text));
         var environment = new Dictionary<string, string>
         {
             ["DIR"] = deployment.Dir,
+            ["KMS_KEY"] = key,
             ["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin",
             ["SCRIPT"] = Path.Combine(Programs.Repository, "examples/custom-key-store/ceph.sh"),
             ["AWS_EC2_METADATA_DISABLED"] = "true",
@@ -76,7 +79,7 @@ public sealed class CephTests(QuickstartDeployment deployment) : IDisposable
             .Output;
         Assert.Contains("aws:kms\n", output, StringComparison.Ordinal);
         Assert.EndsWith("in the clear: 1\nread again\n", output, StringComparison.Ordinal);
-        Assert.Contains("GenerateDataKey", deployment.Strongroom("trail", "list", "--lines", "200").MustSucceed().Output, StringComparison.Ordinal);
+        Assert.Contains(call, deployment.Strongroom("trail", "list", "--lines", "200").MustSucceed().Output, StringComparison.Ordinal);
     }
 
     [Fact(Explicit = true)]
