@@ -1,7 +1,6 @@
 """Crashes, backups and an operator's commands, as a KMIP client sees them."""
 import contextlib
 import os
-import shutil
 import signal
 import ssl
 from pathlib import Path
@@ -10,7 +9,7 @@ import pytest
 from kmip.core.enums import Operation, ResultReason, RevocationReasonCode, State
 
 from client import aes, attribute, name, refused
-from deployment import Deployment, eventually, free_port
+from deployment import eventually
 from ttlv import fields
 
 
@@ -32,7 +31,7 @@ def test_registered_key_survives_a_kill_of_all_processes(deployment, client):
             os.kill(pid, signal.SIGSTOP)  # so that no process can end cleanly when its parent dies
         for pid in reversed(processes):
             os.kill(pid, signal.SIGKILL)
-    deployment.run("start")
+    deployment.run("up")
     assert eventually(lambda: client.get(key)) == secret
     assert client.locate(name("killed")) == [key]
 
@@ -85,18 +84,13 @@ def test_restored_backup_has_clients_and_objects(deployment, client):
     kept, destroyed = client.register(secret, name("kept")), client.register(secret[::-1])
     client.on(destroyed, Operation.DESTROY)
     deployment.run("backup --out", work / "backup")
-    second = Deployment(deployment.programs, work / "second", work)
-    try:
-        second.run("restore --backup", work / "backup", "--ceremony", first / "ceremony", "--root-key", *first.glob("hsms/*/root.key"))
-        second.run("store accept --as admin --as-password-file", first / "customer/admin.password")
-        client = client.but(host=second.host, port=free_port(), folder=shutil.copytree(client.folder, work / "moved"))
-        second.run("kmip serve --port", client.port)
-        shutil.copy(second.env["AWS_CA_BUNDLE"], client.folder / "ca.crt")
-        assert client.locate(name("kept")) == [kept]
-        assert client.get(kept) == secret
-        with refused(ResultReason.ITEM_NOT_FOUND):
-            client.get(destroyed)
-        second.run("kmip restore --id", destroyed)
-        assert client.get(destroyed) == secret[::-1]
-    finally:
-        second.run("stop")
+    deployment.run("stop")
+    deployment.folder = work / "second"  # the remaining tests use the restored deployment
+    deployment.run("restore --backup", work / "backup", "--ceremony", first / "ceremony", "--root-key", *first.glob("hsms/*/root.key"))
+    deployment.run("store accept --as admin --as-password-file", first / "customer/admin.password")
+    assert eventually(lambda: client.get(kept)) == secret
+    assert client.locate(name("kept")) == [kept]
+    with refused(ResultReason.ITEM_NOT_FOUND):
+        client.get(destroyed)
+    deployment.run("kmip restore --id", destroyed)
+    assert client.get(destroyed) == secret[::-1]

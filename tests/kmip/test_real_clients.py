@@ -47,7 +47,8 @@ def test_pykmip_takes_a_key_through_its_states(pykmip):
     key = pykmip.create(AES, 256, name=name)
     assert pykmip.locate(attributes=[named(name)]) == [key]
     assert len(pykmip.get(key).value) == 32
-    assert values(pykmip, key)["State"].value == State.PRE_ACTIVE
+    labels = ["State"] if pykmip.kmip_version == KMIPVersion.KMIP_1_0 else []  # PyKMIP can't read the Digest of KMIP 1.0
+    assert values(pykmip, key, *labels)["State"].value == State.PRE_ACTIVE
     pykmip.activate(key)
     assert {"Name", "State", "Activation Date"} <= set(pykmip.get_attribute_list(key))
     assert pykmip.check(key, cryptographic_usage_mask=[CryptographicUsageMask.ENCRYPT]) == key
@@ -80,7 +81,7 @@ def test_pykmip_finds_the_new_key_by_name_after_a_rekey(pykmip):
 def test_pykmip_changes_attributes(pykmip, client):
     key, name = pykmip.create(AES, 256, name=unique()), unique()
     client.on(key, Operation.ADD_ATTRIBUTE, attribute("Object Group", "red"))  # PyKMIP has no Add Attribute
-    assert values(pykmip, key)["Object Group"].value == "red"
+    assert values(pykmip, key, "Object Group")["Object Group"].value == "red"
     if pykmip.kmip_version < KMIPVersion.KMIP_2_0:
         pykmip.modify_attribute(key, attribute=named(name))
         pykmip.delete_attribute(key, attribute_name="Object Group")

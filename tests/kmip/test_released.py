@@ -19,7 +19,7 @@ def test_released_objects_have_the_same_content_and_attributes(deployment):
     made = json.loads((old.folder / "made/objects.json").read_text())
     client = Client(old.host, 5696, old.folder / "made/client")
     try:
-        old.run("start")
+        old.run("up")
 
         # The destroyed object is never listed. It may be deleted by now.
         assert sorted(eventually(client.locate)) == sorted(made)
