@@ -55,7 +55,7 @@ def test_pykmip_takes_a_key_through_its_states(pykmip):
     with pytest.raises(KmipOperationFailure, match="Active"):
         pykmip.destroy(key)
     pykmip.revoke(enums.RevocationReasonCode.CESSATION_OF_OPERATION, key)
-    assert values(pykmip, key, "State")["State"].value == State.DEACTIVATED
+    assert values(pykmip, key, *labels)["State"].value == State.DEACTIVATED
     pykmip.destroy(key)
     assert pykmip.locate(attributes=[named(name)]) == []
     with pytest.raises(KmipOperationFailure, match="destroyed"):
@@ -66,7 +66,7 @@ def test_pykmip_registers_each_kind_of_object(pykmip):
     public, private = map(pykmip.get, pykmip.create_key_pair(CryptographicAlgorithm.RSA, 2048))
     secret = os.urandom(32)
     for one in (public, private, SymmetricKey(AES, 256, secret), SecretData(secret, enums.SecretDataType.PASSWORD), OpaqueObject(secret, enums.OpaqueDataType.NONE)):
-        one.names = [unique()]
+        # PyKMIP gives all objects of a kind the same name.
         assert pykmip.get(pykmip.register(one)) == one
 
 
