@@ -7,11 +7,11 @@ namespace Strongroom.Simulation.Acts;
 internal static class KmipActs
 {
     public const string Objects = $"{Model.Kms}/kmip-objects",
+        ClientName = "database",
         Destroyed = "Destroyed";
 
     private const int MaxObjects = 3;
-    private const string ClientName = "database",
-        Client = $"{Model.Kms}/kmip-client",
+    private const string Client = $"{Model.Kms}/kmip-client",
         Stored = "PreActive";
 
     public static Act[] All =>
@@ -72,6 +72,7 @@ internal static class KmipActs
         var input = new
         {
             ClientName,
+            Scope = ClientName,
             UserName = AwsPrograms.Employee,
             KeyId = KmsKeyActs.IdOf(site, KmsKeyActs.Kept(site)!),
             Certificate = KmipDatabase.Certificate.RawData,

@@ -47,6 +47,12 @@ internal sealed class Operator(Site site)
         {
             var (status, now) = (await new StatusReader(site.Layout).ReadAsync(CancellationToken.None), DateTimeOffset.UtcNow);
             var certificates = await ReadCertificatesAsync(status);
+
+            // Stories disable the KMIP client's key on purpose. KmipActs checks the effect.
+            status = status with
+            {
+                Servers = [.. status.Servers.Where(server => !server.Text.EndsWith($" {KmipActs.ClientName} is Disabled", StringComparison.Ordinal))],
+            };
             if ((status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }).IsHealthy(certificates, now))
             {
                 _withoutWarning = certificates.Any(one => one.NeedsAttention(now)) ? default : now;
@@ -122,6 +128,7 @@ internal sealed class Operator(Site site)
         [
             .. Wanted(status).Where(hsm => !hsm.IsServing).Select(hsm => $"{hsm.Hsm} is {hsm.State}: {hsm.Cause}"),
             .. status.ServersServe ? [] : new[] { $"KMS: {status.Kms?.Text}", $"endpoint: {status.Endpoint?.Cause}" },
+            .. status.Servers.Where(server => !server.IsServing).Select(server => server.Text),
             .. status.Backups.SelectMany(backups => backups.Problems).Where(problem => problem.IsFault).Select(problem => problem.Text),
         ];
 }
