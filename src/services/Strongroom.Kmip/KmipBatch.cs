@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace Strongroom.Kmip;
 
-/// <summary>What the items of one message share. They run one after the other.</summary>
+/// <summary>The state that the items of one message share. They run one after the other.</summary>
 public sealed class KmipBatch : IDisposable
 {
     private const int IdPlaceholder = 1,

@@ -2,7 +2,7 @@ using static Strongroom.Kmip.KmipTag;
 
 namespace Strongroom.Kmip;
 
-/// <summary>What the server knows of each operation.</summary>
+/// <summary>The table of all operations.</summary>
 public static class Operations
 {
     private const bool Changes = true,

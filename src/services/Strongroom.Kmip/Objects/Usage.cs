@@ -2,7 +2,7 @@ using static Strongroom.Kmip.KmipTag;
 
 namespace Strongroom.Kmip.Objects;
 
-/// <summary>What an object's attributes allow.</summary>
+/// <summary>The uses that an object's attributes allow.</summary>
 public static class Usage
 {
     public const int Encrypt = 0x4,
