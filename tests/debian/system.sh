@@ -41,9 +41,28 @@ add_arm64() {
     echo "${packages[*]}" >"$system/packages"
 }
 
+# A copy of trixie with Wine. Setting up drive C: takes long, so that is done here, without the offers to download Mono and Gecko.
+add_wine() {
+    local system=$root/artifacts/trixie-wine packages=(wine wine64)
+    [ "$(dpkg --print-architecture)" = amd64 ] || skip "Wine needs amd64"
+    mkdir -p "$root/artifacts"
+    exec 8>"$system.lock"
+    flock 8
+    [ "$(cat "$system/packages" 2>/dev/null)" != "${packages[*]}" ] || return 0
+    install_system trixie
+    rm -rf "$system" && mkdir -p "$system"
+    cp -a "$root/artifacts/trixie/root" "$system/root"
+    apt_in "$system/root" install "${packages[@]}"
+    "${own[@]}" --net "--mount-proc=$system/root/proc" chroot "$system/root" env -i PATH=/usr/bin HOME=/root WINEDEBUG=-all WINEDLLOVERRIDES=mscoree,mshtml= \
+        sh -c 'wineboot --init && winecfg -v win11 && wineserver --wait'
+    rm -rf "$system"/root/var/{cache/apt,lib/apt/lists}/*
+    echo "${packages[*]}" >"$system/packages"
+}
+
 # install_system RELEASE: once; the system is in artifacts/RELEASE/root
 install_system() (
     [ "$1" != bookworm-arm64 ] || { add_arm64; return; }
+    [ "$1" != trixie-wine ] || { add_wine; return; }
     system=$root/artifacts/$1 programs=()
     case $1 in
         # trixie gets the same packages as for ./strongroom quickstart, and one for fips.sh.
