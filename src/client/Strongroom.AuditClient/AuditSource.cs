@@ -2,6 +2,7 @@ using Strongroom.Audit;
 using Strongroom.Audit.Following;
 using Strongroom.Audit.Records;
 using Strongroom.Client;
+using Strongroom.Files;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -109,14 +110,15 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     public static FileStream NamelessFile()
     {
         var path = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
-        var file = new FileStream(
+        var file = PrivateFiles.Open(
             path,
             new FileStreamOptions
             {
                 Mode = FileMode.CreateNew,
                 Access = FileAccess.ReadWrite,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            }
+                Share = FileShare.Read | FileShare.Delete,
+            },
+            UnixFileMode.UserRead | UnixFileMode.UserWrite
         );
         File.Delete(path);
         return file;

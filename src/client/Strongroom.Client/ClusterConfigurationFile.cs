@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Files;
@@ -64,7 +62,7 @@ internal static class ClusterConfigurationFile
                 ? ClusterTrust.FromFile(Text(cluster, ca)!, key, Text(cluster, "next_cluster_key_sha256"))
                 : ClusterTrust.FromFile(Text(cluster, ca)!, null),
             ClientCertificate = (Text(cluster, "client_cert_hsm_tls_path") ?? Text(cluster, "client_cert_path")) is { } certificate
-                ? ReadCertificate(certificate, Text(cluster, "client_key_hsm_tls_path") ?? Text(cluster, "client_key_path"))
+                ? ClientCertificateFile.Read(certificate, Text(cluster, "client_key_hsm_tls_path") ?? Text(cluster, "client_key_path"))
                 : null,
         };
     }
@@ -91,13 +89,6 @@ internal static class ClusterConfigurationFile
 
     // Some tools write the port as a string.
     private static int Port(JsonNode? port) => port is null ? DefaultPort : int.Parse(port.ToString(), NumberStyles.None, CultureInfo.InvariantCulture);
-
-    private static SslStreamCertificateContext ReadCertificate(string certificate, string? key)
-    {
-        var chain = new X509Certificate2Collection();
-        chain.ImportFromPemFile(certificate);
-        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(certificate, key), chain, offline: true);
-    }
 
     private static string? Text(JsonNode node, string name) => (string?)node[name] is { Length: > 0 } text ? text : null;
 }

@@ -88,7 +88,9 @@ public sealed class ClusterTrust
         }
 
         using var chain = new X509Chain { ChainPolicy = ChainPolicy() };
-        if (!chain.Build(certificate))
+
+        // Under Wine, Build also succeeds if the chain does not reach a root.
+        if (!chain.Build(certificate) || chain.ChainStatus.Any(s => s.Status.HasFlag(X509ChainStatusFlags.PartialChain)))
         {
             var reasons = string.Join("; ", chain.ChainStatus.Select(s => s.StatusInformation.Trim()).Distinct());
             var isExpired = chain.ChainElements.Any(element => element.Certificate.NotAfter < DateTime.Now);

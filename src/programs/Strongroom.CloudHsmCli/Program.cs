@@ -1,12 +1,14 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Strongroom.CloudHsmCli.Configuration;
+using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli;
 
 /// <summary>
-/// One executable with the names of CloudHSM's six tools: cloudhsm-cli, configure-cli, configure-pkcs11, configure-dyn,
-/// configure-openssl-provider and configure-jce.
+/// One executable with the names of CloudHSM's tools: cloudhsm-cli, configure-cli, configure-pkcs11, configure-dyn,
+/// configure-openssl-provider, configure-jce and configure-ksp.
 /// </summary>
 internal static partial class Program
 {
@@ -14,7 +16,15 @@ internal static partial class Program
     {
         try
         {
-            KeypadMode.LeaveUnchanged();
+            if (OperatingSystem.IsWindows())
+            {
+                WindowsConsole.Prepare();
+            }
+            else
+            {
+                KeypadMode.LeaveUnchanged();
+            }
+
             return await RunAsync(args);
         }
         catch (Exception e)
@@ -33,6 +43,7 @@ internal static partial class Program
             "configure-dyn" => ConfigureTool.RunAsync(Component.OpenSslEngine, args),
             "configure-openssl-provider" => ConfigureTool.RunAsync(Component.OpenSslProvider, args),
             "configure-jce" => ConfigureTool.RunAsync(Component.Jce, args),
+            "configure-ksp" => ConfigureTool.RunAsync(Component.Ksp, args),
             _ => CommandsAsync(args),
         };
 
@@ -41,8 +52,12 @@ internal static partial class Program
     // (X509_get_default_cert_dir_env).
     private static Task<int> CommandsAsync(string[] args)
     {
-        _ = SetVariable("SSL_CERT_DIR", "/dev/null", 1);
-        _ = SetVariable("SSL_CERT_FILE", "/dev/null", 1);
+        if (OperatingSystem.IsLinux())
+        {
+            _ = SetVariable("SSL_CERT_DIR", "/dev/null", 1);
+            _ = SetVariable("SSL_CERT_FILE", "/dev/null", 1);
+        }
+
         if (Console.IsInputRedirected)
         {
             // The console's default reader would treat a byte-order mark as the first letter of the first command or password.
@@ -53,9 +68,13 @@ internal static partial class Program
     }
 
     // Sets a variable in the environment of the process, which libcrypto reads. The runtime only changes its own copy.
+    [SupportedOSPlatform("linux")]
     [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int SetVariable(string name, string value, int overwrite);
 
-    // Returns the name by which the program was called. The runtime only provides the path of the executable.
-    private static string CalledAs() => Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0')[0]);
+    // Returns the name by which the program was called. On Linux the names are links, and the runtime provides only their target.
+    private static string CalledAs() =>
+        OperatingSystem.IsWindows()
+            ? Path.GetFileNameWithoutExtension(Environment.ProcessPath!).ToLowerInvariant()
+            : Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0')[0]);
 }

@@ -18,6 +18,7 @@ internal static class SecureStream
     /// <param name="asked">Called if the HSM asks for a client certificate.</param>
     /// <exception cref="HsmUnreachableException">The HSM does not answer.</exception>
     /// <exception cref="HsmNotTrustedException">The server does not belong to this cluster.</exception>
+    /// <exception cref="PlatformNotSupportedException">This system has no TLS 1.3.</exception>
     public static async Task<SslStream> OpenAsync(
         IPEndPoint hsm,
         string? cluster,
@@ -28,6 +29,7 @@ internal static class SecureStream
         Action? asked = null
     )
     {
+        Tls13Support.CheckWindowsVersion();
         var socket = new Socket(hsm.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         string? refused = null;
         SslStream? secure = null;
@@ -60,7 +62,7 @@ internal static class SecureStream
 
             return secure;
         }
-        catch (Exception e) when (e is SocketException or IOException or AuthenticationException or OperationCanceledException)
+        catch (Exception e) when (e is SocketException or IOException or AuthenticationException or OperationCanceledException or PlatformNotSupportedException)
         {
             if (secure is not null)
             {
@@ -70,7 +72,7 @@ internal static class SecureStream
             socket.Dispose();
             cancel.ThrowIfCancellationRequested();
             throw refused is null
-                ? new HsmUnreachableException($"{hsm}: {e.Message}", mayHaveTakenEffect: false, e)
+                ? Tls13Support.Explain(hsm.ToString(), e)
                 : new HsmNotTrustedException($"{hsm} is not {cluster ?? "a cluster of this customer"}: {refused}", e);
         }
 

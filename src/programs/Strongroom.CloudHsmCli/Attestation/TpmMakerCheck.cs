@@ -62,6 +62,11 @@ internal sealed class TpmMakerCheck(string caFile)
     // tpm2_makecredential computes TPM2_MakeCredential without a TPM.
     private static async Task<OpenTpmChallengeRequest> EncryptAsync(byte[] secret, RSA endorsementKey, string name, CancellationToken cancel)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            throw new CommandRefusedException("--tpm-ca is not supported on Windows, because it needs tpm2_makecredential. Run this command on Linux");
+        }
+
         const int HeaderSize = 8;
         var folder = Directory.CreateTempSubdirectory("cloudhsm-cli-").FullName;
         try

@@ -87,7 +87,7 @@ internal static class ExportLogCommand
     private static async Task<JsonObject> ExportAsync(AuditSource source, string directory, CancellationToken cancel)
     {
         var listed = await source.ListAsync(cancel);
-        System.IO.Directory.CreateDirectory(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        PrivateFiles.CreateDirectory(directory);
         var newest = AuditHead.FromJson(listed.Head);
         var before = Earlier(directory, newest);
 

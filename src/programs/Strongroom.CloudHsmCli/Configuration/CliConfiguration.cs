@@ -6,14 +6,13 @@ using Strongroom.Files;
 namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>
-/// The configured clusters, from the file in $STRONGROOM_CLI_CONFIG, or from /opt/cloudhsm/etc/cloudhsm-cli.cfg. Two formats are supported:
+/// The configured clusters, from the file in $STRONGROOM_CLI_CONFIG, or from cloudhsm-cli.cfg in the data folder. Two formats are supported:
 /// - that of CloudHSM: {"clusters":[{"type":"hsm1","cluster":{"hsm_ca_file":…,"servers":[…]}}]}. configure-cli adds the key pin to it.
 /// - that of the PKCS#11 library: {"clusters":[{"cluster_id":…,"ca_file":…,"cluster_key_sha256":…,"hsms":[…]}]}.
 /// </summary>
 internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfiguration> clusters)
 {
     public const string Variable = "STRONGROOM_CLI_CONFIG";
-    public const string DefaultPath = "/opt/cloudhsm/etc/cloudhsm-cli.cfg";
     private const int MaxSize = 1 << 20;
     private const int MaxClusters = 64;
     private const int MaxHsms = 64;
@@ -25,7 +24,7 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
 
     public static CliConfiguration Load(Func<string, string?> environment)
     {
-        var path = environment(Variable) is { Length: > 0 } given ? given : DefaultPath;
+        var path = environment(Variable) is { Length: > 0 } given ? given : Component.Cli.DefaultPath;
         return Load(path);
     }
 
@@ -36,6 +35,11 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
             throw new CommandRefusedException(
                 $"There is no configuration {path}. Create it with: configure-cli -a ADDRESS --hsm-ca-cert FILE (or name another file in {Variable})"
             );
+        }
+
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsDataFolder.Check(path);
         }
 
         if (new FileInfo(path).Length > MaxSize)

@@ -1,7 +1,5 @@
 using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Configuration;
 
@@ -35,14 +33,7 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
     {
         try
         {
-            var certificates = SavedText.ReadPemFile(files.Certificate);
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPem(certificates);
-            return SslStreamCertificateContext.Create(
-                X509Certificate2.CreateFromPem(certificates, files.Key is null ? certificates : SavedText.ReadPemFile(files.Key)),
-                chain,
-                offline: true
-            );
+            return ClientCertificateFile.Read(files.Certificate, files.Key);
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -54,6 +45,11 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
     {
         try
         {
+            if (OperatingSystem.IsWindows())
+            {
+                WindowsDataFolder.Check(CaFile);
+            }
+
             var trust = KeySha256 is null ? ClusterTrust.FromFile(CaFile, null) : ClusterTrust.FromFile(CaFile, KeySha256, NextKeySha256);
             return IgnoresDates ? trust.IgnoringDates() : trust;
         }

@@ -3,8 +3,6 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// <summary>The options of the configure tools, which are the same as in CloudHSM.</summary>
 internal static class ConfigureOptions
 {
-    public const string DefaultCa = "/opt/cloudhsm/etc/customerCA.crt";
-
     public static readonly Option<string[]> Addresses = new("-a", "--address")
     {
         Description = "addresses of the cluster's HSMs, each HOST or HOST:PORT",
@@ -22,7 +20,7 @@ internal static class ConfigureOptions
     );
     public static readonly Option<string?> CaFile = Text(
         "--hsm-ca-cert",
-        $"the customer's CA certificate (default: the configured one, or {DefaultCa})",
+        $"the customer's CA certificate (default: the configured one, or {DefaultPaths.CustomerCa})",
         "PATH"
     );
     public static readonly Option<string?> NextKey = Text(

@@ -30,6 +30,16 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
         ),
         new("ecdsa-with-weak-hash-function", "enable_ecdsa_with_weak_hash_function", true, "accepted for compatibility: the cluster's mode decides"),
         new(
+            "sdk3-compatibility-mode",
+            "enable_sdk3_compatibility_mode",
+            true,
+            "can only be disabled: key reference files are not supported",
+            OnlyFor: Component.Ksp
+        )
+        {
+            Refusal = "the provider does not read key reference files. Use a key's label as the name of its container",
+        },
+        new(
             "default-key-uses",
             "enable_default_key_uses",
             true,
@@ -55,6 +65,9 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
     private readonly Option<bool> _enable = new($"--enable-{Name}") { Description = Description };
     private readonly Option<bool> _disable = new($"--disable-{Name}") { Description = Description };
 
+    /// <summary>Why the setting can't be enabled. Null if it can.</summary>
+    private string? Refusal { get; init; }
+
     public IEnumerable<Option> Options => [_enable, _disable];
 
     /// <summary>Writes the given option into the settings of a cluster.</summary>
@@ -64,6 +77,11 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
         if (enable && disable)
         {
             throw new CommandRefusedException($"Give either {_enable.Name} or {_disable.Name}");
+        }
+
+        if (enable && Refusal is not null)
+        {
+            throw new CommandRefusedException($"{_enable.Name} is not supported: {Refusal}");
         }
 
         if (enable || disable)

@@ -1,7 +1,7 @@
 namespace Strongroom.CloudHsmCli.Configuration;
 
 /// <summary>
-/// configure-cli, configure-pkcs11, configure-dyn, configure-openssl-provider and configure-jce: write the configuration of a component in
+/// configure-cli, configure-pkcs11 and the other configure tools: write the configuration of a component in
 /// CloudHSM's format, with the cluster's id and a pin for its key. The key is read from the HSM at the given address. It must be certified
 /// by the customer's CA. Without an address or a cluster, the tools change settings in the existing file.
 /// </summary>
@@ -11,9 +11,7 @@ internal static class ConfigureTool
     {
         Option[] options = [.. ConfigureOptions.OfCluster(component), .. ConfigureOptions.OfLog, ConfigureOptions.File];
         var root = With(
-            new RootCommand(
-                $"Write the configuration of {component.Tool["configure-".Length..]}. Example: {component.Tool} -a 10.0.0.9 --hsm-ca-cert customerCA.crt"
-            ),
+            new RootCommand($"Write the configuration of {component.Name}. Example: {component.Tool} -a 10.0.0.9 --hsm-ca-cert customerCA.crt"),
             options
         );
         root.SetAction((parsed, cancel) => SetAsync(component, parsed, cancel));
@@ -35,7 +33,14 @@ internal static class ConfigureTool
             return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false });
         }
         catch (Exception e)
-            when (e is CommandRefusedException or HsmUnreachableException or HsmNotTrustedException or IOException or UnauthorizedAccessException)
+            when (e
+                    is CommandRefusedException
+                        or HsmUnreachableException
+                        or HsmNotTrustedException
+                        or IOException
+                        or UnauthorizedAccessException
+                        or PlatformNotSupportedException
+            )
         {
             await Console.Error.WriteLineAsync($"{component.Tool}: {e.Message}");
             return 1;
@@ -142,6 +147,11 @@ internal static class ConfigureTool
     {
         var named = Environment.GetEnvironmentVariable(component.Variable) is { Length: > 0 } variable ? variable : component.DefaultPath;
         var path = Path.GetFullPath(parsed.GetValue(ConfigureOptions.File) ?? named);
+        if (OperatingSystem.IsWindows())
+        {
+            WindowsDataFolder.Prepare(path);
+        }
+
         return (path, ConfigurationFile.Open(path));
     }
 

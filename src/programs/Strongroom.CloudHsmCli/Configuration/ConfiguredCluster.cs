@@ -25,7 +25,7 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
             ? [.. given.Select(ParseAddress)]
             : await ClusterDirectory.AddressesAsync(wanted!, parsed.GetValue(ConfigureOptions.Region), parsed.GetValue(ConfigureOptions.Endpoint), cancel);
         var caFile = Path.GetFullPath(
-            parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)present?["hsm_ca_file"] ?? (string?)present?["ca_file"] ?? ConfigureOptions.DefaultCa
+            parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)present?["hsm_ca_file"] ?? (string?)present?["ca_file"] ?? DefaultPaths.CustomerCa
         );
         var probe = await ProbeAsync(addresses, new ClusterConfiguration(null, caFile, null, addresses).Trust(), ClientCertificate(parsed, present), cancel);
         return wanted is null || wanted == probe.ClusterId

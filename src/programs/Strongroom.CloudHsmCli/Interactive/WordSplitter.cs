@@ -4,7 +4,7 @@ namespace Strongroom.CloudHsmCli.Interactive;
 
 /// <summary>
 /// Splits a line into words as a shell does. Text in quotes belongs to one word. A backslash makes the next character literal. In double
-/// quotes it does this only before " and \.
+/// quotes it does this only before " and \. On Windows, a backslash is an ordinary character, because paths contain it.
 /// </summary>
 internal static class WordSplitter
 {
@@ -12,9 +12,11 @@ internal static class WordSplitter
 
     /// <summary>
     /// Whether the line ends with a backslash that is not escaped by another one. Always false if the line is longer than
-    /// <see cref="Split"/> accepts.
+    /// <see cref="Split"/> accepts. On Windows, the backslash must follow a space.
     /// </summary>
-    public static bool GoesOn(string line) => line.Length <= MaxLine && (line.Length - line.AsSpan().TrimEnd('\\').Length) % 2 == 1;
+    public static bool GoesOn(string line) =>
+        line.Length <= MaxLine
+        && (OperatingSystem.IsWindows() ? line.EndsWith(" \\", StringComparison.Ordinal) : (line.Length - line.AsSpan().TrimEnd('\\').Length) % 2 == 1);
 
     public static IReadOnlyList<string> Split(string line)
     {
@@ -30,7 +32,7 @@ internal static class WordSplitter
         for (var i = 0; i < line.Length; i++)
         {
             var c = line[i];
-            if (c == '\\' && quote != '\'' && i + 1 < line.Length && (quote == '\0' || line[i + 1] is '"' or '\\'))
+            if (c == '\\' && !OperatingSystem.IsWindows() && quote != '\'' && i + 1 < line.Length && (quote == '\0' || line[i + 1] is '"' or '\\'))
             {
                 word.Append(line[++i]);
                 inWord = true;

@@ -42,7 +42,9 @@ internal static class GenerateFileCommand
         var encoding = call.Need(Encoding);
         if (encoding == KspReference)
         {
-            throw new CommandRefusedException($"{KspReference} is for Windows' key storage provider, which this program does not have");
+            throw new CommandRefusedException(
+                $"{KspReference} is not supported. The key storage provider for Windows finds keys by their label, and needs no file"
+            );
         }
 
         var cluster = await call.LoggedInAsync();

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Logging;
 
@@ -25,7 +26,7 @@ internal static class LogFile
         }
 
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        using var stream = new FileStream(
+        using var stream = PrivateFiles.Open(
             path,
             new FileStreamOptions
             {
@@ -33,8 +34,8 @@ internal static class LogFile
                 Access = FileAccess.Write,
                 Share = FileShare.ReadWrite,
                 BufferSize = 0,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead,
-            }
+            },
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead
         );
         stream.Write(Encoding.UTF8.GetBytes(line + "\n"));
     }

@@ -111,7 +111,7 @@ internal static class Envelope
             CommandRefusedException or KeyFileException => e.Message,
             HsmRefusedException refused => RefusalText.Of(refused),
             HsmUnreachableException or HsmNotTrustedException => e.Message,
-            IOException or UnauthorizedAccessException or InvalidDataException or DllNotFoundException => e.Message,
+            IOException or UnauthorizedAccessException or InvalidDataException or DllNotFoundException or PlatformNotSupportedException => e.Message,
             OperationCanceledException => "Cancelled",
             _ => null,
         };

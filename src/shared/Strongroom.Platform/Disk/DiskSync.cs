@@ -14,10 +14,8 @@ public static unsafe partial class DiskSync
     private const int ReadOnly = 0x80000; // O_RDONLY | O_CLOEXEC
 
     // Looked up in the whole program, like the linker does for SQLite's own calls. So a test can replace the function for both.
-    private static readonly delegate* unmanaged<int, int> FdataSync = (delegate* unmanaged<int, int>)
-        NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "fdatasync");
-    private static readonly delegate* unmanaged<int, int> FSync = (delegate* unmanaged<int, int>)
-        NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "fsync");
+    private static readonly delegate* unmanaged<int, int> FdataSync = Find("fdatasync");
+    private static readonly delegate* unmanaged<int, int> FSync = Find("fsync");
 
     /// <summary>Makes a file durable.</summary>
     /// <exception cref="SyncFailedException">The file is not durable.</exception>
@@ -31,7 +29,7 @@ public static unsafe partial class DiskSync
     /// <exception cref="SyncFailedException">The file is not durable.</exception>
     public static void Output(SafeFileHandle file, string path)
     {
-        if (Call(FSync, file) is var error && error != NotSupported)
+        if (Call(FSync, file) is var error && (error != NotSupported || OperatingSystem.IsWindows()))
         {
             Check(error, path);
         }
@@ -41,6 +39,12 @@ public static unsafe partial class DiskSync
     /// <exception cref="IOException">The entries are not durable.</exception>
     public static void Directory(string path)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            Check(WindowsSync.Directory(path), path);
+            return;
+        }
+
         using var directory = open(path, ReadOnly);
         if (directory.IsInvalid)
         {
@@ -76,9 +80,17 @@ public static unsafe partial class DiskSync
         Data(file, path);
     }
 
+    private static delegate* unmanaged<int, int> Find(string name) =>
+        OperatingSystem.IsWindows() ? null : (delegate* unmanaged<int, int>)NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), name);
+
     // Returns 0 or the errno.
     private static int Call(delegate* unmanaged<int, int> sync, SafeFileHandle file)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            return WindowsSync.File(file);
+        }
+
         var held = false;
         try
         {

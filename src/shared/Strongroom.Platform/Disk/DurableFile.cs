@@ -54,6 +54,10 @@ public static class DurableFile
         {
             file.Write(content);
             DiskSync.Output(file.SafeFileHandle, path);
+            if (OperatingSystem.IsWindows() && !file.CanSeek)
+            {
+                return; // Devices and pipes have no directory.
+            }
         }
 
         if (File.ResolveLinkTarget(path, returnFinalTarget: true) is null)
@@ -62,26 +66,26 @@ public static class DurableFile
         }
     }
 
-#pragma warning disable CA1416 // Strongroom runs only on Linux.
     private static FileStream Create(string path, UnixFileMode? mode)
     {
-        var file = new FileStream(
-            path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.CreateNew,
-                Access = FileAccess.Write,
-                Share = FileShare.None,
-                BufferSize = 0,
-                UnixCreateMode = mode,
-            }
-        );
-        if (mode is { } wanted)
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            Share = FileShare.None,
+            BufferSize = 0,
+        };
+        if (mode is not { } wanted)
+        {
+            return new FileStream(path, options);
+        }
+
+        var file = PrivateFiles.Open(path, options, wanted);
+        if (!OperatingSystem.IsWindows())
         {
             File.SetUnixFileMode(file.SafeFileHandle, wanted); // sets the bits that the umask has removed
         }
 
         return file;
     }
-#pragma warning restore CA1416
 }

@@ -30,7 +30,7 @@ public static class TypedText
             // The conversion stops at an unpaired surrogate. Keep it, because replacing it would make different texts equal.
             Utf8.FromUtf16(rest, bytes, out var read, out var written, replaceInvalidSequences: false);
             var next = Math.Min(read + 1, rest.Length);
-            result.Append(Encoding.UTF8.GetString(composed, 0, Unistring.Compose(bytes.AsSpan(0, written), composed))).Append(rest[read..next]);
+            result.Append(Encoding.UTF8.GetString(composed, 0, Compose(bytes.AsSpan(0, written), composed))).Append(rest[read..next]);
             rest = rest[next..];
         }
 
@@ -52,7 +52,7 @@ public static class TypedText
         var composed = GC.AllocateUninitializedArray<byte>(checked(secret.Length * Unistring.MaxExpansion), pinned: true);
         try
         {
-            return Pinned(composed.AsSpan(0, Unistring.Compose(secret, composed)));
+            return Pinned(composed.AsSpan(0, Compose(secret, composed)));
         }
         finally
         {
@@ -71,6 +71,9 @@ public static class TypedText
         new Rune(Replacement).EncodeToUtf8(lost);
         return secret.IndexOf(lost) >= 0;
     }
+
+    private static int Compose(ReadOnlySpan<byte> text, Span<byte> composed) =>
+        OperatingSystem.IsWindows() ? WindowsUnicode.Compose(text, composed) : Unistring.Compose(text, composed);
 
     private static byte[] Pinned(ReadOnlySpan<byte> secret)
     {

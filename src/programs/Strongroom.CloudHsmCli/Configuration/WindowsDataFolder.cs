@@ -1,0 +1,96 @@
+using System.Runtime.Versioning;
+using System.Security.AccessControl;
+using System.Security.Principal;
+
+namespace Strongroom.CloudHsmCli.Configuration;
+
+/// <summary>
+/// Keeps ordinary users from changing the machine's configuration, which decides where passwords are sent. By default, every user can create
+/// files and folders anywhere in %ProgramData%, and then owns them.
+/// </summary>
+[SupportedOSPlatform("windows")]
+internal static class WindowsDataFolder
+{
+    // Nothing is inherited. SYSTEM and administrators have full control, and users can read.
+    private const string Acl = "D:P(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;FRFX;;;BU)";
+
+    private const FileSystemRights Replace =
+        FileSystemRights.Delete | FileSystemRights.DeleteSubdirectoriesAndFiles | FileSystemRights.ChangePermissions | FileSystemRights.TakeOwnership;
+    private const FileSystemRights Change = Replace | FileSystemRights.WriteData | FileSystemRights.AppendData;
+
+    /// <summary>If a file belongs in the data folder, creates the folder, or removes other users' permission to write there.</summary>
+    public static void Prepare(string file)
+    {
+        var folder = new DirectoryInfo(DefaultPaths.DataFolder);
+        if (!IsIn(folder, file))
+        {
+            return;
+        }
+
+        using var identity = WindowsIdentity.GetCurrent();
+        if (!new WindowsPrincipal(identity).IsInRole(WindowsBuiltInRole.Administrator))
+        {
+            throw new CommandRefusedException($"Only administrators can change {file}. Run this program as administrator, or use --config-file PATH");
+        }
+
+        // The folder above keeps its inherited ACL, because all users write their logs there.
+        folder.Parent!.Create();
+        CheckWithParents(folder.Parent, Replace);
+        var acl = new DirectorySecurity();
+        acl.SetSecurityDescriptorSddlForm(Acl, AccessControlSections.Access);
+        folder.Create(acl);
+        if (OtherUser(folder, 0) is null && OtherUser(folder, Change) is not null)
+        {
+            folder.SetAccessControl(acl);
+        }
+
+        CheckWithParents(folder, Change);
+        foreach (var entry in folder.EnumerateFiles("*.cfg"))
+        {
+            Check(entry.FullName);
+        }
+    }
+
+    /// <summary>Refuses a file in %ProgramData%\Amazon\CloudHSM that another ordinary user can change or replace.</summary>
+    public static void Check(string file)
+    {
+        if (File.Exists(file) && IsIn(Directory.GetParent(DefaultPaths.DataFolder)!, file))
+        {
+            CheckWithParents(new FileInfo(file), Change);
+        }
+    }
+
+    private static bool IsIn(DirectoryInfo folder, string file) =>
+        Path.GetFullPath(file).StartsWith(folder.FullName + '\\', StringComparison.OrdinalIgnoreCase);
+
+    private static void CheckWithParents(FileSystemInfo entry, FileSystemRights rights)
+    {
+        var programData = new DirectoryInfo(Environment.GetFolderPath(Environment.SpecialFolder.CommonApplicationData));
+        for (; IsIn(programData, entry.FullName); (entry, rights) = (Directory.GetParent(entry.FullName)!, Replace))
+        {
+            if (OtherUser(entry, rights) is { } user)
+            {
+                throw new CommandRefusedException(
+                    $"{entry.FullName} is not trusted, because {user} owns it or can change it. Check its content. Then run as administrator: "
+                        + $"takeown /a /f \"{entry.FullName}\" and icacls \"{entry.FullName}\" /reset"
+                );
+            }
+        }
+    }
+
+    // Returns an owner, or a user with one of the rights, who is not the caller, SYSTEM or the group of administrators.
+    private static SecurityIdentifier? OtherUser(FileSystemInfo entry, FileSystemRights rights)
+    {
+        using var identity = WindowsIdentity.GetCurrent();
+        FileSystemSecurity acl = entry is DirectoryInfo folder ? folder.GetAccessControl() : ((FileInfo)entry).GetAccessControl();
+        return acl.GetAccessRules(includeExplicit: true, includeInherited: true, typeof(SecurityIdentifier))
+            .Cast<FileSystemAccessRule>()
+            .Where(rule => rule.AccessControlType == AccessControlType.Allow && !rule.PropagationFlags.HasFlag(PropagationFlags.InheritOnly))
+            .Where(rule => (rule.FileSystemRights & rights) != 0)
+            .Select(rule => rule.IdentityReference)
+            .Prepend(acl.GetOwner(typeof(SecurityIdentifier)))
+            .OfType<SecurityIdentifier>()
+            .Except([identity.User, new(WellKnownSidType.LocalSystemSid, null), new(WellKnownSidType.BuiltinAdministratorsSid, null)])
+            .FirstOrDefault();
+    }
+}
