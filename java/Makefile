@@ -24,7 +24,7 @@ JAVAC := $(JDK)/bin/javac $(QUICK) --release 8 -encoding UTF-8 -Xlint:all,-optio
 
 all: $(JAR) $(MAVEN).jar
 
-../native/build/libstrongroom_pkcs11.so: $(wildcard ../native/pkcs11/* ../native/include/*)
+../native/build/libstrongroom_pkcs11.so: $(wildcard ../native/pkcs11/* ../native/system/* ../native/include/*)
 	$(MAKE) -C ../native build/libstrongroom_pkcs11.so
 
 $(CONSTANTS): $(wildcard ../native/include/*.h)

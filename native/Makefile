@@ -5,6 +5,7 @@
 # make SAN=address,undefined test (or thread)   the same under sanitizers, in build/SAN
 # make CC=aarch64-linux-gnu-gcc OPENSSL_ROOT=FOLDER OUT=FOLDER   for another processor; OPENSSL_ROOT has its unpacked libssl-dev
 # make valgrind   those of them that run under valgrind in a minute
+# make -f windows.mk   the DLLs for Windows
 CC ?= gcc
 SAN ?=
 OUT := build$(if $(SAN),/$(SAN))
@@ -21,7 +22,7 @@ SANITIZE := $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-fr
 ALL_CFLAGS := $(STRICT) -ffile-prefix-map="$(CURDIR)"=/strongroom/native $(CFLAGS) $(SANITIZE) -Iinclude -Ipkcs11 $(OPENSSL_HEADERS)
 
 SOURCES := $(wildcard pkcs11/*.c)
-OBJECTS := $(SOURCES:pkcs11/%.c=$(OUT)/%.o)
+OBJECTS := $(SOURCES:pkcs11/%.c=$(OUT)/%.o) $(OUT)/linux.o
 LIBRARY := $(OUT)/libstrongroom_pkcs11.so
 
 # OpenSSL is linked statically and hidden. --exclude-libs removes its symbols from the exports, and -Bsymbolic binds the
@@ -76,6 +77,9 @@ $(OUT)/provider_%.o: openssl-provider/%.c openssl-provider/host.h | $(OUT)
 	$(CC) $(ALL_CFLAGS) -Iopenssl-keys -Iopenssl-provider -c -o $@ $<
 
 $(OUT)/%.o: pkcs11/%.c | $(OUT)
+	$(CC) $(ALL_CFLAGS) -c -o $@ $<
+
+$(OUT)/%.o: system/%.c | $(OUT)
 	$(CC) $(ALL_CFLAGS) -c -o $@ $<
 
 $(OUT):

@@ -182,7 +182,11 @@ typedef CK_FUNCTION_LIST_PTR *CK_FUNCTION_LIST_PTR_PTR;
     ulAttributeCount, CK_BYTE_PTR pAssociatedData, CK_ULONG ulAssociatedDataLen, CK_OBJECT_HANDLE_PTR phKey))
 
 // The library exports only these functions.
+#ifdef _WIN32
+#define PKCS11_EXPORT
+#else
 #define PKCS11_EXPORT __attribute__((visibility("default")))
+#endif
 
 #define PKCS11_POINTER(name, parameters) CK_RV(*name) parameters;
 #define PKCS11_PROTOTYPE(name, parameters) PKCS11_EXPORT extern CK_RV name parameters;

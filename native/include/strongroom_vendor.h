@@ -4,6 +4,9 @@
 
 #include "pkcs11.h"
 
+#ifdef _WIN32
+#pragma pack(push, 1)
+#endif
 typedef struct SR_FUNCTION_LIST {
   CK_VERSION version;
   // Sends at most 1 MiB of data to the HSM, which returns it unchanged. Measures the time of a request without
@@ -17,6 +20,9 @@ typedef struct SR_FUNCTION_LIST {
   // whose version of this list is 1.0 do not have this function.
   CK_RV (*SR_Initialize)(const char *pConfigurationPath);
 } SR_FUNCTION_LIST;
+#ifdef _WIN32
+#pragma pack(pop)
+#endif
 
 // RSAES-PKCS1-v1_5 decryption with implicit rejection (draft-irtf-cfrg-rsa-guidance). For wrong padding, it returns a
 // pseudo-random message that depends only on key and ciphertext. It has no parameter.

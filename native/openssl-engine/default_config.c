@@ -1,4 +1,4 @@
 #include "config.h"
 
 // The file that `configure-dyn` writes.
-const char sr_default_config[] = "/opt/cloudhsm/etc/cloudhsm-dyn.cfg";
+const char sr_default_config[] = "cloudhsm-dyn.cfg";

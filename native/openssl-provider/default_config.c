@@ -1,4 +1,4 @@
 #include "config.h"
 
 // What `configure-openssl-provider` writes.
-const char sr_default_config[] = "/opt/cloudhsm/etc/cloudhsm-openssl-provider.cfg";
+const char sr_default_config[] = "cloudhsm-openssl-provider.cfg";

@@ -9,7 +9,8 @@
 // Asks the HSM for the length of the ciphertext first, so that a call with a buffer that is too small creates no key.
 static CK_RV ask_length(struct sr_session *s, const sr_mechanism *mechanism, CK_OBJECT_HANDLE key, uint64_t *length) {
   struct sr_call call;
-  sr_prepare_request request = {.session = s->id, .use = SR_USE_ENCAPSULATE, .mechanism = *mechanism, .key = key};
+  sr_prepare_request request = {
+      .session = s->id, .use = SR_USE_ENCAPSULATE, .mechanism = *mechanism, .key = sr_handle_read(key)};
   sr_prepare_reply reply;
   CK_RV rv = sr_exchange_prepare(s->cluster, &call, &request, &reply);
   if (rv == CKR_OK) *length = reply.fixed;
@@ -27,7 +28,7 @@ static CK_RV encapsulate(struct sr_session *s, const sr_encapsulate_key_request 
   if (rv == CKR_OK) {
     memcpy(out, reply.ciphertext.data, reply.ciphertext.size);
     *out_size = reply.ciphertext.size;
-    *key = reply.handle;
+    rv = sr_handle_give(&s->handles, reply.handle, key);
   }
   sr_call_end(&call);
   return rv;
@@ -45,7 +46,7 @@ CK_RV C_EncapsulateKey(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechanism, 
   struct sr_drawn_iv iv = {0};
   sr_encapsulate_key_request request = {.session = s->id,
                                         .creation = sr_cluster_next_creation(s->cluster),
-                                        .public_key = hPublicKey,
+                                        .public_key = sr_handle_read(hPublicKey),
                                         .template = {.count = ulAttributeCount, .present = true}};
   uint64_t length = 0;
   rv = sr_key_mechanism(s, pMechanism, &arena, &request.mechanism, &iv);
@@ -77,7 +78,7 @@ CK_RV C_DecapsulateKey(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechanism, 
   struct sr_drawn_iv iv = {0};
   sr_decapsulate_key_request request = {.session = s->id,
                                         .creation = sr_cluster_next_creation(s->cluster),
-                                        .private_key = hPrivateKey,
+                                        .private_key = sr_handle_read(hPrivateKey),
                                         .ciphertext = {pCiphertext, ulCiphertextLen, true},
                                         .template = {.count = ulAttributeCount, .present = true}};
   sr_decapsulate_key_reply reply;
@@ -86,7 +87,7 @@ CK_RV C_DecapsulateKey(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechanism, 
     rv = sr_template_read_new(s->cluster->config, pTemplate, &arena, &request.template.items, &request.template.count);
   if (rv == CKR_OK) {
     rv = sr_exchange_decapsulate_key(s->cluster, &call, &request, &reply);
-    if (rv == CKR_OK) *phKey = reply.handle;
+    if (rv == CKR_OK) rv = sr_handle_give(&s->handles, reply.handle, phKey);
     sr_call_end(&call);
   }
   sr_arena_free(&arena);

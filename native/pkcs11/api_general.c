@@ -1,13 +1,13 @@
 // C_Initialize, C_Finalize, C_GetInfo, slots, tokens and mechanisms (PKCS#11 3.2, sections 5.4 and 5.5).
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "exchange.h"
 #include "instance.h"
 #include "lists.h"
 #include "log.h"
 #include "return_values.h"
+#include "system.h"
 #include "version.h"
 
 // Text fields are padded with spaces and have no terminating zero.
@@ -192,7 +192,6 @@ CK_RV C_WaitForSlotEvent(CK_FLAGS flags, CK_SLOT_ID_PTR pSlot, CK_VOID_PTR pRese
   if (pSlot == NULL || pReserved != NULL)
     return leave(sr_refuse(CKR_ARGUMENTS_BAD, "pSlot is NULL, or pReserved is not NULL"));
   if (flags & CKF_DONT_BLOCK) return leave(sr_refuse(CKR_NO_EVENT, "slots never change"));
-  static const struct timespec moment = {.tv_nsec = 50000000};
-  while (!atomic_load(&instance->closing)) nanosleep(&moment, NULL);
+  while (!atomic_load(&instance->closing)) sr_sleep(50);
   return leave(sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, "C_Finalize was called while this call waited"));
 }

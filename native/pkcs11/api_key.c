@@ -49,7 +49,7 @@ CK_RV C_GenerateKey(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechanism, CK_
     rv = pMechanism->mechanism == CKM_PKCS5_PBKD2
              ? sr_exchange_generate_key_from_password(s->cluster, &call, &request, &reply)
              : sr_exchange_generate_key(s->cluster, &call, &request, &reply);
-    if (rv == CKR_OK) *phKey = reply.handle;
+    if (rv == CKR_OK) rv = sr_handle_give(&s->handles, reply.handle, phKey);
     sr_call_end(&call);
   }
   sr_arena_free(&arena);
@@ -82,10 +82,8 @@ CK_RV C_GenerateKeyPair(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechanism,
                               &request.private_template.count);
   if (rv == CKR_OK) {
     rv = sr_exchange_generate_key_pair(s->cluster, &call, &request, &reply);
-    if (rv == CKR_OK) {
-      *phPublicKey = reply.public_handle;
-      *phPrivateKey = reply.private_handle;
-    }
+    if (rv == CKR_OK) rv = sr_handle_give(&s->handles, reply.public_handle, phPublicKey);
+    if (rv == CKR_OK) rv = sr_handle_give(&s->handles, reply.private_handle, phPrivateKey);
     sr_call_end(&call);
   }
   sr_arena_free(&arena);
@@ -129,7 +127,8 @@ static CK_RV wrap(struct sr_session *s, CK_MECHANISM_PTR mechanism, CK_OBJECT_HA
   struct sr_call call;
   sr_arena arena = {0};
   struct sr_drawn_iv iv = {0};
-  sr_wrap_key_request request = {.session = s->id, .wrapping_key = wrapping_key, .key = key};
+  sr_wrap_key_request request = {
+      .session = s->id, .wrapping_key = sr_handle_read(wrapping_key), .key = sr_handle_read(key)};
   sr_wrap_key_reply reply;
   CK_RV rv = read_wrapping(s, mechanism, data, &arena, &request.mechanism, &iv);
   if (rv == CKR_OK) {
@@ -180,7 +179,7 @@ static CK_RV unwrap(struct sr_session *s, CK_MECHANISM_PTR mechanism, CK_OBJECT_
   struct sr_drawn_iv iv = {0};
   sr_unwrap_key_request request = {.session = s->id,
                                    .creation = sr_cluster_next_creation(s->cluster),
-                                   .unwrapping_key = unwrapping_key,
+                                   .unwrapping_key = sr_handle_read(unwrapping_key),
                                    .wrapped = *wrapped,
                                    .template = {.count = count, .present = true}};
   sr_unwrap_key_reply reply;
@@ -189,7 +188,7 @@ static CK_RV unwrap(struct sr_session *s, CK_MECHANISM_PTR mechanism, CK_OBJECT_
     rv = sr_template_read_new(s->cluster->config, template, &arena, &request.template.items, &request.template.count);
   if (rv == CKR_OK) {
     rv = sr_exchange_unwrap_key(s->cluster, &call, &request, &reply);
-    if (rv == CKR_OK) *key = reply.handle;
+    if (rv == CKR_OK) rv = sr_handle_give(&s->handles, reply.handle, key);
     sr_call_end(&call);
   }
   sr_arena_free(&arena);
@@ -231,7 +230,7 @@ CK_RV C_DeriveKey(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechanism, CK_OB
   struct sr_drawn_iv iv = {0};
   sr_derive_key_request request = {.session = s->id,
                                    .creation = sr_cluster_next_creation(s->cluster),
-                                   .base_key = hBaseKey,
+                                   .base_key = sr_handle_read(hBaseKey),
                                    .template = {.count = ulAttributeCount, .present = true}};
   sr_derive_key_reply reply;
   rv = sr_key_mechanism(s, pMechanism, &arena, &request.mechanism, &iv);
@@ -239,7 +238,7 @@ CK_RV C_DeriveKey(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechanism, CK_OB
     rv = sr_template_read_new(s->cluster->config, pTemplate, &arena, &request.template.items, &request.template.count);
   if (rv == CKR_OK) {
     rv = sr_exchange_derive_key(s->cluster, &call, &request, &reply);
-    if (rv == CKR_OK) *phKey = reply.handle;
+    if (rv == CKR_OK) rv = sr_handle_give(&s->handles, reply.handle, phKey);
     sr_call_end(&call);
   }
   sr_arena_free(&arena);

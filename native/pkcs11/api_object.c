@@ -24,7 +24,7 @@ CK_RV C_CreateObject(CK_SESSION_HANDLE hSession, CK_ATTRIBUTE_PTR pTemplate, CK_
   rv = sr_template_read_new(s->cluster->config, pTemplate, &arena, &request.template.items, &request.template.count);
   if (rv == CKR_OK) {
     rv = sr_exchange_create_object(s->cluster, &call, &request, &reply);
-    if (rv == CKR_OK) *phObject = reply.handle;
+    if (rv == CKR_OK) rv = sr_handle_give(&s->handles, reply.handle, phObject);
     sr_call_end(&call);
   }
   sr_arena_free(&arena);
@@ -41,20 +41,20 @@ CK_RV C_CopyObject(CK_SESSION_HANDLE hSession, CK_OBJECT_HANDLE hObject, CK_ATTR
   sr_arena arena = {0};
   sr_copy_object_request request = {.session = s->id,
                                     .creation = sr_cluster_next_creation(s->cluster),
-                                    .handle = hObject,
+                                    .handle = sr_handle_read(hObject),
                                     .template = {.count = ulCount, .present = true}};
   sr_copy_object_reply reply;
   rv = sr_template_read(pTemplate, ulCount, &arena, &request.template.items);
   if (rv == CKR_OK) {
     rv = sr_exchange_copy_object(s->cluster, &call, &request, &reply);
-    if (rv == CKR_OK) *phNewObject = reply.handle;
+    if (rv == CKR_OK) rv = sr_handle_give(&s->handles, reply.handle, phNewObject);
     sr_call_end(&call);
   }
   sr_arena_free(&arena);
   return sr_leave_session(s, rv);
 }
 
-static bool may_use(const struct sr_session *s, CK_OBJECT_HANDLE key) {
+static bool may_use(const struct sr_session *s, uint64_t key) {
   for (unsigned use = 0; use < SR_OPERATIONS; use++)
     if (atomic_load_explicit(&s->last_keys[use], memory_order_relaxed) == key) return true;
   return false;
@@ -63,7 +63,7 @@ static bool may_use(const struct sr_session *s, CK_OBJECT_HANDLE key) {
 // The HSM keeps a destroyed key for the operations that are open there. So begin this process's operations with the key
 // in the HSM before the key is destroyed. Only one session is locked at a time: two threads that both destroy keys
 // could otherwise wait for each other.
-static CK_RV begin_operations_with(const char *function, CK_SESSION_HANDLE handle, CK_OBJECT_HANDLE key) {
+static CK_RV begin_operations_with(const char *function, CK_SESSION_HANDLE handle, uint64_t key) {
   struct sr_session *s;
   CK_RV rv = sr_enter_session(function, handle, &s);
   if (rv != CKR_OK) return rv;
@@ -81,16 +81,17 @@ static CK_RV begin_operations_with(const char *function, CK_SESSION_HANDLE handl
 
 CK_RV C_DestroyObject(CK_SESSION_HANDLE hSession, CK_OBJECT_HANDLE hObject) {
   struct sr_session *s;
-  CK_RV rv = begin_operations_with(__func__, hSession, hObject);
+  CK_RV rv = begin_operations_with(__func__, hSession, sr_handle_read(hObject));
   if (rv == CKR_OK) rv = sr_enter_session(__func__, hSession, &s);
   if (rv != CKR_OK) return rv;
   struct sr_call call;
   sr_destroy_object_request request = {
-      .session = s->id, .creation = sr_cluster_next_creation(s->cluster), .handle = hObject};
+      .session = s->id, .creation = sr_cluster_next_creation(s->cluster), .handle = sr_handle_read(hObject)};
   sr_destroy_object_reply reply;
   rv = sr_exchange_destroy_object(s->cluster, &call, &request, &reply);
   sr_call_end(&call);
-  sr_verdicts_drop(&s->cluster->verdicts, hObject);
+  if (rv == CKR_OK) sr_handle_forget(request.handle);
+  sr_verdicts_drop(&s->cluster->verdicts, request.handle);
   return sr_leave_session(s, rv);
 }
 
@@ -100,7 +101,7 @@ CK_RV C_GetObjectSize(CK_SESSION_HANDLE hSession, CK_OBJECT_HANDLE hObject, CK_U
   if (rv != CKR_OK) return rv;
   if (pulSize == NULL) return sr_leave_session(s, sr_refuse(CKR_ARGUMENTS_BAD, "pulSize is NULL"));
   struct sr_call call;
-  sr_get_object_size_request request = {.session = s->id, .handle = hObject};
+  sr_get_object_size_request request = {.session = s->id, .handle = sr_handle_read(hObject)};
   sr_get_object_size_reply reply;
   rv = sr_exchange_get_object_size(s->cluster, &call, &request, &reply);
   if (rv == CKR_OK) *pulSize = reply.size;
@@ -119,7 +120,8 @@ CK_RV C_GetAttributeValue(CK_SESSION_HANDLE hSession, CK_OBJECT_HANDLE hObject, 
     return sr_leave_session(s, sr_refuse(CKR_TEMPLATE_INCONSISTENT, "a template has at most 128 attributes"));
   for (CK_ULONG i = 0; i < ulCount; i++) types[i] = pTemplate[i].type;
   struct sr_call call;
-  sr_get_attributes_request request = {.session = s->id, .handle = hObject, .types = {types, ulCount, true}};
+  sr_get_attributes_request request = {
+      .session = s->id, .handle = sr_handle_read(hObject), .types = {types, ulCount, true}};
   sr_get_attributes_reply reply;
   rv = sr_exchange_get_attributes(s->cluster, &call, &request, &reply);
   if (rv == CKR_OK) rv = sr_template_fill(pTemplate, ulCount, reply.results.items, reply.results.count);
@@ -135,7 +137,7 @@ CK_RV C_SetAttributeValue(CK_SESSION_HANDLE hSession, CK_OBJECT_HANDLE hObject, 
   struct sr_call call;
   sr_arena arena = {0};
   sr_set_attributes_request request = {
-      .session = s->id, .handle = hObject, .template = {.count = ulCount, .present = true}};
+      .session = s->id, .handle = sr_handle_read(hObject), .template = {.count = ulCount, .present = true}};
   sr_set_attributes_reply reply;
   rv = sr_template_read(pTemplate, ulCount, &arena, &request.template.items);
   if (rv == CKR_OK) {
@@ -143,7 +145,7 @@ CK_RV C_SetAttributeValue(CK_SESSION_HANDLE hSession, CK_OBJECT_HANDLE hObject, 
     sr_call_end(&call);
   }
   sr_arena_free(&arena);
-  sr_verdicts_drop(&s->cluster->verdicts, hObject);
+  sr_verdicts_drop(&s->cluster->verdicts, request.handle);
   return sr_leave_session(s, rv);
 }
 
@@ -220,7 +222,7 @@ CK_RV C_FindObjects(CK_SESSION_HANDLE hSession, CK_OBJECT_HANDLE_PTR phObject, C
     return sr_leave_session(s, rv);
   }
   while (rv == CKR_OK && given < ulMaxObjectCount) {
-    if (f->next < f->count) phObject[given++] = f->handles[f->next++];
+    if (f->next < f->count) rv = sr_handle_give(NULL, f->handles[f->next++], &phObject[given++]);
     else if (f->more) rv = fetch_page(s, PAGE);
     else break;
   }

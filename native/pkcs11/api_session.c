@@ -5,6 +5,7 @@
 #include "instance.h"
 #include "log.h"
 #include "return_values.h"
+#include "system.h"
 
 // If another HSM becomes home during the call, a link may already have presented the ticket to it. So log out there
 // too.
@@ -238,7 +239,7 @@ CK_RV C_LoginUser(CK_SESSION_HANDLE hSession, CK_USER_TYPE userType, CK_UTF8CHAR
   pin[ulUsernameLen] = ':';
   memcpy(pin + ulUsernameLen + 1, pPin, ulPinLen);
   rv = login_as(s, userType, pin, ulUsernameLen + 1 + ulPinLen);
-  explicit_bzero(pin, sizeof pin);
+  sr_wipe(pin, sizeof pin);
   return sr_leave_session(s, rv);
 }
 

@@ -5,14 +5,45 @@
 #include "log.h"
 #include "strongroom_vendor.h"
 
-_Static_assert(sizeof(CK_ULONG) == 8 && __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
-               "the protocol has attribute values in the memory layout of a little-endian 64-bit machine");
+_Static_assert(__BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
+               "the protocol has attribute values in the memory layout of a little-endian machine");
 
 enum { MAX_ATTRIBUTES = 128, MAX_NESTED = 64, MAX_VALUE = 65536 };
 
 static bool is_template(CK_ATTRIBUTE_TYPE type) {
   return type == CKA_WRAP_TEMPLATE || type == CKA_UNWRAP_TEMPLATE || type == CKA_DERIVE_TEMPLATE ||
          type == CKA_ENCAPSULATE_TEMPLATE || type == CKA_DECAPSULATE_TEMPLATE;
+}
+
+// Whether the value is one CK_ULONG or a list of them, with another size than in the protocol.
+static bool needs_conversion(CK_ATTRIBUTE_TYPE type) {
+  static const CK_ATTRIBUTE_TYPE numeric[] = {CKA_CLASS,
+                                              CKA_CERTIFICATE_TYPE,
+                                              CKA_CERTIFICATE_CATEGORY,
+                                              CKA_JAVA_MIDP_SECURITY_DOMAIN,
+                                              CKA_NAME_HASH_ALGORITHM,
+                                              CKA_KEY_TYPE,
+                                              CKA_MODULUS_BITS,
+                                              CKA_VALUE_LEN,
+                                              CKA_KEY_GEN_MECHANISM,
+                                              CKA_PARAMETER_SET,
+                                              CKA_ALLOWED_MECHANISMS};
+  for (size_t i = 0; sizeof(CK_ULONG) < sizeof(uint64_t) && i < sizeof numeric / sizeof numeric[0]; i++)
+    if (numeric[i] == type) return true;
+  return false;
+}
+
+// A wrong length stays wrong, so the HSM treats it as it does on Linux.
+static CK_RV read_numbers(const CK_ATTRIBUTE *from, sr_arena *arena, sr_attribute *to) {
+  size_t size = (size_t)from->ulValueLen * sizeof(uint64_t) / sizeof(CK_ULONG);
+  uint64_t *numbers = sr_arena_take(arena, size);
+  if (numbers == NULL) return sr_refuse(CKR_HOST_MEMORY, "out of memory");
+  for (size_t i = 0; i < size / sizeof *numbers; i++) {
+    memcpy(&numbers[i], (const uint8_t *)from->pValue + i * sizeof(CK_ULONG), sizeof(CK_ULONG));
+    if (numbers[i] == CK_UNAVAILABLE_INFORMATION) numbers[i] = UINT64_MAX;
+  }
+  to->value = (sr_bytes){(const uint8_t *)numbers, size < MAX_VALUE ? size : MAX_VALUE, true};
+  return CKR_OK;
 }
 
 static CK_RV read_list(const CK_ATTRIBUTE *from, CK_ULONG count, sr_arena *arena, bool copy, bool may_nest,
@@ -24,6 +55,7 @@ static CK_RV read_value(const CK_ATTRIBUTE *from, sr_arena *arena, bool copy, sr
   if (from->pValue == NULL && from->ulValueLen > 0)
     return sr_refuse(CKR_ATTRIBUTE_VALUE_INVALID, "attribute 0x%lx: pValue is NULL and ulValueLen is not 0",
                      from->type);
+  if (needs_conversion(from->type) && from->ulValueLen > 0) return read_numbers(from, arena, to);
   to->value = (sr_bytes){from->pValue, from->ulValueLen, true};
   if (!copy || from->ulValueLen == 0) return CKR_OK;
   uint8_t *memory = sr_arena_take(arena, from->ulValueLen);
@@ -99,16 +131,20 @@ CK_RV sr_template_read_new(const struct sr_cluster_config *config, const CK_ATTR
 // The rules of C_GetAttributeValue (PKCS#11, section 5.7.5): without a buffer, return only the length. If the value
 // fits, return it. Otherwise return "unavailable".
 static CK_RV fill_value(CK_ATTRIBUTE *to, const sr_bytes *value) {
+  size_t numbers = needs_conversion(to->type) ? value->size / sizeof(uint64_t) : 0;
+  size_t size = numbers > 0 ? numbers * sizeof(CK_ULONG) : value->size;
   if (to->pValue == NULL) {
-    to->ulValueLen = value->size;
+    to->ulValueLen = size;
     return CKR_OK;
   }
-  if (to->ulValueLen < value->size) {
+  if (to->ulValueLen < size) {
     to->ulValueLen = CK_UNAVAILABLE_INFORMATION;
-    return sr_refuse(CKR_BUFFER_TOO_SMALL, "attribute 0x%lx needs %zu bytes", to->type, value->size);
+    return sr_refuse(CKR_BUFFER_TOO_SMALL, "attribute 0x%lx needs %zu bytes", to->type, size);
   }
-  if (value->size > 0) memcpy(to->pValue, value->data, value->size);
-  to->ulValueLen = value->size;
+  for (size_t i = 0; i < numbers; i++)
+    memcpy((uint8_t *)to->pValue + i * sizeof(CK_ULONG), value->data + i * sizeof(uint64_t), sizeof(CK_ULONG));
+  if (numbers == 0 && size > 0) memcpy(to->pValue, value->data, size);
+  to->ulValueLen = size;
   return CKR_OK;
 }
 

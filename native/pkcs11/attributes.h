@@ -1,5 +1,5 @@
-// Converts templates between CK_ATTRIBUTE and the protocol. Values are copied unchanged, because the protocol uses the
-// memory layout of a little-endian machine with 8-byte CK_ULONG, and the library supports no other machines.
+// Converts templates between CK_ATTRIBUTE and the protocol. The protocol has the memory layout of a little-endian
+// machine with 8-byte CK_ULONG. So only numbers are converted, and only on Windows.
 #ifndef STRONGROOM_ATTRIBUTES_H
 #define STRONGROOM_ATTRIBUTES_H
 

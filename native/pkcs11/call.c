@@ -2,11 +2,11 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "cluster.h"
 #include "instance.h"
 #include "log.h"
+#include "system.h"
 
 void sr_call_begin(struct sr_call *call, struct sr_cluster *cluster, enum sr_lane lane, enum sr_retry retry) {
   call->cluster = cluster;
@@ -28,7 +28,7 @@ void sr_call_end(struct sr_call *call) {
   sr_writer_free(&call->frame);
   sr_arena_free(&call->arena);
   if (call->body != NULL) {
-    explicit_bzero(call->body, call->body_size);
+    sr_wipe(call->body, call->body_size);
     if (call->body != call->body_inline) free(call->body);
     call->body = NULL;
   }
@@ -46,11 +46,6 @@ bool sr_call_take_body(struct sr_call *call, const uint8_t *body, size_t size) {
 CK_RV sr_call_malformed(struct sr_call *call) {
   (void)call;
   return sr_refuse(CKR_DEVICE_ERROR, "the HSM's reply does not follow the protocol");
-}
-
-static void sleep_milliseconds(uint64_t n) {
-  struct timespec t = {.tv_sec = (time_t)(n / 1000), .tv_nsec = (long)(n % 1000) * 1000000};
-  nanosleep(&t, NULL);
 }
 
 // Returns 5, 10, 20 … 250 ms. The call's number varies the time, so that threads do not all try again at the same time.
@@ -97,8 +92,7 @@ CK_RV sr_call_run(struct sr_call *call) {
     // it, because its session objects would be lost.
     if (call->outcome == SR_ANSWERED && ++call->behind % 2 == 0) sr_cluster_leave(call->cluster, call->hsm);
     // Reconnect immediately if the connection was lost. Wait only if the HSM can't be reached.
-    if (call->outcome == SR_UNREACHABLE || call->attempts > 1)
-      sleep_milliseconds(pause_before(call->attempts, call->id));
+    if (call->outcome == SR_UNREACHABLE || call->attempts > 1) sr_sleep(pause_before(call->attempts, call->id));
   }
   if (call->rv == CKR_OK) return CKR_OK;
   const char *cause = call->cause[0] != '\0' ? call->cause : "the HSM reported no cause";

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "system.h"
+
 enum { UINT = 0, BYTES = 2, TEXT = 3, ARRAY = 4 };  // major types
 enum { FALSE_ITEM = 0xF4, TRUE_ITEM = 0xF5, NULL_ITEM = 0xF6 };
 
@@ -17,7 +19,7 @@ void sr_writer_init(sr_writer *w, uint8_t *buffer, size_t capacity) {
 }
 
 void sr_writer_free(sr_writer *w) {
-  if (w->data != NULL) explicit_bzero(w->data, w->size);
+  if (w->data != NULL) sr_wipe(w->data, w->size);
   if (w->owned) free(w->data);
   *w = (sr_writer){0};
 }
@@ -38,7 +40,7 @@ static uint8_t *room(sr_writer *w, size_t more) {
     }
     if (w->size > 0) {
       memcpy(data, w->data, w->size);
-      explicit_bzero(w->data, w->size);
+      sr_wipe(w->data, w->size);
     }
     if (w->owned) free(w->data);
     w->data = data;
@@ -189,7 +191,7 @@ void sr_arena_free(sr_arena *a) {
   while (a->blocks != NULL) {
     struct sr_arena_block *block = a->blocks;
     a->blocks = block->next;
-    explicit_bzero(block->data, block->size);
+    sr_wipe(block->data, block->size);
     free(block);
   }
   a->taken = 0;

@@ -2,20 +2,11 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/sysinfo.h>
-#include <sys/random.h>
-#include <unistd.h>
 
 #include "exchange.h"
 #include "instance.h"
 #include "log.h"
-
-// Returns a random number for choosing an HSM. If the kernel has no random data yet, the clock and the process id are
-// sufficient.
-static uint64_t any_number(void) {
-  uint64_t number;
-  return getrandom(&number, sizeof number, GRND_NONBLOCK) == sizeof number ? number : sr_now_ns() ^ (uint64_t)getpid();
-}
+#include "system.h"
 
 bool sr_cluster_init(struct sr_cluster *cluster, struct sr_instance *instance, unsigned index,
                      const struct sr_cluster_config *config) {
@@ -23,15 +14,11 @@ bool sr_cluster_init(struct sr_cluster *cluster, struct sr_instance *instance, u
   cluster->instance = instance;
   cluster->index = index;
   cluster->config = config;
-  sr_hsms_init(&cluster->hsms, config, any_number());
+  sr_hsms_init(&cluster->hsms, config, sr_any_number());
   pthread_mutex_init(&cluster->returning, NULL);
   pthread_mutex_init(&cluster->lock, NULL);
   // Prefer writers. By default, threads that keep opening sessions could block a close forever.
-  pthread_rwlockattr_t close_first;
-  pthread_rwlockattr_init(&close_first);
-  pthread_rwlockattr_setkind_np(&close_first, PTHREAD_RWLOCK_PREFER_WRITER_NONRECURSIVE_NP);
-  pthread_rwlock_init(&cluster->opening, &close_first);
-  pthread_rwlockattr_destroy(&close_first);
+  sr_rwlock_init(&cluster->opening);
   for (unsigned i = 0; i < SR_LINKS; i++)
     sr_link_init(&cluster->links[i], cluster, i < SR_SINGLE_LINKS ? SR_BATCH : 1, &instance->closing);
   return sr_verdicts_init(&cluster->verdicts);
@@ -44,7 +31,7 @@ void sr_cluster_end(struct sr_cluster *cluster) {
   sr_tls_context_free(cluster->tls);
   free(cluster->mechanisms);
   sr_verdicts_free(&cluster->verdicts);
-  explicit_bzero(cluster->ticket, sizeof cluster->ticket);
+  sr_wipe(cluster->ticket, sizeof cluster->ticket);
   pthread_rwlock_destroy(&cluster->opening);
   pthread_mutex_destroy(&cluster->returning);
   pthread_mutex_destroy(&cluster->lock);
@@ -103,7 +90,7 @@ static unsigned shared_link(struct sr_cluster *cluster) {
 // With more connections than cores, threads only take turns. Batches are then faster.
 static unsigned single_links(void) {
   static _Atomic unsigned count;
-  if (count == 0) count = get_nprocs() > SR_SHARED_LINKS ? SR_SINGLE_LINKS : SR_SHARED_LINKS;
+  if (count == 0) count = sr_processors() > SR_SHARED_LINKS ? SR_SINGLE_LINKS : SR_SHARED_LINKS;
   return count;
 }
 
@@ -151,7 +138,7 @@ bool sr_cluster_has_ticket(struct sr_cluster *cluster) {
 
 void sr_cluster_drop_ticket(struct sr_cluster *cluster) {
   pthread_mutex_lock(&cluster->lock);
-  explicit_bzero(cluster->ticket, sizeof cluster->ticket);
+  sr_wipe(cluster->ticket, sizeof cluster->ticket);
   cluster->ticket_size = 0;
   pthread_mutex_unlock(&cluster->lock);
   atomic_store(&cluster->renew_at, 0);

@@ -1,17 +1,14 @@
 #include "combine.h"
 
-#include <limits.h>
-#include <linux/futex.h>
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/syscall.h>
-#include <unistd.h>
 
 #include "cluster.h"
 #include "failover.h"
 #include "log.h"
+#include "system.h"
 
 enum { LINGER = 100000 };  // nanoseconds
 
@@ -44,15 +41,9 @@ void sr_link_free(struct sr_link *link) {
   pthread_mutex_destroy(&link->lock);
 }
 
-static void futex_wait(_Atomic uint32_t *word, uint32_t expected) {
-  syscall(SYS_futex, word, FUTEX_WAIT_PRIVATE, expected, NULL, NULL, 0);
-}
-
-static void futex_wake(_Atomic uint32_t *word) { syscall(SYS_futex, word, FUTEX_WAKE_PRIVATE, INT_MAX, NULL, NULL, 0); }
-
 static void ring(_Atomic uint32_t *bell) {
   atomic_fetch_add(bell, 1);
-  futex_wake(bell);
+  sr_futex_wake(bell);
 }
 
 // Sets the state of the calls and wakes their owners, with one system call for each futex.
@@ -61,7 +52,7 @@ static void tell(struct sr_link *link, struct sr_call **calls, unsigned count, u
   for (unsigned i = 0; i < count; i++) {
     _Atomic uint32_t *word = &calls[i]->state, *bell = calls[i]->bell;
     atomic_store_explicit(word, state, memory_order_release);
-    if (bell == word) futex_wake(word);  // the call may no longer exist: see point 6 in combine.h
+    if (bell == word) sr_futex_wake(word);  // the call may no longer exist: see point 6 in combine.h
     else rings[bell == &link->bells[1]] = true;
   }
   for (unsigned i = 0; i < 2; i++)
@@ -71,13 +62,13 @@ static void tell(struct sr_link *link, struct sr_call **calls, unsigned count, u
 static void wait_until_told(struct sr_call *call) {
   _Atomic uint32_t *word = &call->state, *bell = call->bell;
   if (bell == word) {
-    while (atomic_load_explicit(word, memory_order_acquire) == SR_CALL_WAITS) futex_wait(word, SR_CALL_WAITS);
+    while (atomic_load_explicit(word, memory_order_acquire) == SR_CALL_WAITS) sr_futex_wait(word, SR_CALL_WAITS);
     return;
   }
   for (;;) {
     uint32_t rung = atomic_load(bell);
     if (atomic_load_explicit(word, memory_order_acquire) != SR_CALL_WAITS) return;
-    futex_wait(bell, rung);
+    sr_futex_wait(bell, rung);
   }
 }
 
@@ -156,7 +147,7 @@ static enum sr_io send_batch(struct sr_link *link, uint64_t deadline) {
     data = link->joined;
   }
   enum sr_io io = sr_connection_send(&link->connection, data, size, deadline);
-  if (data == link->joined) explicit_bzero(link->joined, size);  // frames may contain data that will be encrypted
+  if (data == link->joined) sr_wipe(link->joined, size);  // frames may contain data that will be encrypted
   return io;
 }
 

@@ -6,12 +6,14 @@
 
 #include "json.h"
 #include "pkcs11.h"
+#include "system.h"
 #include "text.h"
 
 const char *sr_config_path(const struct sr_config *before) {
-  const char *named = getenv("STRONGROOM_PKCS11_CONFIG");
+  static char room[4096];  // guarded by the lifecycle lock
+  const char *named = sr_environment("STRONGROOM_PKCS11_CONFIG", room, sizeof room);
   if (named != NULL && named[0] != '\0') return named;
-  return before != NULL ? before->path : sr_default_config;
+  return before != NULL ? before->path : sr_config_file(sr_default_config, room, sizeof room);
 }
 
 static bool copy_text(char *out, size_t room, const char *text) {

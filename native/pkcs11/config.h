@@ -77,7 +77,7 @@ struct sr_config {
   unsigned retry_milliseconds;  // how long a call waits for an HSM to return
 };
 
-// The default path: CloudHSM's file for the PKCS#11 library, or for the engine (openssl-engine/default_config.c).
+// The name of CloudHSM's file for the PKCS#11 library, or for the engine (openssl-engine/default_config.c).
 extern const char sr_default_config[];
 
 // Returns the path to read now: the one in the environment, else that of `before` (may be NULL), else the default.

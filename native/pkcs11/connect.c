@@ -7,6 +7,7 @@
 #include "instance.h"
 #include "log.h"
 #include "protocol.g.h"
+#include "system.h"
 #include "version.h"
 
 enum { CONNECT_TIMEOUT = 5000 };  // milliseconds
@@ -121,7 +122,7 @@ static enum sr_outcome attach(struct sr_cluster *cluster, struct sr_link *link, 
     ticket_refused(cluster, ticket, ticket_size, &reply.cause);
   }
   sr_call_end(&call);
-  explicit_bzero(ticket, sizeof ticket);
+  sr_wipe(ticket, sizeof ticket);
   return outcome;
 }
 

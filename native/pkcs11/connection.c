@@ -1,46 +1,25 @@
 #include "connection.h"
 
-#include <arpa/inet.h>
-#include <errno.h>
-#include <fcntl.h>
-#include <netdb.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <poll.h>
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "fork.h"
 #include "protocol.g.h"
+#include "system.h"
 
 enum {
   RECEIVE_SIZE = 64 << 10,
   RECORD_SIZE = 16 << 10,  // maximum plaintext of one TLS record
   INBOX_KEPT = 128 << 10,  // a larger inbox is freed after use
   INBOX_LIMIT = 4 << 20,   // maximum data that is read ahead
-  TICK = 200,              // milliseconds after which a waiting thread checks the time and whether C_Finalize has begun
-  MAX_SILENCE = 1000,  // milliseconds after which a waiting thread checks again whether the HSM still answers
+  MAX_ADDRESSES = 32,      // of one host name
+  MAX_SILENCE = 1000,      // milliseconds after which a waiting thread checks again whether the HSM still answers
   WATCH = 100000,          // nanoseconds in which a thread polls for a reply before it sleeps
   YIELDED = 20000,         // nanoseconds; if a yield took longer, another thread was running
   WATCH_RESTS = 6,         // after this many failures in a row, only every 2^6th reply is polled for
 };
-
-uint64_t sr_now(void) {
-  struct timespec now;
-  clock_gettime(CLOCK_MONOTONIC, &now);
-  return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-}
-
-uint64_t sr_now_ns(void) {
-  struct timespec now;
-  clock_gettime(CLOCK_MONOTONIC, &now);
-  return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
-}
 
 void sr_connection_init(struct sr_connection *c, const _Atomic bool *interrupted) {
   *c = (struct sr_connection){.interrupted = interrupted};
@@ -76,18 +55,16 @@ static bool past(struct sr_connection *c, uint64_t deadline) {
          (c->awaited != NULL && sr_connection_has_input(c->awaited));
 }
 
-static int wait_for(int fd, short events, uint64_t deadline) {
+static int wait_for(int fd, int events, uint64_t deadline) {
   uint64_t now = sr_now(), left = deadline > now ? deadline - now : 0;
-  struct pollfd wanted = {.fd = fd, .events = events};
-  int n = poll(&wanted, 1, left < TICK ? (int)left : TICK);
-  return n > 0 ? wanted.revents : 0;
+  return sr_socket_wait(fd, events, left < SR_TICK ? (int)left : SR_TICK);
 }
 
 // The descriptor is stored in the connection under the fork lock, so that a child knows every descriptor that it
 // inherits.
-static int make_socket(struct sr_connection *c, int family) {
+static int make_socket(struct sr_connection *c, const struct sr_address *to) {
   sr_openssl_enter();
-  int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  int fd = sr_socket_new(to);
   atomic_store(&c->fd, fd);
   sr_openssl_leave();
   return fd;
@@ -96,61 +73,37 @@ static int make_socket(struct sr_connection *c, int family) {
 static void drop_socket(struct sr_connection *c) {
   sr_openssl_enter();
   int fd = atomic_exchange(&c->fd, -1);
-  if (fd >= 0) close(fd);
+  if (fd >= 0) sr_socket_close(fd);
   sr_openssl_leave();
 }
 
-static enum sr_io connect_to(struct sr_connection *c, const struct sockaddr *address, socklen_t size,
-                             uint64_t deadline) {
-  int fd = make_socket(c, address->sa_family);
-  if (fd < 0) return SR_IO_CLOSED;
-  int problem = connect(fd, address, size) == 0 ? 0 : errno;
-  while (problem == EINPROGRESS || problem == EINTR) {
-    if (wait_for(fd, POLLOUT, deadline) != 0) {
-      socklen_t n = sizeof problem;
-      if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &problem, &n) != 0) problem = errno;
-      break;
-    }
-    if (past(c, deadline)) problem = ETIMEDOUT;
-  }
-  if (problem == 0) {
-    int on = 1;
-    struct timeval tick = {.tv_usec = TICK * 1000};
-    setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
-    // From now on, receiving blocks for one tick. So a reply needs one system call instead of poll and recv.
-    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &tick, sizeof tick);
-    if (fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) & ~O_NONBLOCK) == 0) return SR_IO_OK;
-    problem = errno;
-  }
-  drop_socket(c);
-  errno = problem;
-  return problem == ETIMEDOUT ? SR_IO_TIMEOUT : SR_IO_CLOSED;
+static enum sr_io connect_to(struct sr_connection *c, const struct sr_address *address, uint64_t deadline) {
+  int fd = make_socket(c, address);
+  if (fd < 0 || !sr_socket_connect(fd, address)) return SR_IO_CLOSED;
+  while (wait_for(fd, SR_WRITABLE, deadline) == 0)
+    if (past(c, deadline)) return SR_IO_TIMEOUT;
+  return sr_socket_finish(fd) ? SR_IO_OK : SR_IO_CLOSED;
 }
 
 static enum sr_io connect_host(struct sr_connection *c, const struct sr_hsm_address *to, uint64_t deadline, char *error,
                                size_t error_size) {
-  struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV}, *found = NULL;
-  char port[8];
+  struct sr_address found[MAX_ADDRESSES];
+  char port[8], cause[256] = "";
   snprintf(port, sizeof port, "%u", to->port);
-  int failed = getaddrinfo(to->host, port, &hints, &found);
-  if (failed != 0) {
-    hints.ai_flags = AI_NUMERICSERV | AI_ADDRCONFIG;
-    failed = getaddrinfo(to->host, port, &hints, &found);
-  }
-  if (failed != 0) {
-    snprintf(error, error_size, "%s: %s", to->host, gai_strerror(failed));
-    return SR_IO_CLOSED;
-  }
+  unsigned count = sr_resolve(to->host, port, found, MAX_ADDRESSES, cause, sizeof cause);
   enum sr_io io = SR_IO_CLOSED;
-  for (struct addrinfo *a = found; a != NULL && io != SR_IO_OK; a = a->ai_next)
-    io = connect_to(c, a->ai_addr, a->ai_addrlen, deadline);
-  if (io != SR_IO_OK) snprintf(error, error_size, "%s port %u: %s", to->host, to->port, strerror(errno));
-  freeaddrinfo(found);
+  for (unsigned i = 0; i < count; i++) {
+    if ((io = connect_to(c, &found[i], deadline)) == SR_IO_OK) return io;
+    sr_socket_explain(cause, sizeof cause);
+    drop_socket(c);
+  }
+  if (count == 0) snprintf(error, error_size, "%s: %s", to->host, cause);
+  else
+    snprintf(error, error_size, "%s port %s: %s", to->host, port, io == SR_IO_TIMEOUT ? "Connection timed out" : cause);
   return io;
 }
 
-static enum sr_io read_some(struct sr_connection *c, int flags);
+static enum sr_io read_some(struct sr_connection *c, enum sr_receive how);
 
 // Sends the output of TLS. `flow`: read incoming data while the socket can't accept more.
 static enum sr_io flush(struct sr_connection *c, uint64_t deadline, bool flow) {
@@ -159,19 +112,18 @@ static enum sr_io flush(struct sr_connection *c, uint64_t deadline, bool flow) {
   bool has_waited = false;
   const uint8_t *data = sr_tls_output(c->tls, &size);
   while (sent < size) {
-    ssize_t n = send(fd, data + sent, size - sent, MSG_NOSIGNAL | MSG_DONTWAIT);
+    ssize_t n = sr_socket_send(fd, data + sent, size - sent);
     if (n >= 0) {
       sent += (size_t)n;
       c->has_heard |= has_waited;
       continue;
     }
-    if (errno == EINTR) continue;
-    if (errno != EAGAIN && errno != EWOULDBLOCK) return SR_IO_CLOSED;
+    if (n == SR_FAILED) return SR_IO_CLOSED;
     if (past(c, deadline)) return SR_IO_TIMEOUT;
     has_waited = true;
-    short events = flow && c->end - c->start < INBOX_LIMIT ? POLLIN | POLLOUT : POLLOUT;
-    if (wait_for(fd, events, deadline) & POLLIN) {
-      enum sr_io io = read_some(c, MSG_DONTWAIT);
+    int events = flow && c->end - c->start < INBOX_LIMIT ? SR_READABLE | SR_WRITABLE : SR_WRITABLE;
+    if (wait_for(fd, events, deadline) & SR_READABLE) {
+      enum sr_io io = read_some(c, SR_NO_WAIT);
       if (io != SR_IO_OK && io != SR_IO_TIMEOUT) return io;
       data = sr_tls_output(c->tls, &size);  // a key update may have moved the data
     }
@@ -189,11 +141,10 @@ static enum sr_io shake_hands(struct sr_connection *c, uint64_t deadline, char *
     if (io == SR_IO_OK && step == SR_TLS_DONE) return SR_IO_OK;
     ssize_t n = -1;
     while (io == SR_IO_OK) {
-      n = recv(atomic_load(&c->fd), c->received, RECEIVE_SIZE, 0);
+      n = sr_socket_receive(atomic_load(&c->fd), c->received, RECEIVE_SIZE, SR_WAIT_A_TICK);
       if (n > 0) c->silent_since = sr_now();
       if (n > 0) break;
-      if (n == 0) io = SR_IO_CLOSED;
-      else if (errno != EINTR && errno != EAGAIN) io = SR_IO_CLOSED;
+      if (n == SR_FAILED) io = SR_IO_CLOSED;
       else if (past(c, deadline)) io = SR_IO_TIMEOUT;
     }
     if (io == SR_IO_OK && !sr_tls_feed(c->tls, c->received, (size_t)n)) io = SR_IO_MEMORY;
@@ -233,16 +184,14 @@ bool sr_connection_has_ended(struct sr_connection *c) {
   uint64_t now = sr_now();
   if (now - c->last_used < 100) return false;  // busy connections are not checked, because they notice it anyway
   uint8_t byte;
-  ssize_t n = recv(atomic_load(&c->fd), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
-  if (n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR)) return true;
-  if (n < 0) return false;
+  ssize_t n = sr_socket_receive(atomic_load(&c->fd), &byte, 1, SR_PEEK);
+  if (n < 0) return n == SR_FAILED;
   // Data arrived although there is no pending request. It is a session ticket or a close_notify.
-  return read_some(c, MSG_DONTWAIT) != SR_IO_OK;
+  return read_some(c, SR_NO_WAIT) != SR_IO_OK;
 }
 
 bool sr_connection_has_input(const struct sr_connection *c) {
-  struct pollfd wanted = {.fd = atomic_load(&c->fd), .events = POLLIN};
-  return poll(&wanted, 1, 0) > 0;
+  return sr_socket_wait(atomic_load(&c->fd), SR_READABLE, 0) != 0;
 }
 
 enum sr_io sr_connection_send(struct sr_connection *c, const uint8_t *data, size_t size, uint64_t deadline) {
@@ -255,7 +204,7 @@ static bool watch(int fd) {
   uint64_t begun = sr_now_ns(), now = begun;
   while (now - begun < WATCH) {
     uint8_t byte;
-    if (recv(fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) >= 0 || errno != EAGAIN) return true;
+    if (sr_socket_receive(fd, &byte, 1, SR_PEEK) != SR_AGAIN) return true;
     sched_yield();
     uint64_t before = now;
     now = sr_now_ns();
@@ -281,14 +230,14 @@ static bool make_room(struct sr_connection *c, size_t more) {
   if (c->capacity - c->end >= more) return true;
   if (c->capacity >= used + more && c->start >= used) {
     memcpy(c->inbox, c->inbox + c->start, used);
-    explicit_bzero(c->inbox + used, c->start);
+    sr_wipe(c->inbox + used, c->start);
   } else {
     size_t capacity = c->capacity == 0 ? 2 * RECORD_SIZE : c->capacity;
     while (capacity < used + more) capacity *= 2;
     uint8_t *inbox = malloc(capacity);
     if (inbox == NULL) return false;
     if (used > 0) memcpy(inbox, c->inbox + c->start, used);
-    if (c->inbox != NULL) explicit_bzero(c->inbox, c->end);
+    if (c->inbox != NULL) sr_wipe(c->inbox, c->end);
     free(c->inbox);
     c->inbox = inbox;
     c->capacity = capacity;
@@ -299,10 +248,9 @@ static bool make_room(struct sr_connection *c, size_t more) {
 }
 
 // Calls recv once and decrypts everything that it returned.
-static enum sr_io read_some(struct sr_connection *c, int flags) {
-  ssize_t n = recv(atomic_load_explicit(&c->fd, memory_order_relaxed), c->received, RECEIVE_SIZE, flags);
-  if (n == 0) return SR_IO_CLOSED;
-  if (n < 0) return errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR ? SR_IO_TIMEOUT : SR_IO_CLOSED;
+static enum sr_io read_some(struct sr_connection *c, enum sr_receive how) {
+  ssize_t n = sr_socket_receive(atomic_load_explicit(&c->fd, memory_order_relaxed), c->received, RECEIVE_SIZE, how);
+  if (n < 0) return n == SR_AGAIN ? SR_IO_TIMEOUT : SR_IO_CLOSED;
   c->has_heard = true;
   size_t size = (size_t)n;
   for (;;) {
@@ -329,7 +277,7 @@ bool sr_connection_has_frame(const struct sr_connection *c) {
 enum sr_io sr_connection_frame(struct sr_connection *c, uint64_t deadline, const uint8_t **frame, size_t *size) {
   while (!sr_connection_has_frame(c)) {
     if (c->end - c->start >= 4 && frame_size(c) > SR_LIMIT_FRAME) return SR_IO_MALFORMED;
-    enum sr_io io = read_some(c, 0);
+    enum sr_io io = read_some(c, SR_WAIT_A_TICK);
     if (io == SR_IO_TIMEOUT && past(c, deadline)) return SR_IO_TIMEOUT;
     if (io != SR_IO_OK && io != SR_IO_TIMEOUT) return io;
   }
@@ -343,7 +291,7 @@ enum sr_io sr_connection_frame(struct sr_connection *c, uint64_t deadline, const
 void sr_connection_wipe(struct sr_connection *c) {
   c->last_used = sr_now();
   if (c->inbox == NULL || c->start != c->end) return;
-  explicit_bzero(c->inbox, c->end);
+  sr_wipe(c->inbox, c->end);
   c->start = c->end = 0;
   if (c->capacity <= INBOX_KEPT) return;
   free(c->inbox);
@@ -355,12 +303,12 @@ void sr_connection_close(struct sr_connection *c, bool polite) {
   if (c->tls != NULL && polite && sr_connection_is_open(c)) {
     c->silence = 0;
     sr_tls_close_notify(c->tls);
-    flush(c, sr_now() + TICK, false);
+    flush(c, sr_now() + SR_TICK, false);
   }
   drop_socket(c);
   sr_tls_free(c->tls);
   c->tls = NULL;
-  if (c->inbox != NULL) explicit_bzero(c->inbox, c->end);
+  if (c->inbox != NULL) sr_wipe(c->inbox, c->end);
   free(c->inbox);
   free(c->received);
   c->inbox = c->received = NULL;

@@ -9,6 +9,7 @@
 #include <stdint.h>
 
 #include "config.h"
+#include "system.h"
 #include "tls.h"
 
 enum sr_io { SR_IO_OK, SR_IO_CLOSED, SR_IO_TIMEOUT, SR_IO_MALFORMED, SR_IO_MEMORY, SR_IO_UNTRUSTED };
@@ -34,9 +35,6 @@ struct sr_connection {
   uint64_t silent_since;
   bool has_heard;  // data was received or sent since then
 };
-
-uint64_t sr_now(void);     // milliseconds, CLOCK_MONOTONIC
-uint64_t sr_now_ns(void);  // the same in nanoseconds
 
 void sr_connection_init(struct sr_connection *c, const _Atomic bool *interrupted);
 // Connects and performs the TLS handshake. `key_hash` receives the hash of the server's public key.

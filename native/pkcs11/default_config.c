@@ -1,4 +1,4 @@
 #include "config.h"
 
 // The file that `configure-pkcs11` writes.
-const char sr_default_config[] = "/opt/cloudhsm/etc/cloudhsm-pkcs11.cfg";
+const char sr_default_config[] = "cloudhsm-pkcs11.cfg";

@@ -5,6 +5,7 @@
 #include <stdbool.h>
 
 #include "instance.h"
+#include "system.h"
 #include "written_ivs.h"
 
 static struct {
@@ -18,32 +19,25 @@ static struct {
 static _Thread_local bool has_openssl_state;
 
 void sr_openssl_enter(void) {
-  pthread_rwlock_rdlock(&forking.openssl);
+  if (sr_system_forks) pthread_rwlock_rdlock(&forking.openssl);
   if (!has_openssl_state) {
     has_openssl_state = true;
     pthread_setspecific(forking.thread_end, &forking);
   }
 }
 
-void sr_openssl_leave(void) { pthread_rwlock_unlock(&forking.openssl); }
+void sr_openssl_leave(void) {
+  if (sr_system_forks) pthread_rwlock_unlock(&forking.openssl);
+}
 
 // OpenSSL frees its data for a thread in its own destructor. That destructor would run without our lock, and a fork
 // could interrupt it. This destructor runs before it and frees the data under the lock. The order is certain, because
 // our key is created first and the C library processes keys in that order.
 static void end_thread(void *unused) {
   (void)unused;
-  pthread_rwlock_rdlock(&forking.openssl);
+  if (sr_system_forks) pthread_rwlock_rdlock(&forking.openssl);
   OPENSSL_thread_stop();
-  pthread_rwlock_unlock(&forking.openssl);
-}
-
-static bool make_lock(void) {
-  pthread_rwlockattr_t attributes;
-  if (pthread_rwlockattr_init(&attributes) != 0) return false;
-  bool good = pthread_rwlockattr_setkind_np(&attributes, PTHREAD_RWLOCK_PREFER_WRITER_NONRECURSIVE_NP) == 0 &&
-              pthread_rwlock_init(&forking.openssl, &attributes) == 0;
-  pthread_rwlockattr_destroy(&attributes);
-  return good;
+  sr_openssl_leave();
 }
 
 // These locks are always taken in this order.
@@ -61,15 +55,15 @@ static void after_fork_in_parent(void) {
 
 // The child has one thread, but the locks still count waiting threads of the parent. So create them again.
 static void after_fork_in_child(void) {
-  make_lock();
+  sr_rwlock_init(&forking.openssl);
   pthread_mutex_init(&forking.lifecycle, NULL);
   sr_written_ivs_reset_lock();
   sr_instance_abandon();
 }
 
 static void prepare(void) {
-  forking.ready = make_lock() && pthread_key_create(&forking.thread_end, end_thread) == 0 &&
-                  pthread_atfork(before_fork, after_fork_in_parent, after_fork_in_child) == 0;
+  forking.ready = sr_rwlock_init(&forking.openssl) && pthread_key_create(&forking.thread_end, end_thread) == 0 &&
+                  sr_system_prepare(before_fork, after_fork_in_parent, after_fork_in_child);
 }
 
 bool sr_fork_prepare_process(void) {

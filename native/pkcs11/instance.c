@@ -2,14 +2,13 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "exchange.h"
 #include "fork.h"
 #include "log.h"
+#include "system.h"
 
-static const CK_SLOT_ID first_slot = 0x2000000000000001;  // the same as CloudHSM's
+static const CK_SLOT_ID first_slot = (CK_SLOT_ID)0x2000000000000001;  // CloudHSM's, or its lower half on Windows
 
 // The global state of the process. It exists longer than instances, because programs may initialise, finalise and
 // fork at any time.
@@ -95,7 +94,8 @@ static CK_RV make_instance(struct sr_instance **out) {
 }
 
 CK_RV sr_instance_start(const char *path) {
-  if (!sr_fork_prepare_process()) return sr_refuse(CKR_GENERAL_ERROR, "fork handlers can't be registered");
+  if (!sr_fork_prepare_process())
+    return sr_refuse(CKR_GENERAL_ERROR, "the system refuses to prepare threads or sockets");
   sr_lifecycle_lock();
   CK_RV rv = CKR_OK;
   struct sr_instance *instance = NULL;
@@ -117,10 +117,7 @@ CK_RV sr_instance_stop(void) {
   if (instance != NULL) {
     // PKCS#11 does not define what happens to calls of other threads. Let them end first. Their waits check `closing`.
     atomic_store(&instance->closing, true);
-    while (atomic_load(&process.inside) > 0) {
-      struct timespec moment = {.tv_nsec = 1000000};
-      nanosleep(&moment, NULL);
-    }
+    while (atomic_load(&process.inside) > 0) sr_sleep(1);
     free_instance(instance);
   }
   sr_lifecycle_unlock();
@@ -136,7 +133,7 @@ void sr_instance_abandon(void) {
   for (unsigned i = 0; i < instance->cluster_count; i++) {
     for (unsigned k = 0; k < SR_LINKS; k++) {
       int fd = atomic_exchange(&instance->clusters[i].links[k].connection.fd, -1);
-      if (fd >= 0) close(fd);
+      if (fd >= 0) sr_socket_close(fd);
     }
   }
   instance->previous = process.abandoned;
@@ -146,7 +143,7 @@ void sr_instance_abandon(void) {
 // Some programs store a slot id in 32 bits (strongSwan) and pass only its lower half. Accept it, because no other slot
 // has the same lower half.
 struct sr_cluster *sr_instance_cluster(struct sr_instance *instance, CK_SLOT_ID slot) {
-  CK_SLOT_ID index = slot - (slot >> 32 == 0 ? first_slot & 0xFFFFFFFF : first_slot);
+  CK_SLOT_ID index = slot - ((uint64_t)slot >> 32 == 0 ? first_slot & 0xFFFFFFFF : first_slot);
   return index < instance->cluster_count ? &instance->clusters[index] : NULL;
 }
 

@@ -41,8 +41,11 @@ static void skip_blanks(struct parser *p) {
     } else if (left >= 2 && memcmp(rest, "//", 2) == 0) {
       end = memchr(rest, '\n', left);
       p->at = end != NULL ? (size_t)(end - p->text) : p->size;
-    } else if (left >= 4 && memcmp(rest, "/*", 2) == 0 && (end = memmem(rest + 2, left - 2, "*/", 2)) != NULL) {
-      p->at = (size_t)(end - p->text) + 2;
+    } else if (left >= 4 && memcmp(rest, "/*", 2) == 0) {
+      size_t length = 4;
+      while (length <= left && memcmp(rest + length - 2, "*/", 2) != 0) length++;
+      if (length > left) return;
+      p->at += length;
     } else {
       return;
     }

@@ -1,17 +1,16 @@
 #include "log.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdarg.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
+
+#include "system.h"
 
 // Written by C_Initialize under the lifecycle lock, and by the thread that starts a new file. Read by every thread.
 // `files` identifies the open file. It shows whether the descriptor still belongs to this library: a program that
@@ -22,10 +21,7 @@ static struct {
   _Atomic int level;
   _Atomic int interval;
   _Atomic int64_t period;  // the hour, day or week of the current file
-  struct {
-    dev_t dev;
-    ino_t ino;
-  } files[2];
+  struct sr_file_status files[2];
   char path[1024];
   _Atomic bool is_denied;  // this user may not open `path`, and no line has said so yet
 } sink = {.fd = -1, .level = SR_LOG_WARN};
@@ -33,21 +29,20 @@ static struct {
 static _Thread_local const char *current_function = "";
 static _Thread_local char last_cause[256];
 
-static bool is_file(const struct stat *status, int which) {
-  return status->st_dev == sink.files[which].dev && status->st_ino == sink.files[which].ino;
+static bool is_file(const struct sr_file_status *status, int which) {
+  return status->device == sink.files[which].device && status->number == sink.files[which].number;
 }
 
-static bool is_ours(const struct stat *status) { return is_file(status, 0) || is_file(status, 1); }
+static bool is_ours(const struct sr_file_status *status) { return is_file(status, 0) || is_file(status, 1); }
 
-static void remember(const struct stat *status) {
+static void remember(const struct sr_file_status *status) {
   sink.files[1] = sink.files[0];
-  sink.files[0].dev = status->st_dev;
-  sink.files[0].ino = status->st_ino;
+  sink.files[0] = *status;
 }
 
-static int open_file(const char *path, struct stat *status) {
-  int fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0640);
-  if (fd >= 0 && fstat(fd, status) != 0) memset(status, 0, sizeof *status);
+static int open_file(const char *path, struct sr_file_status *status) {
+  int fd = sr_file_open_log(path);
+  if (fd >= 0 && !sr_file_status(fd, status)) memset(status, 0, sizeof *status);
   return fd;
 }
 
@@ -74,7 +69,7 @@ void sr_log_open(const char *path, enum sr_log_level level, enum sr_log_interval
   atomic_store(&sink.level, level);
   atomic_store(&sink.interval, SR_LOG_NEVER);
   atomic_store(&sink.is_denied, false);
-  struct stat status;
+  struct sr_file_status status;
   if (path != NULL && path[0] != '\0') {
     int fd = open_file(path, &status);
     if (fd < 0) {
@@ -101,7 +96,7 @@ void sr_log_open(const char *path, enum sr_log_level level, enum sr_log_interval
     if (strlen(path) < sizeof sink.path) {
       strcpy(sink.path, path);
       atomic_store(&sink.interval, interval);
-      atomic_store(&sink.period, period_of(status.st_size > 0 ? status.st_mtime : time(NULL)));
+      atomic_store(&sink.period, period_of(status.size > 0 ? status.modified : time(NULL)));
     }
   }
 }
@@ -112,10 +107,10 @@ void sr_log_open(const char *path, enum sr_log_level level, enum sr_log_interval
 static void rotate(time_t now) {
   int64_t before = atomic_load(&sink.period), present = period_of(now);
   if (present == before || !atomic_compare_exchange_strong(&sink.period, &before, present)) return;
-  struct stat held, status;
+  struct sr_file_status held, status;
   int fd = atomic_load(&sink.fd);
-  if (fd < 0 || fstat(fd, &held) != 0 || !is_ours(&held)) return;
-  if (stat(sink.path, &status) == 0 && status.st_dev == held.st_dev && status.st_ino == held.st_ino) {
+  if (fd < 0 || !sr_file_status(fd, &held) || !is_ours(&held)) return;
+  if (sr_path_status(sink.path, &status) && status.device == held.device && status.number == held.number) {
     char old[sizeof sink.path + 16];
     struct tm utc;
     time_t beginning = beginning_of(before);
@@ -123,19 +118,19 @@ static void rotate(time_t now) {
     int size = snprintf(old, sizeof old, "%s.", sink.path);
     strftime(old + size, sizeof old - (size_t)size,
              atomic_load(&sink.interval) == SR_LOG_HOURLY ? "%Y-%m-%d-%H" : "%Y-%m-%d", &utc);
-    syscall(SYS_renameat2, AT_FDCWD, sink.path, AT_FDCWD, old, RENAME_NOREPLACE);
+    sr_file_rename(sink.path, old);
   }
   int next = open_file(sink.path, &status);
   if (next < 0) return;  // a web server's worker may lack the permission; it continues with the old file
   remember(&status);
-  dup3(next, fd, O_CLOEXEC);
+  sr_file_replace(fd, next);
   close(next);
 }
 
 static int destination(void) {
   int fd = atomic_load(&sink.fd);
-  struct stat status;
-  return fd >= 0 && fstat(fd, &status) == 0 && is_ours(&status) ? fd : STDERR_FILENO;
+  struct sr_file_status status;
+  return fd >= 0 && sr_file_status(fd, &status) && is_ours(&status) ? fd : STDERR_FILENO;
 }
 
 static void write_line(enum sr_log_level level, const char *text) {

@@ -16,7 +16,7 @@ enum sr_log_interval { SR_LOG_NEVER, SR_LOG_HOURLY, SR_LOG_DAILY, SR_LOG_WEEKLY 
 // Opens the log at `path`. If it is NULL or can't be opened, the log goes to standard error, and the first line reports
 // the error.
 void sr_log_open(const char *path, enum sr_log_level level, enum sr_log_interval interval);
-void sr_log(enum sr_log_level level, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void sr_log(enum sr_log_level level, const char *format, ...) __attribute__((format(gnu_printf, 2, 3)));
 
 // Stores the name of the C_ function that this thread is in. The following log lines contain it.
 void sr_log_function(const char *name);
@@ -24,10 +24,10 @@ const char *sr_function(void);
 
 // Logs and remembers why this thread's call is refused. Returns rv. Codes that also occur in correct programs, such as
 // CKR_BUFFER_TOO_SMALL, are logged only at debug level.
-CK_RV sr_refuse(CK_RV rv, const char *format, ...) __attribute__((format(printf, 2, 3)));
+CK_RV sr_refuse(CK_RV rv, const char *format, ...) __attribute__((format(gnu_printf, 2, 3)));
 
 // Like sr_refuse, but at warning level, for problems that an operator must find in the log.
-CK_RV sr_refuse_with_warning(CK_RV rv, const char *format, ...) __attribute__((format(printf, 2, 3)));
+CK_RV sr_refuse_with_warning(CK_RV rv, const char *format, ...) __attribute__((format(gnu_printf, 2, 3)));
 
 // Changes the return value of a refusal whose cause was already recorded.
 CK_RV sr_refuse_as(CK_RV rv);

@@ -10,9 +10,10 @@
 #include "params.h"
 #include "session.h"
 #include "stream.h"
+#include "system.h"
 
 static void forget_collected(struct sr_operation *o) {
-  if (o->collected != NULL) explicit_bzero(o->collected, o->collected_size);
+  if (o->collected != NULL) sr_wipe(o->collected, o->collected_size);
   free(o->collected);
   o->collected = NULL;
   o->collected_size = 0;
@@ -34,7 +35,7 @@ void sr_operation_end(struct sr_operation *o) {
 }
 
 void sr_operation_forget_kept(struct sr_operation *o) {
-  if (o->kept != NULL) explicit_bzero(o->kept, o->kept_size);
+  if (o->kept != NULL) sr_wipe(o->kept, o->kept_size);
   free(o->kept);
   o->kept = NULL;
   o->kept_size = 0;
@@ -109,9 +110,9 @@ CK_RV sr_operation_start(struct sr_session *s, uint64_t use, enum sr_family fami
   if (rv != CKR_OK) return rv;
   o->phase = SR_READY;
   o->family = family;
-  o->key = key;
+  o->key = sr_handle_read(key);
   o->home = sr_cluster_home(s->cluster);
-  atomic_store_explicit(&s->last_keys[use], key, memory_order_relaxed);
+  atomic_store_explicit(&s->last_keys[use], o->key, memory_order_relaxed);
   s->last_use = use;
   o->shape = info.shape;
   o->flags = info.flags;
@@ -267,7 +268,7 @@ bool sr_operation_collect(struct sr_operation *o, const CK_BYTE *in, CK_ULONG in
     if (memory == NULL) return false;
     if (o->collected != NULL) {
       memcpy(memory, o->collected, o->collected_size);
-      explicit_bzero(o->collected, o->collected_size);
+      sr_wipe(o->collected, o->collected_size);
       free(o->collected);
     }
     o->collected = memory;

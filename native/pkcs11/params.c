@@ -2,8 +2,9 @@
 
 #include <string.h>
 
-#include "caller_memory.h"
+#include "handles.h"
 #include "log.h"
+#include "system.h"
 #include "written_ivs.h"
 
 enum { MAX_SHORT = 65536, MAX_AAD = SR_LIMIT_DATA, MAX_PARTS = 16, MAX_PART = 4096 };
@@ -153,7 +154,7 @@ static CK_RV read_hkdf(struct reading *r) {
   if (!p.bExtract) p.ulSaltType = CKF_HKDF_SALT_NULL;
   if (!p.bExpand) p.ulInfoLen = 0;
   SET(r->out->mgf, p.ulSaltType);
-  if (p.ulSaltType == CKF_HKDF_SALT_KEY) SET(r->out->length, p.hSaltKey);
+  if (p.ulSaltType == CKF_HKDF_SALT_KEY) SET(r->out->length, sr_handle_read(p.hSaltKey));
   CK_RV rv = CKR_OK;
   if (p.ulSaltType == CKF_HKDF_SALT_DATA) rv = copy(r->arena, &r->out->iv, p.pSalt, p.ulSaltLen, MAX_SHORT);
   if (rv == CKR_OK && p.ulInfoLen > 0) rv = copy(r->arena, &r->out->aad, p.pInfo, p.ulInfoLen, MAX_SHORT);
@@ -240,25 +241,31 @@ static CK_RV read_cloudhsm_sp800108(struct reading *r) {
   return rv;
 }
 
-_Static_assert(sizeof(CK_PKCS5_PBKD2_PARAMS) == sizeof(CK_PKCS5_PBKD2_PARAMS2) &&
-                   offsetof(CK_PKCS5_PBKD2_PARAMS, ulPasswordLen) == offsetof(CK_PKCS5_PBKD2_PARAMS2, ulPasswordLen),
-               "the two differ only in the meaning of the last field");
+_Static_assert(offsetof(CK_PKCS5_PBKD2_PARAMS, ulPasswordLen) == offsetof(CK_PKCS5_PBKD2_PARAMS2, ulPasswordLen),
+               "the two differ only in the last field");
 
 // CK_PKCS5_PBKD2_PARAMS (PKCS#11 2.11 to 2.40; NSS) ends with a pointer to the password's length.
 // CK_PKCS5_PBKD2_PARAMS2 ends with the length itself. No program has memory at addresses up to MAX_SHORT, and longer
 // passwords are refused. So a larger value is a pointer or a mistake. If the memory can't be read, it is a mistake.
-static CK_RV read_password_length(CK_ULONG *length) {
-  if (*length <= MAX_SHORT) return CKR_OK;
-  CK_ULONG pointed_to;
-  if (!sr_caller_memory_read((const void *)*length, &pointed_to, sizeof pointed_to))
+// On Windows, the sizes of the structures differ too.
+static CK_RV read_either_pbkdf2(struct reading *r, CK_PKCS5_PBKD2_PARAMS2 *p) {
+  CK_PKCS5_PBKD2_PARAMS old = {0};
+  CK_ULONG size = r->from->ulParameterLen;
+  if (r->from->pParameter == NULL || (size != sizeof old && size != sizeof *p))
+    return bad("its length is not that of CK_PKCS5_PBKD2_PARAMS2");
+  memcpy(&old, r->from->pParameter, size);
+  memcpy(p, &old, sizeof *p);
+  CK_ULONG length = p->ulPasswordLen;
+  if (size == sizeof old && (size != sizeof *p || length > MAX_SHORT) &&
+      !sr_caller_memory_read(old.ulPasswordLen, &length, sizeof length))
     return bad("the password is too long, or the pointer to its length is not valid");
-  *length = pointed_to;
+  p->ulPasswordLen = length;
   return CKR_OK;
 }
 
 static CK_RV read_pbkdf2(struct reading *r) {
-  STRUCTURE(CK_PKCS5_PBKD2_PARAMS2, p);
-  CK_RV length_rv = read_password_length(&p.ulPasswordLen);
+  CK_PKCS5_PBKD2_PARAMS2 p = {0};
+  CK_RV length_rv = read_either_pbkdf2(r, &p);
   if (length_rv != CKR_OK) return length_rv;
   if (p.saltSource != CKZ_SALT_SPECIFIED) return bad("unknown source of the salt");
   if (p.ulPrfDataLen != 0) return bad("the pseudo-random function accepts no data");

@@ -1,5 +1,6 @@
 #include "session.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,6 +15,7 @@ void sr_sessions_init(struct sr_session_table *table) {
 
 static void clear(struct sr_session *s) {
   sr_find_end(&s->find);
+  sr_handles_forget(&s->handles);
   for (unsigned i = 0; i < SR_OPERATIONS; i++) sr_operation_end(&s->operations[i]);
   s->number = s->id = 0;
   s->cluster = NULL;
@@ -64,14 +66,16 @@ void sr_session_end(struct sr_session_table *table, struct sr_session *s) {
   pthread_mutex_unlock(&table->lock);
 }
 
-CK_SESSION_HANDLE sr_session_handle(const struct sr_session *s) { return s->number << SR_SESSION_BITS | s->index; }
+CK_SESSION_HANDLE sr_session_handle(const struct sr_session *s) {
+  const uint64_t numbers = LONG_MAX >> SR_SESSION_BITS;
+  return (CK_SESSION_HANDLE)(((s->number - 1) % numbers + 1) << SR_SESSION_BITS | s->index);
+}
 
 static struct sr_session *find_locked(struct sr_session_table *table, CK_SESSION_HANDLE handle) {
   struct sr_session *s = atomic_load_explicit(&table->places[handle & (SR_MAX_SESSIONS - 1)], memory_order_acquire);
-  uint64_t number = handle >> SR_SESSION_BITS;
-  if (s == NULL || number == 0) return NULL;
+  if (s == NULL || handle >> SR_SESSION_BITS == 0) return NULL;
   pthread_mutex_lock(&s->lock);
-  if (s->number == number) return s;
+  if (s->number != 0 && sr_session_handle(s) == handle) return s;
   pthread_mutex_unlock(&s->lock);
   return NULL;
 }

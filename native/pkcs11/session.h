@@ -1,5 +1,6 @@
 // Sessions. A handle contains an index into the table and the session's number. So finding a session needs no search
-// and no lock of the table, and the handle of a closed session is never valid again.
+// and no lock of the table, and the handle of a closed session is not valid again. With 32 bits, it can return after
+// 131,071 other sessions.
 #ifndef STRONGROOM_SESSION_H
 #define STRONGROOM_SESSION_H
 
@@ -8,6 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "handles.h"
 #include "operation.h"
 #include "pkcs11.h"
 
@@ -38,6 +40,7 @@ struct sr_session {
   unsigned index;
   unsigned next_free;
   struct sr_find find;
+  struct sr_own_handles handles;
   struct sr_operation operations[SR_OPERATIONS];
   uint64_t last_use;  // the use of the operation that was started last, whether ended or not
   // The key of the last operation of each use, whether ended or not. Written under the lock, but read without it, so

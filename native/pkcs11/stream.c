@@ -8,10 +8,11 @@
 #include "log.h"
 #include "params.h"
 #include "session.h"
+#include "system.h"
 
 void sr_result_free(struct sr_result *result) {
   if (result->data == NULL) return;
-  explicit_bzero(result->data, result->size);
+  sr_wipe(result->data, result->size);
   if (result->data != result->place) free(result->data);
   result->data = NULL;
   result->size = result->capacity = 0;
@@ -164,7 +165,7 @@ CK_RV sr_stream_key(struct sr_session *s, uint64_t use, CK_OBJECT_HANDLE key) {
   struct sr_call call;
   sr_update_reply reply;
   sr_update_request request = {
-      .session = s->id, .use = use, .data = {(const uint8_t *)"", 0, true}, .key = {key, true}};
+      .session = s->id, .use = use, .data = {(const uint8_t *)"", 0, true}, .key = {sr_handle_read(key), true}};
   CK_RV rv = explain_loss(&call, sr_exchange_update(s->cluster, &call, &request, &reply));
   sr_call_end(&call);
   return rv;

@@ -1,17 +1,17 @@
 #include "text.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
+#include "system.h"
+
 void sr_text_free(char *text, size_t size) {
-  if (text != NULL) explicit_bzero(text, size);
+  if (text != NULL) sr_wipe(text, size);
   free(text);
 }
 
@@ -72,22 +72,22 @@ static char *to_utf8(char *text, size_t *size, const char *path, char *error, si
 }
 
 char *sr_text_read(const char *path, size_t max, size_t *size, char *error, size_t error_size) {
-  int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
-  struct stat status;
-  if (fd < 0 || fstat(fd, &status) != 0) {
+  int fd = sr_file_open(path);
+  struct sr_file_status status;
+  if (fd < 0 || !sr_file_status(fd, &status)) {
     snprintf(error, error_size, "cannot read %s: %s", path, strerror(errno));
     if (fd >= 0) close(fd);
     return NULL;
   }
   char *text = NULL;
-  if (!S_ISREG(status.st_mode) || status.st_size < 0 || (size_t)status.st_size > max) {
+  if (!status.is_regular || status.size < 0 || (size_t)status.size > max) {
     snprintf(error, error_size, "cannot read %s: it is not a file of at most %zu bytes", path, max);
-  } else if ((text = malloc((size_t)status.st_size + 1)) == NULL) {
+  } else if ((text = malloc((size_t)status.size + 1)) == NULL) {
     snprintf(error, error_size, "cannot read %s: out of memory", path);
   } else {
     size_t n = 0;
-    for (ssize_t got; n < (size_t)status.st_size; n += (size_t)got) {
-      got = read(fd, text + n, (size_t)status.st_size - n);
+    for (ssize_t got; n < (size_t)status.size; n += (size_t)got) {
+      got = read(fd, text + n, (size_t)status.size - n);
       if (got < 0 && errno == EINTR) got = 0;
       else if (got <= 0) break;
     }

@@ -7,7 +7,7 @@
 #include "mock_hsm.h"
 #include "pkcs11.h"
 
-static const CK_SLOT_ID slot = 0x2000000000000001;  // the first cluster in the configuration
+static const CK_SLOT_ID slot = (CK_SLOT_ID)0x2000000000000001;  // the first cluster in the configuration
 
 extern CK_MECHANISM ecdsa, ecdsa_sha256, sha256, generate_aes;
 

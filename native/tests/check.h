@@ -4,12 +4,19 @@
 #define STRONGROOM_CHECK_H
 
 #include <stdatomic.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-// Weak, so that all files of a test program share them.
-__attribute__((weak)) _Atomic unsigned check_failed_here, check_tests_passed, check_tests_failed;
+// ThreadSanitizer reports an error when a forked child initialises its copy of a lock that was held during the fork.
+#if !defined(_WIN32) && !defined(__SANITIZE_THREAD__)
+#define CAN_FORK
+#include <sys/wait.h>
+#endif
+
+// Common, so that all files of a test program share them.
+__attribute__((common)) _Atomic unsigned check_failed_here, check_tests_passed, check_tests_failed;
 
 #define CHECK(condition)                                                            \
   do {                                                                              \
@@ -21,9 +28,9 @@ __attribute__((weak)) _Atomic unsigned check_failed_here, check_tests_passed, ch
 
 #define CHECK_EQUAL(actual, expected)                                                                        \
   do {                                                                                                       \
-    unsigned long check_a = (unsigned long)(actual), check_e = (unsigned long)(expected);                    \
+    uintmax_t check_a = (uintmax_t)(actual), check_e = (uintmax_t)(expected);                                \
     if (check_a != check_e) {                                                                                \
-      fprintf(stderr, "    %s:%d: %s is 0x%lx, not 0x%lx\n", __FILE__, __LINE__, #actual, check_a, check_e); \
+      fprintf(stderr, "    %s:%d: %s is 0x%jx, not 0x%jx\n", __FILE__, __LINE__, #actual, check_a, check_e); \
       atomic_fetch_add(&check_failed_here, 1);                                                               \
     }                                                                                                        \
   } while (0)

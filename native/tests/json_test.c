@@ -87,7 +87,8 @@ static void Text_is_the_same_with_any_encoding(void) {
   int fd = mkstemp(path);
   for (size_t i = 0; i < sizeof saved / sizeof saved[0]; i++) {
     CHECK_EQUAL(ftruncate(fd, 0), 0);
-    CHECK_EQUAL(pwrite(fd, saved[i].bytes, saved[i].size, 0), (ssize_t)saved[i].size);
+    CHECK_EQUAL(lseek(fd, 0, SEEK_SET), 0);
+    CHECK_EQUAL(write(fd, saved[i].bytes, saved[i].size), (ssize_t)saved[i].size);
     size_t size = 0;
     char *read = sr_text_read(path, 64, &size, error, sizeof error);
     CHECK(read != NULL && size == sizeof text - 1 && memcmp(read, text, sizeof text) == 0);

@@ -72,6 +72,12 @@ struct mock_control {
   _Atomic uint64_t repeated;  // number of those that had the same id as the previous one
 };
 
+// Shared with a test that runs under Wine.
+struct mock_shared {
+  struct mock_control control;
+  int pid, port, other_port;
+};
+
 struct mock_hsm {
   pid_t pid;
   int port, other_port;          // it listens on both; the configuration contains the first
@@ -90,6 +96,9 @@ void mock_start(struct mock_hsm *hsm, int key_hash_in_config);
 // Starts another HSM of the same cluster. It is in no configuration.
 void mock_start_beside(struct mock_hsm *hsm, const struct mock_hsm *first);
 void mock_stop(struct mock_hsm *hsm);
+// Halts the process, which keeps its connections open, and lets it continue.
+void mock_pause(const struct mock_hsm *hsm);
+void mock_resume(const struct mock_hsm *hsm);
 // Resets all faults and empties the list of HSMs.
 void mock_reset(struct mock_hsm *hsm);
 

@@ -29,7 +29,7 @@ $(OUT)/replay_%: fuzz/replay.c fuzz/%.c $(OUT)/fuzz/readers.h $(OBJECTS)
 	$(CC) $(filter-out -fvisibility=hidden,$(ALL_CFLAGS)) -I$(OUT)/fuzz -o $@ fuzz/replay.c fuzz/$*.c $(OBJECTS) $(OPENSSL)
 
 # Programs that load the built library as applications do, each run beside a mock HSM (tests/hosts).
-$(OUT)/with_mock: tests/hosts/with_mock.c $(MOCK) $(OBJECTS)
+$(OUT)/with_mock $(OUT)/mock_process: $(OUT)/%: tests/hosts/%.c $(MOCK) $(OBJECTS)
 	$(CC) $(filter-out -fvisibility=hidden,$(ALL_CFLAGS)) -Itests -o $@ $< $(MOCK) $(OBJECTS) $(OPENSSL)
 
 $(OUT)/ending: tests/hosts/ending.c tests/hosts/module.h | $(OUT)
@@ -49,7 +49,7 @@ HOST_OPENSSL := $(foreach name,libssl.so libcrypto.so,$(shell $(CC) -print-file-
 $(OUT)/other_openssl.so: tests/hosts/other_openssl.sh | $(OUT)
 	$< $(CC) $@ $(HOST_OPENSSL)
 
-HOST_PROGRAMS := $(OUT)/with_mock $(OUT)/ending $(OUT)/openssl_host $(OUT)/engine_host $(OUT)/provider_host $(OUT)/other_openssl.so
+HOST_PROGRAMS := $(OUT)/mock_process $(OUT)/with_mock $(OUT)/ending $(OUT)/openssl_host $(OUT)/engine_host $(OUT)/provider_host $(OUT)/other_openssl.so
 IN_HOST := STRONGROOM_TEST_LIBRARY=$(LIBRARY) STRONGROOM_TEST_ENGINE=$(ENGINE) STRONGROOM_TEST_PROVIDERS=$(dir $(PROVIDER)) timeout $(GUARD) $(OUT)/with_mock
 
 # Not beside another OpenSSL under the sanitizers: their libraries must be loaded first, and so must the other OpenSSL.

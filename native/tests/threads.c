@@ -38,12 +38,12 @@ void run_threads(int count, void *(*body)(void *number)) {
   atomic_store(&done, 0);
   atomic_store(&failed, 0);
   atomic_store(&over, 0);
-  for (long i = 0; i < count; i++) pthread_create(&threads[i], NULL, body, (void *)i);
+  for (intptr_t i = 0; i < count; i++) pthread_create(&threads[i], NULL, body, (void *)i);
   for (int i = 0; i < count; i++) pthread_join(threads[i], NULL);
 }
 
 void *sign_repeatedly(void *argument) {
-  unsigned long number = (unsigned long)argument;
+  unsigned long number = (uintptr_t)argument;
   CK_SESSION_HANDLE h;
   CK_BYTE first[64], signature[64], data[40];
   if (C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &h) != CKR_OK) {

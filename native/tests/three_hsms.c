@@ -1,7 +1,5 @@
 #include "three_hsms.h"
 
-#include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "check.h"
@@ -60,10 +58,6 @@ int home_of(CK_SESSION_HANDLE session) {
   return -1;
 }
 
-void pause_hsm(int number) {
-  int status;
-  kill(hsms[number].pid, SIGSTOP);
-  CHECK_EQUAL(waitpid(hsms[number].pid, &status, WUNTRACED), hsms[number].pid);
-}
+void pause_hsm(int number) { mock_pause(&hsms[number]); }
 
-void resume_hsm(int number) { kill(hsms[number].pid, SIGCONT); }
+void resume_hsm(int number) { mock_resume(&hsms[number]); }

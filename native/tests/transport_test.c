@@ -1,6 +1,5 @@
 // Tests failing connections, an unavailable HSM, forks and cancelled threads.
 #include <pthread.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -108,9 +107,7 @@ static void Token_is_not_present_until_the_HSM_was_reached_once(void) {
   finalize();
 }
 
-// Not run with ThreadSanitizer: it reports an error, because the child initialises its copy of a lock that was held
-// during the fork.
-#if !defined(__SANITIZE_THREAD__)
+#ifdef CAN_FORK
 static void Forked_child_initialises_again_without_disturbing_its_parent(void) {
   initialize();
   CK_SESSION_HANDLE h = open_and_log_in();
@@ -180,7 +177,7 @@ int main(void) {
   RUN(Repeated_creation_makes_one_key);
   RUN(Multi_part_operation_ends_with_its_connection);
   RUN(Token_is_not_present_until_the_HSM_was_reached_once);
-#if !defined(__SANITIZE_THREAD__)
+#ifdef CAN_FORK
   RUN(Forked_child_initialises_again_without_disturbing_its_parent);
 #endif
   RUN(Cancelled_thread_leaves_nothing_locked);

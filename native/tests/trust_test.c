@@ -1,5 +1,4 @@
 // Tests which HSMs the library trusts, and what it does if its configuration is wrong or changes.
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "application.h"
@@ -214,7 +213,7 @@ static void The_clients_key_is_read_with_the_configuration(void) {
   CHECK_EQUAL(C_Initialize(NULL), CKR_OK);
   CHECK_EQUAL(unlink(client), 0);
   CHECK_EQUAL(open_once(), CKR_OK);
-#if !defined(__SANITIZE_THREAD__)  // It reports that a forked child initialises its copy of a lock.
+#ifdef CAN_FORK
   pid_t worker = fork();
   if (worker == 0) _exit(C_Initialize(NULL) == CKR_OK && open_once() == CKR_OK ? 0 : 1);
   int status = -1;

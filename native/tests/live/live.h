@@ -24,7 +24,7 @@ extern SR_FUNCTION_LIST *vendor;   // this library's own functions
 extern CK_SESSION_HANDLE session;  // read-write
 extern const char *pin, *admin_pin;
 
-static const CK_SLOT_ID slot = 0x2000000000000001;
+static const CK_SLOT_ID slot = (CK_SLOT_ID)0x2000000000000001;
 
 #define CHECK_OK(call) CHECK_EQUAL(call, CKR_OK)
 

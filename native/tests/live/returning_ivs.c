@@ -1,7 +1,6 @@
 // An IV that the library wrote comes back for another encryption. Each function that writes an IV is combined with each
 // function that takes one, in each place where the program can use it.
 #include <pthread.h>
-#include <sys/wait.h>
 
 #include "live.h"
 
@@ -138,6 +137,7 @@ static void Written_IV_is_replaced_in_other_threads_and_sessions(void) {
   for (size_t i = 0; i < COUNT(threads); i++) pthread_join(threads[i], NULL);
 }
 
+#ifdef CAN_FORK
 static void Written_IV_is_replaced_in_a_forked_child_and_after_C_Finalize(void) {
   write_ivs();
   pid_t child = fork();
@@ -154,10 +154,13 @@ static void Written_IV_is_replaced_in_a_forked_child_and_after_C_Finalize(void) 
   waitpid(child, &status, 0);
   CHECK_EQUAL(status, 0);
 }
+#endif
 
 void test_returning_ivs(void) {
   RUN(Written_IV_is_replaced_in_its_buffer_and_in_a_copy);
   RUN(Changed_IV_counts_as_chosen);
   RUN(Written_IV_is_replaced_in_other_threads_and_sessions);
+#ifdef CAN_FORK
   RUN(Written_IV_is_replaced_in_a_forked_child_and_after_C_Finalize);
+#endif
 }

@@ -1,5 +1,4 @@
 // The token, its slot, and the states of sessions (PKCS#11 3.2, section 5.6).
-#include <sys/wait.h>
 
 #include "live.h"
 
@@ -67,6 +66,7 @@ static void All_sessions_share_the_login_and_a_forked_child_has_none(void) {
   CHECK_EQUAL(info.state, CKS_RO_USER_FUNCTIONS);
   CHECK_EQUAL(f->C_Login(second, CKU_USER, (CK_UTF8CHAR_PTR)pin, strlen(pin)), CKR_USER_ALREADY_LOGGED_IN);
   CHECK_EQUAL(f->C_CloseSession(second), CKR_OK);
+#ifdef CAN_FORK
   pid_t child = fork();
   if (child == 0) {
     alarm(120);
@@ -79,6 +79,7 @@ static void All_sessions_share_the_login_and_a_forked_child_has_none(void) {
   int status = 1;
   waitpid(child, &status, 0);
   CHECK_EQUAL(status, 0);
+#endif
   CHECK_EQUAL(f->C_GetSessionInfo(session, &info), CKR_OK);
   CHECK_EQUAL(info.state, CKS_RW_USER_FUNCTIONS);
 }

@@ -7,7 +7,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -153,7 +152,6 @@ static int accept_next(const int listeners[2], int *address) {
 }
 
 void mock_serve(SSL_CTX *server, const int listeners[2]) {
-  prctl(PR_SET_PDEATHSIG, SIGKILL);  // ends with the test
   signal(SIGPIPE, SIG_IGN);
   for (;;) {
     int address = 0, fd = accept_next(listeners, &address), on = 1;

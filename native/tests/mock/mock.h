@@ -53,6 +53,9 @@ void mock_find_objects(sr_writer *w, struct request *q);
 void mock_start_operation(sr_writer *w, struct request *q);     // Prepare, Perform and Begin
 void mock_continue_operation(sr_writer *w, struct request *q);  // Update, Finish and Cancel
 
+// start.c: starts the process of an HSM whose control is shared memory.
+void mock_fork(struct mock_hsm *hsm, int key_hash_in_config, bool ends_with_parent);
+
 // connections.c: serves both listening sockets until the process ends.
 void mock_serve(SSL_CTX *server, const int listeners[2]);
 

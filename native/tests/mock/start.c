@@ -1,10 +1,11 @@
-// Starts and stops mock HSMs, each in its own process, and resets the faults that a test has set.
+// Starts and stops mock HSMs, each in its own process.
 #include <arpa/inet.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -26,14 +27,14 @@ static int listen_at_any_port(int *port) {
 
 // The parent only waits until the files exist. It does not use OpenSSL, so that only the library uses OpenSSL in the
 // test's process.
-static void start(struct mock_hsm *hsm, int key_hash_in_config) {
-  hsm->control = mmap(NULL, sizeof *hsm->control, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+void mock_fork(struct mock_hsm *hsm, int key_hash_in_config, bool ends_with_parent) {
   atomic_store(&hsm->control->epoch, 1);
   int listeners[2] = {listen_at_any_port(&hsm->port), listen_at_any_port(&hsm->other_port)};
   int ready[2];
   if (pipe(ready) != 0) abort();
   hsm->pid = fork();
   if (hsm->pid == 0) {
+    if (ends_with_parent) prctl(PR_SET_PDEATHSIG, SIGKILL);
     close(ready[0]);
     const struct mock_hsm *first = hsm->first != NULL ? hsm->first : hsm;
     mock_port = hsm->port;
@@ -51,6 +52,11 @@ static void start(struct mock_hsm *hsm, int key_hash_in_config) {
   char byte;
   if (read(ready[0], &byte, 1) != 1) abort();
   close(ready[0]);
+}
+
+static void start(struct mock_hsm *hsm, int key_hash_in_config) {
+  hsm->control = mmap(NULL, sizeof *hsm->control, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  mock_fork(hsm, key_hash_in_config, true);
 }
 
 void mock_start(struct mock_hsm *hsm, int key_hash_in_config) {
@@ -80,24 +86,8 @@ void mock_stop(struct mock_hsm *hsm) {
   rmdir(hsm->directory);
 }
 
-void mock_reset(struct mock_hsm *hsm) {
-  struct mock_control *c = hsm->control;
-  atomic_store(&c->fault, MOCK_NONE);
-  atomic_store(&c->fault_function, 0);
-  atomic_store(&c->fault_every, 0);
-  atomic_store(&c->seen, 0);
-  atomic_store(&c->delay_microseconds, 0);
-  atomic_store(&c->slow_function, 0);
-  atomic_store(&c->holds_slow, 0);
-  atomic_store(&c->refuse, 0);
-  atomic_store(&c->drop_all, 0);
-  atomic_store(&c->forget_ticket, 0);
-  atomic_store(&c->moved_from, 0);
-  atomic_store(&c->behind_at, 0);
-  atomic_store(&c->forgets_keys, 0);
-  atomic_store(&c->destroyed, 0);
-  atomic_store(&c->refuse_with, 0);
-  atomic_store(&c->open_sessions, 0);
-  atomic_store(&c->sessions_lost, 0);
-  for (int i = 0; i < MOCK_PLACES; i++) atomic_store(&c->places[i].port, 0);
+void mock_pause(const struct mock_hsm *hsm) {
+  if (kill(hsm->pid, SIGSTOP) != 0 || waitpid(hsm->pid, NULL, WUNTRACED) != hsm->pid) abort();
 }
+
+void mock_resume(const struct mock_hsm *hsm) { kill(hsm->pid, SIGCONT); }

@@ -1,0 +1,181 @@
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/futex.h>
+#include <netdb.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/random.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/sysinfo.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "system.h"
+
+const bool sr_system_forks = true;
+
+bool sr_system_prepare(void (*before_fork)(void), void (*in_parent)(void), void (*in_child)(void)) {
+  return pthread_atfork(before_fork, in_parent, in_child) == 0;
+}
+
+unsigned sr_processors(void) { return (unsigned)get_nprocs(); }
+
+// If the kernel has no random data yet, the clock and the process id are sufficient.
+uint64_t sr_any_number(void) {
+  uint64_t number;
+  return getrandom(&number, sizeof number, GRND_NONBLOCK) == sizeof number ? number : sr_now_ns() ^ (uint64_t)getpid();
+}
+
+const char *sr_environment(const char *name, char *room, size_t size) {
+  (void)room, (void)size;
+  return getenv(name);
+}
+
+// With an invalid address, write(2) and read(2) fail with EFAULT. Writing up to PIPE_BUF bytes to an empty pipe never
+// blocks and is never partial.
+static bool copy(const int ends[2], const void *from, void *to, size_t size) {
+  return write(ends[1], from, size) == (ssize_t)size && read(ends[0], to, size) == (ssize_t)size;
+}
+
+bool sr_caller_memory_read(const void *from, void *to, size_t size) {
+  int ends[2];
+  if (size > SR_CALLER_BYTES || pipe2(ends, O_CLOEXEC) != 0) return false;
+  bool done = copy(ends, from, to, size);
+  close(ends[0]);
+  close(ends[1]);
+  return done;
+}
+
+bool sr_caller_memory_replace(void *at, const void *expected, const void *with, size_t size) {
+  uint8_t now[SR_CALLER_BYTES];
+  int ends[2];
+  if (size > SR_CALLER_BYTES || pipe2(ends, O_CLOEXEC) != 0) return false;
+  bool done = copy(ends, at, now, size) && memcmp(now, expected, size) == 0 && copy(ends, with, at, size);
+  close(ends[0]);
+  close(ends[1]);
+  return done;
+}
+
+uint64_t sr_now_ns(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
+}
+
+void sr_sleep(uint64_t milliseconds) {
+  nanosleep(&(struct timespec){(time_t)(milliseconds / 1000), (long)(milliseconds % 1000) * 1000000}, NULL);
+}
+
+void sr_futex_wait(_Atomic uint32_t *word, uint32_t expected) {
+  syscall(SYS_futex, word, FUTEX_WAIT_PRIVATE, expected, NULL, NULL, 0);
+}
+
+void sr_futex_wake(_Atomic uint32_t *word) { syscall(SYS_futex, word, FUTEX_WAKE_PRIVATE, INT_MAX, NULL, NULL, 0); }
+
+bool sr_rwlock_init(pthread_rwlock_t *lock) {
+  pthread_rwlockattr_t attributes;
+  if (pthread_rwlockattr_init(&attributes) != 0) return false;
+  bool good = pthread_rwlockattr_setkind_np(&attributes, PTHREAD_RWLOCK_PREFER_WRITER_NONRECURSIVE_NP) == 0 &&
+              pthread_rwlock_init(lock, &attributes) == 0;
+  pthread_rwlockattr_destroy(&attributes);
+  return good;
+}
+
+unsigned sr_resolve(const char *host, const char *port, struct sr_address *found, unsigned room, char *error,
+                    size_t error_size) {
+  struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV}, *list = NULL;
+  int failed = getaddrinfo(host, port, &hints, &list);
+  hints.ai_flags = AI_NUMERICSERV | AI_ADDRCONFIG;
+  if (failed != 0 && (failed = getaddrinfo(host, port, &hints, &list)) != 0) {
+    snprintf(error, error_size, "%s", gai_strerror(failed));
+    return 0;
+  }
+  unsigned count = 0;
+  for (struct addrinfo *a = list; a != NULL && count < room && a->ai_addrlen <= sizeof found->bytes; a = a->ai_next) {
+    found[count] = (struct sr_address){.family = a->ai_family, .size = (int)a->ai_addrlen};
+    memcpy(found[count++].bytes, a->ai_addr, a->ai_addrlen);
+  }
+  freeaddrinfo(list);
+  return count;
+}
+
+int sr_socket_new(const struct sr_address *to) {
+  return socket(to->family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+}
+
+bool sr_socket_connect(int fd, const struct sr_address *to) {
+  return connect(fd, (const struct sockaddr *)to->bytes, (socklen_t)to->size) == 0 || errno == EINPROGRESS ||
+         errno == EINTR;
+}
+
+bool sr_socket_finish(int fd) {
+  int problem, on = 1;
+  if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &problem, &(socklen_t){sizeof problem}) != 0) return false;
+  if ((errno = problem) != 0) return false;
+  struct timeval tick = {.tv_usec = SR_TICK * 1000};
+  setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+  setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+  // From now on, receiving blocks for one tick. So a reply needs one system call instead of poll and recv.
+  setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &tick, sizeof tick);
+  return fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) & ~O_NONBLOCK) == 0;
+}
+
+void sr_socket_explain(char *error, size_t error_size) { snprintf(error, error_size, "%s", strerror(errno)); }
+
+int sr_socket_wait(int fd, int events, int milliseconds) {
+  struct pollfd p = {.fd = fd, .events = (events & SR_READABLE ? POLLIN : 0) | (events & SR_WRITABLE ? POLLOUT : 0)};
+  if (poll(&p, 1, milliseconds) <= 0) return 0;
+  return (p.revents & POLLIN ? SR_READABLE : 0) | (p.revents & POLLOUT ? SR_WRITABLE : 0) |
+         (p.revents & ~(POLLIN | POLLOUT) ? SR_BROKEN : 0);
+}
+
+static ssize_t result_of(ssize_t n) {
+  return n > 0 ? n : n < 0 && (errno == EAGAIN || errno == EINTR) ? SR_AGAIN : SR_FAILED;
+}
+
+ssize_t sr_socket_send(int fd, const void *data, size_t size) {
+  return result_of(send(fd, data, size, MSG_NOSIGNAL | MSG_DONTWAIT));
+}
+
+ssize_t sr_socket_receive(int fd, void *room, size_t size, enum sr_receive how) {
+  return result_of(recv(fd, room, size, (how == SR_WAIT_A_TICK ? 0 : MSG_DONTWAIT) | (how == SR_PEEK ? MSG_PEEK : 0)));
+}
+
+void sr_socket_close(int fd) { close(fd); }
+
+const char *sr_config_file(const char *name, char *room, size_t size) {
+  snprintf(room, size, "/opt/cloudhsm/etc/%s", name);
+  return room;
+}
+
+int sr_file_open(const char *path) { return open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY); }
+
+int sr_file_open_log(const char *path) {
+  return open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW, 0640);
+}
+
+static bool describe(const struct stat *s, struct sr_file_status *status) {
+  *status = (struct sr_file_status){s->st_dev, s->st_ino, s->st_size, s->st_mtime, S_ISREG(s->st_mode)};
+  return true;
+}
+
+bool sr_file_status(int fd, struct sr_file_status *status) {
+  struct stat s;
+  return fstat(fd, &s) == 0 && describe(&s, status);
+}
+
+bool sr_path_status(const char *path, struct sr_file_status *status) {
+  struct stat s;
+  return stat(path, &s) == 0 && describe(&s, status);
+}
+
+void sr_file_rename(const char *from, const char *to) {
+  syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE);
+}
+
+void sr_file_replace(int fd, int next) { dup3(next, fd, O_CLOEXEC); }
