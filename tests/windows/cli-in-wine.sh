@@ -12,6 +12,7 @@ cli() { run cloudhsm-cli "$@"; }
 wine winecfg -v win10
 check "Windows 10 is refused" "Use Windows Server 2022" refused run configure-cli -a "${address:?}" --hsm-ca-cert ca.crt
 wine winecfg -v win11
+check "the help names the tool" "configure-ksp [" run configure-ksp --help
 
 # Wine 10 ignores the TLS versions that .NET asks for, and offers at most 1.2. With this variable, it uses the defaults of GnuTLS.
 export GNUTLS_SYSTEM_PRIORITY_FILE=$PWD/gnutls.conf

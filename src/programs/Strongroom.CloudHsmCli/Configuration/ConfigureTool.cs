@@ -11,7 +11,10 @@ internal static class ConfigureTool
     {
         Option[] options = [.. ConfigureOptions.OfCluster(component), .. ConfigureOptions.OfLog, ConfigureOptions.File];
         var root = With(
-            new RootCommand($"Write the configuration of {component.Name}. Example: {component.Tool} -a 10.0.0.9 --hsm-ca-cert customerCA.crt"),
+            new RootCommand($"Write the configuration of {component.Name}. Example: {component.Tool} -a 10.0.0.9 --hsm-ca-cert customerCA.crt")
+            {
+                HelpName = OperatingSystem.IsWindows() ? component.Tool : null,
+            },
             options
         );
         root.SetAction((parsed, cancel) => SetAsync(component, parsed, cancel));
