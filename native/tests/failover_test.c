@@ -5,6 +5,7 @@
 
 #include "check.h"
 #include "instance.h"
+#include "handles.h"
 #include "protocol.g.h"
 #include "three_hsms.h"
 
@@ -107,7 +108,8 @@ static void Session_keys_and_multi_part_operations_end_with_their_HSM(void) {
   CK_SESSION_HANDLE h = open_and_log_in(), other;
   CHECK_EQUAL(C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &other), CKR_OK);
   int home = home_of(h);
-  CK_OBJECT_HANDLE session_key = 1ul << 62 | (CK_OBJECT_HANDLE)hsms[home].port;
+  CK_OBJECT_HANDLE session_key;
+  CHECK_EQUAL(sr_handle_give(NULL, 1ull << 62 | (uint64_t)hsms[home].port, &session_key), CKR_OK);
   CK_BYTE data[100000] = {0}, out[64];
   CK_ULONG length = sizeof out;
   CHECK_EQUAL(sign(h, session_key), CKR_OK);

@@ -92,19 +92,24 @@ static void Both_structures_of_PBKDF2_give_the_same_password(void) {
                               .iterations = 1000,
                               .prf = CKP_PKCS5_PBKD2_HMAC_SHA256,
                               .pPassword = (CK_UTF8CHAR_PTR) "secret"};
-  const CK_ULONG good[] = {length, (CK_ULONG)&length};
+  CK_PKCS5_PBKD2_PARAMS old;
+  memcpy(&old, &p, sizeof p);
+  p.ulPasswordLen = length;
+  old.ulPasswordLen = &length;
   for (int i = 0; i < 2; i++) {
-    p.ulPasswordLen = good[i];
-    CHECK_EQUAL(read_shape(SR_SHAPE_PBKDF2, &p, sizeof p, &arena, &out), CKR_OK);
+    CHECK_EQUAL(read_shape(SR_SHAPE_PBKDF2, i ? (void *)&old : &p, i ? sizeof old : sizeof p, &arena, &out), CKR_OK);
     CHECK(out.aad.size == 6 && memcmp(out.aad.data, "secret", 6) == 0);
   }
   // Lengths that are too long, and pointers to memory that can't be read, are refused without a crash. Valgrind reports
   // each attempt to read such memory as an error, so it only sees the first case.
-  const CK_ULONG bad[] = {(CK_ULONG)&too_long, 65537, 1 << 20, 1ul << 60, CK_UNAVAILABLE_INFORMATION,
-                          (CK_ULONG)unreadable};
+  const uintptr_t bad[] = {(uintptr_t)&too_long, 1ull << 60, UINTPTR_MAX, (uintptr_t)unreadable};
+  const CK_ULONG lengths[] = {65537, 1 << 20, 1 << 30, CK_UNAVAILABLE_INFORMATION};
   const size_t tried = getenv("UNDER_VALGRIND") != NULL ? 1 : sizeof bad / sizeof bad[0];
   for (size_t i = 0; i < tried; i++) {
-    p.ulPasswordLen = bad[i];
+    old.ulPasswordLen = (CK_ULONG *)bad[i];
+    CHECK_EQUAL(read_shape(SR_SHAPE_PBKDF2, &old, sizeof old, &arena, &out), CKR_MECHANISM_PARAM_INVALID);
+    if (tried == 1) break;
+    p.ulPasswordLen = lengths[i];
     CHECK_EQUAL(read_shape(SR_SHAPE_PBKDF2, &p, sizeof p, &arena, &out), CKR_MECHANISM_PARAM_INVALID);
   }
   sr_arena_free(&arena);
@@ -130,7 +135,7 @@ static void Parameters_are_read_into_the_fields_of_the_protocol(void) {
   CHECK_EQUAL(read_shape(SR_SHAPE_SP800108, &kdf, sizeof kdf, &arena, &out), CKR_OK);
   CHECK(out.parts.count == 2 && out.parts.items[0].little_endian && out.parts.items[0].width_in_bits == 16 &&
         out.parts.items[1].value.size == 5);
-  kdf.ulNumberOfDataParams = 1ul << 60;
+  kdf.ulNumberOfDataParams = ~0ul / 16 + 1;
   CHECK_EQUAL(read_shape(SR_SHAPE_SP800108, &kdf, sizeof kdf, &arena, &out), CKR_MECHANISM_PARAM_INVALID);
   CK_ULONG width = 32, length[] = {CK_SP800_108_DKM_LENGTH_SUM_OF_KEYS, 64};
   CK_CLOUDHSM_PRF_DATA_PARAM theirs[] = {{CK_CLOUDHSM_SP800_108_BYTE_ARRAY, "label", 5},
@@ -160,12 +165,12 @@ static void Templates_are_limited_in_depth_and_size(void) {
   CK_ATTRIBUTE twice = {CKA_WRAP_TEMPLATE, &wrap, sizeof wrap};
   CHECK_EQUAL(sr_template_read(&twice, 1, &arena, &items), CKR_ATTRIBUTE_VALUE_INVALID);
   CK_ATTRIBUTE odd = {CKA_WRAP_TEMPLATE, &inner, sizeof inner - 1}, hollow = {CKA_ID, NULL, 4},
-               huge = {CKA_ID, &yes, 1ul << 40};
+               huge = {CKA_ID, &yes, ~0ul / 16 + 1};
   CHECK_EQUAL(sr_template_read(&odd, 1, &arena, &items), CKR_ATTRIBUTE_VALUE_INVALID);
   CHECK_EQUAL(sr_template_read(&hollow, 1, &arena, &items), CKR_ATTRIBUTE_VALUE_INVALID);
   CHECK_EQUAL(sr_template_read(&huge, 1, &arena, &items), CKR_ATTRIBUTE_VALUE_INVALID);
   CHECK_EQUAL(sr_template_read(NULL, 1, &arena, &items), CKR_ARGUMENTS_BAD);
-  CHECK_EQUAL(sr_template_read(&inner, 1ul << 60, &arena, &items), CKR_TEMPLATE_INCONSISTENT);
+  CHECK_EQUAL(sr_template_read(&inner, ~0ul / 16 + 1, &arena, &items), CKR_TEMPLATE_INCONSISTENT);
   sr_arena_free(&arena);
 }
 

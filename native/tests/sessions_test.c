@@ -59,7 +59,7 @@ static void There_is_one_slot_with_a_stable_number(void) {
 static void *wait_for_event(void *unused) {
   (void)unused;
   CK_SLOT_ID which;
-  return (void *)C_WaitForSlotEvent(0, &which, NULL);
+  return (void *)(uintptr_t)C_WaitForSlotEvent(0, &which, NULL);
 }
 
 static void C_WaitForSlotEvent_waits_until_C_Finalize(void) {
@@ -72,7 +72,7 @@ static void C_WaitForSlotEvent_waits_until_C_Finalize(void) {
   usleep(100000);  // after this time it is very probably waiting; if not, the result is the same
   CHECK_EQUAL(C_Finalize(NULL), CKR_OK);
   pthread_join(thread, &rv);
-  CHECK_EQUAL((CK_RV)rv, CKR_CRYPTOKI_NOT_INITIALIZED);
+  CHECK_EQUAL((uintptr_t)rv, CKR_CRYPTOKI_NOT_INITIALIZED);
 }
 
 static void Sessions_open_and_close(void) {

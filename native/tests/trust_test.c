@@ -49,13 +49,15 @@ static void Server_with_another_key_is_refused(void) {
 
 // While the cluster's key is being replaced, the configuration contains both keys.
 static void Next_cluster_key_is_accepted(void) {
-  char hash[65], two[200], command[300];
+  char hash[65], two[200], command[400], output[128];
+  snprintf(output, sizeof output, "%s/output", hsm.directory);
   snprintf(command, sizeof command,
-           "openssl x509 -in %s/cluster.pem -noout -pubkey | openssl pkey -pubin -outform DER | sha256sum",
-           hsm.directory);
-  FILE *file = popen(command, "r");
+           "openssl x509 -in %s/cluster.pem -noout -pubkey | openssl pkey -pubin -outform DER | sha256sum >%s",
+           hsm.directory, output);
+  CHECK_EQUAL(system(command), 0);
+  FILE *file = fopen(output, "r");
   CHECK(file != NULL && fgets(hash, sizeof hash, file) != NULL);
-  pclose(file);
+  fclose(file);
   snprintf(two, sizeof two, "%s\",\"next_cluster_key_sha256\":\"%s", zeros, hash);
   write_config(hsm.directory, hsm.port, two, "cluster-mock");
   CHECK_EQUAL(C_Initialize(NULL), CKR_OK);
@@ -223,6 +225,12 @@ static void The_clients_key_is_read_with_the_configuration(void) {
   finalize();
 }
 
+#ifdef _WIN32
+#define THIS_PROGRAM "env -u WINELOADERNOEXEC wine build/windows/tests/trust_test.exe"
+#else
+#define THIS_PROGRAM "/proc/$PPID/exe"
+#endif
+
 static void C_Initialize_fails_when_the_configuration_is_not_valid(void) {
   static const char *const bad[] = {
       "",
@@ -239,8 +247,8 @@ static void C_Initialize_fails_when_the_configuration_is_not_valid(void) {
     fputs(bad[i], file);
     fclose(file);
     char command[512];
-    snprintf(command, sizeof command, "STRONGROOM_PKCS11_CONFIG=%s /proc/%d/exe initialise 2>%s.err; test $? -eq 5",
-             path, (int)getpid(), path);
+    snprintf(command, sizeof command, "STRONGROOM_PKCS11_CONFIG=%s %s initialise 2>%s.err; test $? -eq 5", path,
+             THIS_PROGRAM, path);
     CHECK_EQUAL(system(command), 0);
   }
   char name[160];

@@ -7,8 +7,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../native"
 STRONGROOM_ADMIN_PIN=admin:$(cat "$1/customer/admin.password")
 export STRONGROOM_ADMIN_PIN STRONGROOM_PKCS11_MODULE=cloudhsm_pkcs11.dll
 
-../tests/windows/wine bash -c '
-    failed=0
-    for program; do echo "== $program" && timeout 600 wine "$program" || failed=1; done
-    exit $failed
-' bash build/windows/{live.exe,tests/*_test.exe,tests/wine/*_test.exe} 2>&1 | tr -d '\r'
+# The programs mostly wait, so they run beside each other.
+printf '%s\n' build/windows/{tests/*_test.exe,tests/wine/*_test.exe,live.exe} |
+    ../tests/windows/wine xargs -P 4 -n 1 bash -c 'output=$(timeout 600 wine "$0" 2>&1); code=$?; printf "== %s\n%s\n" "$0" "$output"; exit $code' | tr -d '\r'

@@ -11,6 +11,11 @@ build_installed_programs() {
     compiled=ahead with_solution=true build_if_needed
 }
 
+# tests/windows/installer.sh makes these packages again, and compares them.
+build_for_windows() {
+    SOURCE_DATE_EPOCH=1700000000 packaging/windows artifacts/windows/packages 0.1.0+1 && make -s -j2 -C native -f windows.mk tests
+}
+
 # Runs the quick tests of a project, or its system tests. With filters, no trait Needs is added, because xunit combines -trait options with OR.
 xunit() { # PROJECT [FILTER…]
     local name=Strongroom.$1.Tests options=(-noColor -longRunning 300)
@@ -30,7 +35,8 @@ check_format() {
 }
 
 lint_scripts() {
-    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/runbooks/{run,stories/*.sh} tests/Strongroom.Simulation/run
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/runbooks/{run,stories/*.sh} tests/Strongroom.Simulation/run \
+        packaging/windows* tests/windows/{wine,*.sh}
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.

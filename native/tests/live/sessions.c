@@ -34,7 +34,7 @@ static void Slot_has_the_number_of_CloudHSM_and_read_only_sessions_work(void) {
   CK_ULONG count = 1;
   CK_SESSION_HANDLE reads = 0;
   CHECK_EQUAL(f->C_GetSlotList(CK_TRUE, slots, &count), CKR_OK);  // CloudHSM's samples have room for one slot
-  CHECK(count == 1 && slots[0] == 2305843009213693953ul);
+  CHECK(count == 1 && slots[0] == (CK_SLOT_ID)2305843009213693953ull);
   CK_SLOT_INFO info;
   CHECK_EQUAL(f->C_GetSlotInfo(slots[0], &info), CKR_OK);
   CHECK(info.flags & CKF_TOKEN_PRESENT);

@@ -77,7 +77,7 @@ void mock_stop(struct mock_hsm *hsm) {
   kill(hsm->pid, SIGKILL);
   waitpid(hsm->pid, NULL, 0);
   if (hsm->first != NULL) return;
-  static const char *const files[] = {"ca.crt", "cluster.pem", "config.json", "log"};
+  static const char *const files[] = {"ca.crt", "cluster.pem", "config.json", "log", "output"};
   for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
     char path[128];
     snprintf(path, sizeof path, "%s/%s", hsm->directory, files[i]);

@@ -57,7 +57,8 @@ static void Threads_share_batches_and_survive_closed_connections(void) {
   initialize();
   open_and_log_in();
   hsm.control->delay_microseconds = 1000;
-  hsm.control->fault = MOCK_LATE_CLOSE, hsm.control->fault_every = 500,
+  hsm.control->fault = MOCK_LATE_CLOSE;
+  hsm.control->fault_every = 500;
   hsm.control->fault_function = SR_FUNCTION_PERFORM;
   calls = 100;
   run_threads(32, sign_repeatedly);
