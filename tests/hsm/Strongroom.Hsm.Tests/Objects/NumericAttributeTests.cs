@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Tests.Objects;
 
