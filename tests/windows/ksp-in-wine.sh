@@ -25,5 +25,11 @@ check "an empty password is refused" ends 2 "and a password" set_cloudhsm_creden
 CLOUDHSM_PIN='' check "without a PIN: NTE_INCORRECT_PASSWORD" ends $((0x33)) "" table_test.exe open
 STRONGROOM_PKCS11_CONFIG=missing check "without a configuration: NTE_PROVIDER_DLL_FAIL" ends $((0x1d)) "" table_test.exe open
 STRONGROOM_PKCS11_CONFIG=anonymous.json check "without a client certificate: NTE_DEVICE_NOT_READY" ends $((0x30)) "" table_test.exe open
+
+install -D "$STRONGROOM_PKCS11_CONFIG" ~/.wine/drive_c/ProgramData/Amazon/CloudHSM/data/cloudhsm-ksp.cfg
+install -D "$STRONGROOM_PKCS11_CONFIG" ~/.wine/drive_c/ProgramData/Amazon/CloudHSM/data/cloudhsm-pkcs11.cfg
+
+# From here on, both DLLs read their default files.
+unset STRONGROOM_PKCS11_CONFIG
 wine table_test.exe | tr -d '\r' || check "the provider's table" false
 finish
