@@ -35,12 +35,14 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             call.Operation = operation.Name;
             CheckHeaders(http.Request);
             var who = await authentication.RunAsync(http.Request, model.SigningName, mayBePresigned: false);
+            using var received = new ClearedBytes(who.Body);
             var (input, origin) = (CborInput.Read(who.Body, operation.Input), CallOrigin.Of(http, who.Region));
             var output = api is null
                 ? sts.Run(http, who, operation.Name, input)
                 : await CheckedCall.AnswerAsync(api, operation, input, (who.Caller, who.Identities), origin, requestId, time.GetUtcNow(), http.RequestAborted);
-            await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? [] : CborOutput.Bytes(output, operation.Output));
+            using var response = new ClearedBytes(operation.Output is null ? [] : CborOutput.Bytes(output, operation.Output));
             Plaintexts.Clear(output);
+            await WriteAsync(http, StatusCodes.Status200OK, response.Bytes);
         }
         catch (Exception refusal) when (refusal is AwsException or StsException or SignatureException)
         {

@@ -38,6 +38,7 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
 
             call.Operation = operation.Name;
             var (caller, _, _, region, body, identities) = await authentication.RunAsync(request, api.Model.SigningName, mayBePresigned: false);
+            using var received = new ClearedBytes(body);
             var output = await CheckedCall.AnswerAsync(
                 api,
                 operation,
@@ -48,7 +49,6 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
                 time.GetUtcNow(),
                 http.RequestAborted
             );
-            CryptographicOperations.ZeroMemory(body);
             await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output);
             Plaintexts.Clear(output);
         }
