@@ -141,7 +141,8 @@ SECURITY_STATUS ksp_finalize_key(KSP_KEY, DWORD flags) {
 SECURITY_STATUS ksp_delete_key(KSP_KEY, DWORD flags) {
   struct key *key;
   TRY(key_of(provider, handle, flags, 0, &key));
-  if (key->object.handle != CK_INVALID_HANDLE) TRY(object_delete(&key->object));
+  if (key->object.handle != CK_INVALID_HANDLE)
+    TRY(key->name[0] != 0 ? name_delete(&key->object) : object_delete(&key->object));
   release(key);
   return ERROR_SUCCESS;
 }

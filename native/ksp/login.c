@@ -115,6 +115,18 @@ static CK_RV log_in(CK_SESSION_HANDLE session) {
   return rv;
 }
 
+// The login belongs to the whole process, so it must not use the credentials of a user whom this thread impersonates.
+static CK_RV log_in_as_process(CK_SESSION_HANDLE session) {
+  HANDLE token;
+  if (!OpenThreadToken(GetCurrentThread(), TOKEN_IMPERSONATE, TRUE, &token))
+    return GetLastError() == ERROR_NO_TOKEN ? log_in(session)
+                                            : sr_refuse(CKR_FUNCTION_FAILED, "the thread's token can't be opened");
+  CK_RV rv = RevertToSelf() ? log_in(session) : sr_refuse(CKR_FUNCTION_FAILED, "the impersonation can't be paused");
+  if (!SetThreadToken(NULL, token)) abort();  // the caller must not continue with the rights of the process
+  CloseHandle(token);
+  return rv;
+}
+
 CK_RV login_check(CK_SESSION_HANDLE session) {
   CK_SESSION_INFO info;
   CK_RV rv = C_GetSessionInfo(session, &info);
@@ -124,7 +136,7 @@ CK_RV login_check(CK_SESSION_HANDLE session) {
 CK_RV login_ensure(CK_SESSION_HANDLE session) {
   AcquireSRWLockExclusive(&lock);
   CK_RV rv = login_check(session);
-  if (rv == CKR_USER_NOT_LOGGED_IN) rv = log_in(session);
+  if (rv == CKR_USER_NOT_LOGGED_IN) rv = log_in_as_process(session);
   ReleaseSRWLockExclusive(&lock);
   return rv;
 }

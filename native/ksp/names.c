@@ -99,7 +99,7 @@ static SECURITY_STATUS delete_all(const struct namesakes *all, const struct obje
   return delete_if_present(current);
 }
 
-// Deletes only keys that are older than the new one. So if machines overwrite at once, the newest key remains.
+// Deletes only keys that are older than the new one. If two machines overwrite at once, both new keys can remain.
 static SECURITY_STATUS replace(struct object *object, const struct algorithm *algorithm, DWORD bits,
                                const struct namesakes *old) {
   const struct object *current = NULL;
@@ -125,5 +125,17 @@ SECURITY_STATUS name_create(struct object *object, const struct algorithm *algor
   }
   turn_end(turn);
   free(old);
+  return status;
+}
+
+SECURITY_STATUS name_delete(const struct object *object) {
+  struct namesakes *all = malloc(sizeof *all);
+  const struct object *current = NULL;
+  HANDLE turn = turn_take(L"create");
+  bool has_successors = read_namesakes(object, all) == ERROR_SUCCESS && all->count > 1 &&
+                        choose(all, &current) == ERROR_SUCCESS && current->handle == object->handle;
+  SECURITY_STATUS status = has_successors ? delete_all(all, current) : object_delete(object);
+  turn_end(turn);
+  free(all);
   return status;
 }

@@ -19,4 +19,7 @@ SECURITY_STATUS name_check_free(const struct object *object);
 // Generates the key, and reads it into `object`.
 SECURITY_STATUS name_create(struct object *object, const struct algorithm *algorithm, DWORD bits, bool overwrites);
 
+// Deletes the key, and the successors that would otherwise get its name.
+SECURITY_STATUS name_delete(const struct object *object);
+
 #endif

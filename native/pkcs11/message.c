@@ -75,6 +75,7 @@ static CK_RV seal(struct sr_session *s, const struct sr_message *message, CK_BYT
 
 static CK_RV open_sealed(struct sr_session *s, const struct sr_message *message, CK_BYTE_PTR in, CK_ULONG in_size,
                          CK_BYTE_PTR out, CK_ULONG_PTR out_size) {
+  if (in_size >= ~0ul - message->tag_size) return sr_refuse(CKR_ENCRYPTED_DATA_LEN_RANGE, "the ciphertext is too long");
   uint8_t *joined = malloc(in_size + message->tag_size + 1);
   if (joined == NULL) return sr_refuse(CKR_HOST_MEMORY, "out of memory");
   if (in_size > 0) memcpy(joined, in, in_size);

@@ -217,16 +217,23 @@ static bool surely_too_small(const struct sr_operation *o, uint64_t use, const C
   return (use == SR_USE_SIGN || use == SR_USE_DIGEST) && o->verdict.fixed > *out_size;
 }
 
+// On Windows, the output of nearly 4 GiB of input does not fit into a CK_ULONG.
+static CK_RV give_length(struct sr_session *s, uint64_t use, uint64_t length, CK_ULONG_PTR out_size) {
+  *out_size = (CK_ULONG)length;
+  if (*out_size == length) return CKR_OK;
+  CK_RV rv = use == SR_USE_DECRYPT ? CKR_ENCRYPTED_DATA_LEN_RANGE : CKR_DATA_LEN_RANGE;
+  return sr_operation_give_up(s, use, sr_refuse(rv, "the output would have 4 GiB or more"));
+}
+
 CK_RV sr_operation_whole(struct sr_session *s, uint64_t use, CK_BYTE_PTR in, CK_ULONG in_size, CK_BYTE_PTR out,
                          CK_ULONG_PTR out_size) {
   struct sr_operation *o = &s->operations[use];
   CK_RV rv = check(s, use, in, in_size, out_size == NULL);
   if (rv == CKR_OK) rv = check_whole(s, use);
   if (rv != CKR_OK) return rv;
-  if (out == NULL) {
-    *out_size = has_kept(o, STEP_WHOLE, in, in_size) ? o->kept_size : whole_length(o, in_size);
-    return CKR_OK;
-  }
+  if (out == NULL)
+    return give_length(s, use, has_kept(o, STEP_WHOLE, in, in_size) ? o->kept_size : whole_length(o, in_size),
+                       out_size);
   if (surely_too_small(o, use, out_size)) {
     *out_size = o->verdict.fixed;
     return sr_refuse(CKR_BUFFER_TOO_SMALL, "the result needs %lu bytes", *out_size);
@@ -285,10 +292,7 @@ CK_RV sr_operation_update(struct sr_session *s, uint64_t use, CK_BYTE_PTR in, CK
   if (rv == CKR_OK) rv = check_parts(s, use);
   if (rv != CKR_OK) return rv;
   bool kept = has_kept(o, STEP_UPDATE, in, in_size);
-  if (out == NULL) {
-    *out_size = kept ? o->kept_size : rest_length(o, in_size);
-    return CKR_OK;
-  }
+  if (out == NULL) return give_length(s, use, kept ? o->kept_size : rest_length(o, in_size), out_size);
   if (kept) return give(o, STEP_UPDATE, in, in_size, o->kept, o->kept_size, out, out_size);
   if (o->verdict.resends) {
     // There is no output before the end, and the HSM may request the whole input a second time. So keep the input here
@@ -364,10 +368,7 @@ CK_RV sr_operation_final(struct sr_session *s, uint64_t use, CK_BYTE_PTR out, CK
   if (rv == CKR_OK) rv = check_parts(s, use);
   if (rv != CKR_OK) return rv;
   bool kept = has_kept(o, STEP_FINAL, NULL, 0);
-  if (out == NULL) {
-    *out_size = kept ? o->kept_size : rest_length(o, 0);
-    return CKR_OK;
-  }
+  if (out == NULL) return give_length(s, use, kept ? o->kept_size : rest_length(o, 0), out_size);
   if (surely_too_small(o, use, out_size)) {
     *out_size = o->verdict.fixed;
     return sr_refuse(CKR_BUFFER_TOO_SMALL, "the result needs %lu bytes", *out_size);

@@ -85,7 +85,7 @@ struct sr_file_status {
 
 // Returns the path of a file in CloudHSM's folder for configurations, in `room`.
 const char *sr_config_file(const char *name, char *room, size_t size);
-// These return a descriptor, or -1. Each write to a log is appended as a whole. A log can't be a symbolic link.
+// These return a descriptor, or -1. Each write to a log is appended as a whole. A log's link is not followed.
 int sr_file_open(const char *path);
 int sr_file_open_log(const char *path);
 bool sr_file_status(int fd, struct sr_file_status *status);

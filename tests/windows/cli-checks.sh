@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Shared by cli.sh and cli-in-wine.sh.
 
 # check TITLE TEXT COMMAND…: the command must succeed and print the text. Adds a line to the file `results`.

@@ -37,6 +37,7 @@ cmp "$installed/lib/cloudhsm_ksp.dll" "$c/windows/system32/cloudhsm_ksp.dll"
 wine "$installed/bin/configure-pkcs11.exe" -a "$address" --hsm-ca-cert "Z:$authority"
 cd "$1"
 wine msiexec /i next.msi /quiet
+diff -r "$root/artifacts/windows/package" "$installed"
 wine "$root/native/build/windows/live.exe" | tr -d '\r'
 
 wine msiexec /x next.msi /quiet

@@ -42,6 +42,9 @@ static void old_password_does_not_lock_the_user(void) {
   expect_in_threads(NTE_INCORRECT_PASSWORD);
   CHECK_EQUAL(try_open(L"login"), NTE_INCORRECT_PASSWORD);
   store_password(L"second-pässword");
+  CHECK(ImpersonateSelf(SecurityImpersonation));
+  CHECK_EQUAL(try_open(L"login"), ERROR_SUCCESS);
+  CHECK(OpenThreadToken(GetCurrentThread(), TOKEN_QUERY, TRUE, &(HANDLE){NULL}) && RevertToSelf());
   expect_in_threads(ERROR_SUCCESS);
 }
 

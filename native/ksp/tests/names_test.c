@@ -93,16 +93,23 @@ static void refused_overwrite_keeps_only_the_old_key(void) {
   CHECK(has_pairs("kept", 1) && has_algorithm(L"kept", L"ECDSA_P256"));
 }
 
-static void interrupted_overwrite_keeps_the_old_key_and_can_be_repeated(void) {
-  make_key(L"ECDSA_P256", L"half", 0);
+static void interrupt_an_overwrite(void) {
   make_key(L"ECDSA_P384", L"successor", 0);
   BYTE id[32] = {0};
   CHECK(!C_GetAttributeValue(session, private_key("half"), &(CK_ATTRIBUTE){CKA_UNIQUE_ID, id + 16, 16}, 1));
   change("successor", CKA_ID, id, sizeof id);
   change("successor", CKA_LABEL, "half", 4);
+}
+
+static void interrupted_overwrite_keeps_the_old_key_and_can_be_repeated(void) {
+  make_key(L"ECDSA_P256", L"half", 0);
+  interrupt_an_overwrite();
   CHECK(has_algorithm(L"half", L"ECDSA_P256"));
-  make_key(L"ECDSA_P521", L"half", NCRYPT_OVERWRITE_KEY_FLAG);
+  NCRYPT_HANDLE key = make_key(L"ECDSA_P521", L"half", NCRYPT_OVERWRITE_KEY_FLAG);
   CHECK(has_pairs("half", 1) && has_algorithm(L"half", L"ECDSA_P521"));
+  interrupt_an_overwrite();
+  EXPECT(0, delete_key, key, 0);
+  CHECK_EQUAL(try_open(L"half"), NTE_BAD_KEYSET);
 }
 
 static void ambiguous_name_is_neither_opened_nor_overwritten(void) {

@@ -33,7 +33,7 @@ internal static class WindowsDataFolder
             throw new CommandRefusedException($"Only administrators can change {file}. Run this program as administrator, or use --config-file PATH");
         }
 
-        // The folder above keeps its inherited ACL, because all users write their logs there.
+        // The folder above keeps its ACL, which decides who can write logs.
         folder.Parent!.Create();
         CheckWithParents(folder.Parent, Replace);
         var acl = new DirectorySecurity();
