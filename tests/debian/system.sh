@@ -66,24 +66,24 @@ install_system() (
     system=$root/artifacts/$1 programs=()
     case $1 in
         # trixie gets the same packages as for ./strongroom quickstart, and one for fips.sh.
-        trixie) packages=$(package_entries compilers compression quickstart | cut -d = -f 1 | sort -u | paste -sd,),openssl-provider-fips ;;
-        bookworm) packages=systemd,systemd-sysv,dbus,systemd-container,procps,iproute2,openssl,opensc ;; # boots in boot.sh
-        sid) packages=openssl ;;
+        trixie) included=$(package_entries compilers compression quickstart | cut -d = -f 1 | sort -u | paste -sd,),openssl-provider-fips ;;
+        bookworm) included=systemd,systemd-sysv,dbus,systemd-container,procps,iproute2,openssl,opensc ;; # boots in boot.sh
+        sid) included=openssl ;;
         # Sid, with OpenSSL from experimental. The programs are for provider.sh. The name of sign-file's package changes with each kernel, so apt must find
         # it, and only this system fetches apt's lists anyway.
-        experimental) packages=openssl programs=(curl python3-minimal '?name(^linux-kbuild-)?archive(unstable)') ;;
-        *) packages=opensc,openssl ;; # what users of an old system have
+        experimental) included=openssl programs=(curl python3-minimal '?name(^linux-kbuild-)?archive(unstable)') ;;
+        *) included=opensc,openssl ;; # what users of an old system have
     esac
     mkdir -p "$root/artifacts"
     exec 9>"$system.lock"
     flock 9
-    contents=$(echo "$packages" "${programs[@]}")
+    contents=$(echo "$included" "${programs[@]}")
     [ "$(cat "$system/packages" 2>/dev/null)" != "$contents" ] || return 0
     mirror=$(apt-get indextargets --format '$(LABEL) $(REPO_URI)' 'Identifier: Packages' | sed -n 's/^Debian //p' | head -n 1)
     [ -n "$mirror" ] || skip "apt is configured with no mirror of Debian"
     rm -rf "$system" && mkdir -p "$system"
     if [ "$1" != experimental ]; then
-        "${own[@]}" --mount-proc debootstrap --variant=minbase --include="$packages" "$1" "$system/root" "$mirror" 9>&-
+        "${own[@]}" --mount-proc debootstrap --variant=minbase --include="$included" "$1" "$system/root" "$mirror" 9>&-
     else
         install_system sid
         cp -a "$root/artifacts/sid/root" "$system/root"
