@@ -16,6 +16,9 @@ build_for_windows() {
     SOURCE_DATE_EPOCH=1700000000 packaging/windows artifacts/windows/packages 0.1.0+1 && make -s -j2 -C native -f windows.mk tests
 }
 
+# Without this, another suite's new namespace could copy the mount of a volume, and keep the volume in use.
+with_own_mounts() { ${STRONGROOM_IN_LAYER:+unshare --mount} "$@"; } # PROGRAM [ARGUMENT…]
+
 # Runs the quick tests of a project, or its system tests. With filters, no trait Needs is added, because xunit combines -trait options with OR.
 xunit() { # PROJECT [FILTER…]
     local name=Strongroom.$1.Tests options=(-noColor -longRunning 300)
@@ -26,7 +29,7 @@ xunit() { # PROJECT [FILTER…]
         options+=(-trait 'Needs=*')
     fi
     [ -z "${STRONGROOM_SOAK:-}" ] || options+=(-explicit on)
-    short_lived "artifacts/bin/$name/release/$name" "${options[@]}" "$@"
+    short_lived with_own_mounts "artifacts/bin/$name/release/$name" "${options[@]}" "$@"
 }
 
 # The build checks names and all other rules of style.

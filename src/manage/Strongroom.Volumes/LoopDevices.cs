@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Files;
 
 namespace Strongroom.Volumes;
 
@@ -17,6 +18,18 @@ internal static class LoopDevices
 
     /// <summary>Removes a device as soon as it is no longer in use.</summary>
     public static Task RemoveAsync(string device) => HostProgram.RunAsync("losetup", ["--detach", device]);
+
+    /// <summary>Waits a few seconds, because programs such as udev open a device briefly. Returns the devices that remain.</summary>
+    public static async Task<string[]> WaitForRemovalAsync(string volume)
+    {
+        for (var poll = new PollTimer(TimeSpan.FromSeconds(5)); ; await poll.PauseAsync(CancellationToken.None))
+        {
+            if (await OfAsync(volume) is var devices && (devices.Length == 0 || poll.IsOver))
+            {
+                return devices;
+            }
+        }
+    }
 
     /// <summary>Returns the size of a block device in bytes. The size of its file is always 0.</summary>
     public static async Task<long> SizeAsync(string device) =>

@@ -149,6 +149,14 @@ public sealed class VolumeControl(VolumeKeys kms)
         {
             await LoopDevices.RemoveAsync(device);
         }
+
+        if (await LoopDevices.WaitForRemovalAsync(path) is [var used, ..])
+        {
+            throw new VolumeException(
+                $"{path} is unmounted here, but {used} is still in use, probably in another mount namespace.",
+                $"End the processes that this command lists: grep -lw {used} /proc/*/mountinfo. The kernel then detaches the volume."
+            );
+        }
     }
 
     /// <summary>Copies a volume, which must be detached. The KMS re-encrypts the data key for the copy, with the same or another KMS key.</summary>

@@ -73,6 +73,18 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 
         """;
 
+    // The namespace's first line shows that it has its copy of the mount.
+    private const string InUse = """
+        strongroom volume attach --file cut.volume --at data
+        exec 3< <(exec unshare --mount sh -c 'echo $$; exec sleep 600')
+        read -r holder <&3
+        strongroom volume detach --file cut.volume >refusal 2>&1 && code=0 || code=$?
+        kill "$holder"
+        test "$code" -ne 0
+        grep --quiet 'in use' refusal
+
+        """;
+
     // By hand, as the manual says. A kernel without a device mapper makes a LUKS volume, and tells whether a key opens it, but can't mount it.
     private const string Luks = """
         strongroom volume create --file luks.volume --size 64M --key alias/volumes --kind luks2
@@ -117,7 +129,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
                     "-o",
                     "pipefail",
                     "-c",
-                    ". \"$DIR/env\"\n" + ShellFunctions.Fails + ShellFunctions.Rotate + CleanUp + manual + Database + Granted + Killed + Luks,
+                    ". \"$DIR/env\"\n" + ShellFunctions.Fails + ShellFunctions.Rotate + CleanUp + manual + Database + Granted + Killed + InUse + Luks,
                 ],
                 environment,
                 within: TimeSpan.FromMinutes(10),
