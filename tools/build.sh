@@ -58,12 +58,12 @@ msbuild_programs() {
 }
 
 # Each program gets its own MSBuild. A shared MSBuild would compile them one after another, because one program's compiler blocks projects
-# that the others need.
+# that the others need. The compilers share the cores, so the threads of the server garbage collector would mostly wait for each other.
 publish_ahead() {
     local name compiler compilers=() code=0
     msbuild_programs -p:Ahead=true -restore -m -t:Build || return
     for name in AdminCli HsmHost CloudHsmCli; do
-        msbuild_programs -p:Ahead=true "-p:Only=$name" -p:BuildProjectReferences=false &
+        DOTNET_GCgen0size=10000000 msbuild_programs -p:Ahead=true -p:IlcUseServerGc=false "-p:Only=$name" -p:BuildProjectReferences=false &
         compilers+=($!)
     done
     for compiler in "${compilers[@]}"; do wait "$compiler" || code=$?; done
