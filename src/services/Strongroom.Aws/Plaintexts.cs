@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 
@@ -12,9 +11,8 @@ public static class Plaintexts
     /// <summary>Returns a member with these bytes, and clears the original.</summary>
     public static JsonValue Move(ReadOnlyMemory<byte> secret)
     {
-        var member = JsonText.Blob(secret.ToArray());
-        CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(secret).Span);
-        return member;
+        using var original = new ClearedBytes(secret);
+        return JsonText.Blob(secret.ToArray());
     }
 
     internal static void Clear(JsonObject members)

@@ -40,7 +40,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             var output = api is null
                 ? sts.Run(http, who, operation.Name, input)
                 : await CheckedCall.AnswerAsync(api, operation, input, (who.Caller, who.Identities), origin, requestId, time.GetUtcNow(), http.RequestAborted);
-            using var response = new ClearedBytes(operation.Output is null ? [] : CborOutput.Bytes(output, operation.Output));
+            using var response = new ClearedBytes(operation.Output is null ? default : CborOutput.Bytes(output, operation.Output));
             Plaintexts.Clear(output);
             await WriteAsync(http, StatusCodes.Status200OK, response.Bytes);
         }
@@ -80,7 +80,7 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
         }
     }
 
-    private static Task WriteAsync(HttpContext http, int status, byte[] content)
+    private static Task WriteAsync(HttpContext http, int status, ReadOnlyMemory<byte> content)
     {
         http.Response.Headers[ProtocolHeader] = Name;
         (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, content.Length == 0 ? null : MediaType, content.Length);

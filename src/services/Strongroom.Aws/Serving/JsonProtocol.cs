@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Services;
@@ -50,7 +49,6 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
                 http.RequestAborted
             );
             await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output);
-            Plaintexts.Clear(output);
         }
         catch (SignatureException refusal)
         {
@@ -103,11 +101,11 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
 
     private static async Task WriteAsync(HttpContext http, int status, JsonObject? body)
     {
-        var content = body is null ? [] : JsonText.Bytes(body);
+        using var content = new ClearedBytes(body is null ? default : JsonText.Bytes(body));
+        Plaintexts.Clear(body ?? []);
         http.Response.StatusCode = status;
         http.Response.ContentType = "application/x-amz-json-1.1";
-        http.Response.ContentLength = content.Length;
-        await http.Response.Body.WriteAsync(content);
-        CryptographicOperations.ZeroMemory(content);
+        http.Response.ContentLength = content.Bytes.Length;
+        await http.Response.Body.WriteAsync(content.Bytes);
     }
 }

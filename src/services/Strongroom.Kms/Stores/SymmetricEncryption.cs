@@ -33,7 +33,8 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
         var drawn = await (key.Key.Origin == KeyRecord.InCluster ? store.DrawAsync(length, cancel) : fleet.DrawRandomAsync(length, cancel)).ConfigureAwait(
             false
         );
-        return (await store.EncryptAsync(key, context, drawn, cancel), drawn);
+        using var original = new ClearedBytes(drawn);
+        return (await store.EncryptAsync(key, context, drawn, cancel), reveal ? drawn.ToArray() : default);
     }
 
     /// <summary>Decrypts data and encrypts it again with another key. If both keys belong to the KMS's own HSMs, this happens inside an HSM.</summary>
@@ -44,8 +45,14 @@ internal sealed class SymmetricEncryption(KeyFleet fleet, KeyStoreConnections st
         KeyFleet.Sealed to,
         byte[] toContext,
         CancellationToken cancel
-    ) =>
-        from.Key.Store is null && to.Key.Store is null
-            ? await fleet.ReEncryptAsync(from, context, ciphertext, to, toContext, cancel)
-            : await EncryptAsync(to, toContext, await DecryptAsync(from, context, ciphertext, cancel), cancel);
+    )
+    {
+        if (from.Key.Store is null && to.Key.Store is null)
+        {
+            return await fleet.ReEncryptAsync(from, context, ciphertext, to, toContext, cancel);
+        }
+
+        using var plaintext = new ClearedBytes(await DecryptAsync(from, context, ciphertext, cancel));
+        return await EncryptAsync(to, toContext, plaintext.Bytes, cancel);
+    }
 }

@@ -31,6 +31,7 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
         var from = Decryption.Begin(access, state, call, call.Operation, "");
         EndQuestion(from);
         var (plaintext, material) = await from.RunAsync(attempt => DecryptAsync(call, attempt, cancel));
+        using var clearedOnExit = new ClearedBytes(plaintext);
         UseRequest.EndDryRun(call);
         uses.Note(call, from.Key);
         return Members.Compact(
@@ -101,9 +102,9 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
             );
         }
 
-        var plaintext = await DecryptAsync(call, source, cancel);
-        CheckLength(key, algorithm, plaintext.Length, context);
-        return await EncryptAsync(call, key, algorithm, context, plaintext, cancel);
+        using var plaintext = new ClearedBytes(await DecryptAsync(call, source, cancel));
+        CheckLength(key, algorithm, plaintext.Bytes.Length, context);
+        return await EncryptAsync(call, key, algorithm, context, plaintext.Bytes, cancel);
     }
 
     private Task<ReadOnlyMemory<byte>> EncryptAsync(
