@@ -11,7 +11,6 @@ namespace Strongroom.Wire;
 public sealed class FrameWriter
 {
     private const int HeadCount = 4;
-    private static readonly byte[] Zeros = new byte[ProtocolLimits.Frame];
     private readonly CborWriter _cbor = new(CborConformanceMode.Canonical, convertIndefiniteLengthEncodings: false, allowMultipleRootLevelValues: false);
 
     /// <summary>Writes a request.</summary>
@@ -73,15 +72,6 @@ public sealed class FrameWriter
         BinaryPrimitives.WriteUInt32BigEndian(span, (uint)size);
         _cbor.Encode(span[Frames.PrefixSize..]);
         output.Advance(Frames.PrefixSize + size);
-        Wipe(size);
-    }
-
-    // Overwrites the encoder's buffer with a byte string of zeros, whose own header takes at most 5 bytes.
-    private void Wipe(int size)
-    {
-        const int header = 5;
-        _cbor.Reset();
-        _cbor.WriteByteString(Zeros.AsSpan(0, Math.Max(0, size - header)));
-        _cbor.Reset();
+        _cbor.Reset(); // This clears the encoder's buffer. A test checks it, because .NET does not document it.
     }
 }

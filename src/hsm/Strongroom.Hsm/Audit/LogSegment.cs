@@ -1,10 +1,13 @@
+using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
 namespace Strongroom.Hsm.Audit;
 
 // The file of a segment, with its reserved space.
-internal sealed record LogSegment(uint Number, string Path, SafeFileHandle File, long Room)
+internal sealed partial record LogSegment(uint Number, string Path, SafeFileHandle File, long Room)
 {
+    private const int FromEnd = 2;
+
     private readonly string? _place = PlaceOf(File);
 
     /// <summary>
@@ -20,8 +23,14 @@ internal sealed record LogSegment(uint Number, string Path, SafeFileHandle File,
         : null;
 
     /// <summary>Whether the file is shorter than the written data.</summary>
-    public bool IsCut(long written) => RandomAccess.GetLength(File) < written;
+    /// <remarks>
+    /// Avoids fstat. After each fstat, Linux 6.13 and later give the next write a new timestamp, which the file system must record.
+    /// </remarks>
+    public bool IsCut(long written) => lseek(File, 0, FromEnd) < written;
 
     // The open file's present path; for a removed file it ends in "(deleted)" (proc(5)).
     private static string? PlaceOf(SafeFileHandle file) => new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;
+
+    [LibraryImport("libc")]
+    private static partial long lseek(SafeFileHandle file, long offset, int origin);
 }

@@ -11,6 +11,9 @@ internal sealed class MembershipView
 {
     private readonly ConcurrentDictionary<string, WithdrawnRecord> _withdrawn = new(StringComparer.Ordinal);
 
+    // Every request needs this number, and Members.Count takes all locks of the dictionary.
+    private volatile int _memberCount;
+
     public ConcurrentDictionary<string, Member> Members { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Null in stores of the first release, until their HSM has written it.</summary>
@@ -32,7 +35,7 @@ internal sealed class MembershipView
     public ulong OldestTicketEpoch { get; private set; }
 
     /// <summary>Whether no other HSM can write to the store. Other HSMs can only join if this one admits them.</summary>
-    public bool IsAlone => Members.Count <= 1;
+    public bool IsAlone => _memberCount <= 1;
 
     /// <summary>
     /// The newest record format that is written. Every HSM of the cluster can read it, so that the HSMs can be upgraded one after the
@@ -85,6 +88,7 @@ internal sealed class MembershipView
         {
             case Member member:
                 Members[member.Hsm] = member;
+                _memberCount = Members.Count;
                 break;
             case ClusterCertificate certificate:
                 Certificate = certificate;
@@ -139,6 +143,7 @@ internal sealed class MembershipView
         }
 
         Members.TryRemove(path[MemberRecord.Prefix.Length..], out _);
+        _memberCount = Members.Count;
         Changed?.Invoke();
         return true;
     }

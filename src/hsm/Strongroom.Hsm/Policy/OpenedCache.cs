@@ -28,7 +28,12 @@ internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
             return null;
         }
 
-        entry.Touched = true;
+        // A write would take the entry out of the caches of the other cores.
+        if (!entry.Touched)
+        {
+            entry.Touched = true;
+        }
+
         return entry.Value;
     }
 

@@ -10,16 +10,19 @@ internal static class CleanBlocks
 {
     private const int MinBits = 12;
     private const int MaxBits = 21;
+    private const int Sizes = MaxBits - MinBits + 1;
     private const int KeptBytes = 8 << 20; // The maximum size of the free blocks, for each block size.
 
-    // Stacks, because the block that was used last is still in the processor's cache. Each stack is its own lock.
-    private static readonly Stack<byte[]>[] Free = [.. Enumerable.Range(MinBits, MaxBits - MinBits + 1).Select(_ => new Stack<byte[]>())];
+    private static readonly int CoreGroups = Math.Min(Environment.ProcessorCount, 4);
+
+    // Stacks for each group of cores, because the block that a core used last is still in its cache. Each stack is its own lock.
+    private static readonly Stack<byte[]>[] Free = [.. Enumerable.Range(0, CoreGroups * Sizes).Select(_ => new Stack<byte[]>())];
 
     public static byte[] Take(int size)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(size, 1 << MaxBits);
         var bits = Math.Max(MinBits, BitOperations.Log2((uint)size - 1) + 1);
-        var free = Free[bits - MinBits];
+        var free = FreeOf(bits);
         lock (free)
         {
             if (free.TryPop(out var block))
@@ -34,13 +37,15 @@ internal static class CleanBlocks
     /// <summary>The caller has cleared what it wrote.</summary>
     public static void Give(byte[] block)
     {
-        var free = Free[BitOperations.Log2((uint)block.Length) - MinBits];
+        var free = FreeOf(BitOperations.Log2((uint)block.Length));
         lock (free)
         {
-            if (free.Count * block.Length < KeptBytes)
+            if (free.Count * block.Length < KeptBytes / CoreGroups)
             {
                 free.Push(block);
             }
         }
     }
+
+    private static Stack<byte[]> FreeOf(int bits) => Free[(Thread.GetCurrentProcessorId() % CoreGroups * Sizes) + bits - MinBits];
 }
