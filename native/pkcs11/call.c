@@ -22,6 +22,7 @@ void sr_call_begin(struct sr_call *call, struct sr_cluster *cluster, enum sr_lan
   call->cause[0] = '\0';
   call->arena = (sr_arena){0};
   sr_writer_init(&call->frame, call->frame_inline, sizeof call->frame_inline);
+  call->frame.may_borrow = true;
 }
 
 void sr_call_end(struct sr_call *call) {
@@ -77,7 +78,7 @@ static bool may_try_again(const struct sr_call *call, uint64_t started) {
 
 CK_RV sr_call_run(struct sr_call *call) {
   if (call->frame.failed)
-    return sr_refuse(call->frame.size > SR_WRITER_LIMIT / 2 ? CKR_DATA_LEN_RANGE : CKR_HOST_MEMORY,
+    return sr_refuse(sr_writer_total(&call->frame) > SR_WRITER_LIMIT / 2 ? CKR_DATA_LEN_RANGE : CKR_HOST_MEMORY,
                      "the request is too large, or there is not enough memory");
   uint64_t started = sr_now();
   for (;;) {

@@ -24,8 +24,18 @@ void sr_writer_free(sr_writer *w) {
   *w = (sr_writer){0};
 }
 
+unsigned sr_writer_pieces(const sr_writer *w, struct sr_piece pieces[SR_WRITER_PIECES]) {
+  unsigned count = 0;
+  if (w->borrowed.size > 0) {
+    pieces[count++] = (struct sr_piece){w->data, w->borrowed_at};
+    pieces[count++] = w->borrowed;
+  }
+  pieces[count++] = (struct sr_piece){w->data + w->borrowed_at, w->size - w->borrowed_at};
+  return count;
+}
+
 static uint8_t *room(sr_writer *w, size_t more) {
-  if (w->failed || more > SR_WRITER_LIMIT - w->size) {
+  if (w->failed || more > SR_WRITER_LIMIT - sr_writer_total(w)) {
     w->failed = true;
     return NULL;
   }
@@ -62,7 +72,14 @@ static void put_head(sr_writer *w, unsigned major, uint64_t value) {
 }
 
 static void put_string(sr_writer *w, unsigned major, const uint8_t *data, size_t size) {
+  enum { MIN_BORROWED = 256 };
   put_head(w, major, size);
+  if (w->may_borrow && size >= MIN_BORROWED && size <= SR_WRITER_LIMIT - w->size) {
+    w->may_borrow = false;
+    w->borrowed = (struct sr_piece){data, size};
+    w->borrowed_at = w->size;
+    return;
+  }
   uint8_t *at = room(w, size);
   if (at != NULL && size > 0) memcpy(at, data, size);
 }
@@ -89,7 +106,7 @@ size_t sr_frame_begin(sr_writer *w) {
 
 void sr_frame_end(sr_writer *w, size_t mark) {
   if (w->failed) return;
-  size_t size = w->size - mark - 4;
+  size_t size = sr_writer_total(w) - mark - 4;
   for (unsigned i = 0; i < 4; i++) w->data[mark + 3 - i] = (uint8_t)(size >> (8 * i));
 }
 

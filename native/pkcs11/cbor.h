@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "system.h"
+
 #define SR_WRITER_LIMIT (1114112u + 4u)
 #define SR_ARENA_LIMIT (4u << 20)
 
@@ -29,6 +31,11 @@ typedef struct {
   size_t capacity;
   bool owned;
   bool failed;
+  // If this is set, the first long string is not copied. It must stay valid until the frame is sent for the last
+  // time. Such a writer can have only one frame.
+  bool may_borrow;
+  struct sr_piece borrowed;
+  size_t borrowed_at;  // its place in `data`
 } sr_writer;
 
 typedef struct {
@@ -45,6 +52,10 @@ typedef struct {
 
 void sr_writer_init(sr_writer *w, uint8_t *buffer, size_t capacity);
 void sr_writer_free(sr_writer *w);  // clears what was written, because it may contain a PIN
+static inline size_t sr_writer_total(const sr_writer *w) { return w->size + w->borrowed.size; }
+// Lists everything that was written, and returns the number of pieces.
+enum { SR_WRITER_PIECES = 3 };
+unsigned sr_writer_pieces(const sr_writer *w, struct sr_piece pieces[SR_WRITER_PIECES]);
 void sr_put_array(sr_writer *w, size_t count);
 void sr_put_uint(sr_writer *w, uint64_t value);
 void sr_put_bytes(sr_writer *w, const uint8_t *data, size_t size);

@@ -1,12 +1,12 @@
 #include "combine.h"
 
-#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "cluster.h"
 #include "failover.h"
+#include "local.h"
 #include "log.h"
 #include "system.h"
 
@@ -31,13 +31,10 @@ void sr_link_init(struct sr_link *link, struct sr_cluster *cluster, unsigned bat
   sr_connection_init(&link->connection, interrupted);
   link->hsm = link->home = 0;
   link->batch_size = 0;
-  link->joined = NULL;
 }
 
 void sr_link_free(struct sr_link *link) {
   sr_connection_close(&link->connection, true);
-  free(link->joined);
-  link->joined = NULL;
   pthread_mutex_destroy(&link->lock);
 }
 
@@ -89,15 +86,14 @@ static bool is_slow(const struct sr_call *call) { return call->lane != SR_LANE_F
 // the replies can't fill the socket buffers while this thread still writes. Does not mix fast and slow calls. A single
 // frame may have any size.
 static void take_batch(struct sr_link *link) {
-  size_t bytes = 0;
+  size_t bytes = 0, max_bytes = link->connection.is_local ? SR_LOCAL_BATCH_BYTES : SR_BATCH_BYTES;
   link->batch_size = 0;
   pthread_mutex_lock(&link->lock);
   link->batches++;
   while (link->first != NULL && link->batch_size < link->batch_limit) {
     struct sr_call *call = link->first;
-    if (link->batch_size > 0 && (call->frame.size > SR_BATCH_BYTES - bytes || is_slow(call) != is_slow(link->batch[0])))
-      break;
-    bytes = call->frame.size > SR_BATCH_BYTES ? SR_BATCH_BYTES : bytes + call->frame.size;
+    bytes += sr_writer_total(&call->frame);
+    if (link->batch_size > 0 && (bytes > max_bytes || is_slow(call) != is_slow(link->batch[0]))) break;
     link->first = call->next;
     link->batch[link->batch_size++] = call;
   }
@@ -118,8 +114,7 @@ static void linger(struct sr_link *link) {
     if (queued >= link->expected) return;
     idle_steps = queued > seen ? 0 : idle_steps + 1;
     seen = queued;
-    sched_yield();
-    if (sr_now_ns() - begun > LINGER) return;
+    if (!sr_connection_yield(&link->connection) || sr_now_ns() - begun > LINGER) return;
   }
 }
 
@@ -134,21 +129,10 @@ static void hand_over(struct sr_link *link, unsigned slow) {
 }
 
 static enum sr_io send_batch(struct sr_link *link, uint64_t deadline) {
-  const uint8_t *data = link->batch[0]->frame.data;
-  size_t size = link->batch[0]->frame.size;
-  if (link->batch_size > 1) {
-    if (link->joined == NULL) link->joined = malloc(SR_BATCH_BYTES);
-    if (link->joined == NULL) return SR_IO_MEMORY;
-    size = 0;
-    for (unsigned i = 0; i < link->batch_size; i++) {
-      memcpy(link->joined + size, link->batch[i]->frame.data, link->batch[i]->frame.size);
-      size += link->batch[i]->frame.size;
-    }
-    data = link->joined;
-  }
-  enum sr_io io = sr_connection_send(&link->connection, data, size, deadline);
-  if (data == link->joined) sr_wipe(link->joined, size);  // frames may contain data that will be encrypted
-  return io;
+  unsigned count = 0;
+  for (unsigned i = 0; i < link->batch_size; i++)
+    count += sr_writer_pieces(&link->batch[i]->frame, link->pieces + count);
+  return sr_connection_send(&link->connection, link->pieces, count, deadline);
 }
 
 // Replies mostly arrive in the order of the requests, so the search starts after the last one found.
@@ -275,8 +259,13 @@ static void lead(struct sr_link *link, struct sr_call *own) {
   if (io == SR_IO_OK) io = read_batch(link, own, deadline, told_late, &late);
   if (io == SR_IO_OK) {
     sr_connection_wipe(&link->connection);
-    if (!sr_cluster_ask_for_hsms(own->cluster, link, link->connection.last_used))
-      sr_connection_close(&link->connection, false);
+    bool is_open = sr_cluster_ask_for_hsms(own->cluster, link, link->connection.last_used);
+    if (is_open && sr_link_should_move(link)) {
+      tell(link, told_late, late, SR_CALL_DONE);
+      late = 0;
+      is_open = sr_link_move(link);
+    }
+    if (!is_open) sr_connection_close(&link->connection, false);
   } else {
     sr_connection_close(&link->connection, false);
     sr_log(SR_LOG_WARN, "connection lost: %s", describe(io));
@@ -314,9 +303,10 @@ enum sr_io sr_link_direct(struct sr_link *link, struct sr_call *call, uint64_t d
   link->batch[0] = call;
   link->batch_size = 1;
   sr_connection_expect(&link->connection, sr_now(), link->connection.silence);
-  enum sr_io io = sr_connection_send(&link->connection, call->frame.data, call->frame.size, deadline);
+  enum sr_io io = send_batch(link, deadline);
   if (io == SR_IO_OK) io = sr_connection_frame(&link->connection, deadline, &frame, &size);
   if (io == SR_IO_OK) io = take_reply(link, frame, size, &hint, &answered);
+  if (io == SR_IO_OK && call->outcome == SR_NO_MEMORY) io = SR_IO_MEMORY;
   if (io != SR_IO_OK) snprintf(call->cause, sizeof call->cause, "%s", describe(io));
   link->batch_size = 0;
   return io;

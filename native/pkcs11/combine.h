@@ -1,7 +1,7 @@
 // Links: a few connections that all threads share. Calls are combined into batches.
 //
 // The thread that finds a link free becomes its leader. It takes the calls that wait in the link's queue, writes all
-// their frames into one TLS record (as far as they fit), reads until each of them has its reply, and passes the lead to
+// their frames with one system call, reads until each of them has its reply, and passes the lead to
 // the next thread. The HSM sends the replies to all frames that it has read in one write. So under load, one send, one
 // recv and one wake-up on each side serve many calls. Each link has at most one batch in flight, so calls gather for
 // the next one. Measured with 64 threads: one connection for each thread reaches 31,000 signatures per second with
@@ -53,6 +53,7 @@ enum {
   SR_LINKS,
   SR_BATCH = 128,
   SR_BATCH_BYTES = 64 << 10,
+  SR_LOCAL_BATCH_BYTES = 160 << 10,  // a Unix socket holds 208 KiB by default
 };
 
 struct sr_link {
@@ -77,7 +78,7 @@ struct sr_link {
   struct sr_call *batch[SR_BATCH];
   unsigned batch_size;
   unsigned expected;  // size of the previous batch; the next one will probably be as large
-  uint8_t *joined;    // the frames of a batch, one after the other; SR_BATCH_BYTES
+  struct sr_piece pieces[SR_BATCH * SR_WRITER_PIECES];  // the frames of the batch
 };
 
 void sr_link_init(struct sr_link *link, struct sr_cluster *cluster, unsigned batch_limit,
@@ -88,7 +89,7 @@ void sr_link_free(struct sr_link *link);
 // nothing if a fast call would have to wait for a slow one.
 bool sr_link_exchange(struct sr_link *link, struct sr_call *call);
 
-// Like sr_link_exchange, for the leader's own frames (Hello, Attach, ListHsms).
+// Like sr_link_exchange, for the leader's own frames, such as Hello.
 enum sr_io sr_link_direct(struct sr_link *link, struct sr_call *call, uint64_t deadline);
 
 #endif

@@ -157,6 +157,7 @@ static bool read_cluster(const sr_json *entry, struct sr_cluster_config *out, co
     out->default_key_uses = options != NULL && sr_json_flag(options, "enable_default_key_uses", false);
     const char *retry_mode = options != NULL ? sr_json_text(options, "retry_mode") : NULL;
     out->tries_once = retry_mode != NULL && strcmp(retry_mode, "off") == 0;
+    out->only_tls = options != NULL && sr_json_flag(options, "disable_local_socket", false);
     out->zero_gcm_iv = options != NULL && sr_json_flag(options, "enable_zero_gcm_iv", false);
     return read_client(cluster, out, problem) && read_key_types(cluster, out, problem) &&
            read_hsms(cluster, form, out->hsms, &out->hsm_count, problem);

@@ -24,6 +24,7 @@
 //   "enable_zero_gcm_iv":true       An IV of 12 zero bytes for CKM_AES_GCM is used as it is. By default it makes the
 //                                   HSM generate an IV, which the application reads back. Only for applications whose
 //                                   keys encrypt a single message.
+//   "disable_local_socket":true     Connections keep TLS even if their HSM is on this machine (local.h).
 #ifndef STRONGROOM_CONFIG_H
 #define STRONGROOM_CONFIG_H
 
@@ -63,6 +64,7 @@ struct sr_cluster_config {
   unsigned key_type_count;               // 0: all
   bool tries_once;                       // calls that no HSM can serve are not repeated
   bool default_key_uses;                 // new keys get all uses that their templates do not mention, as with SoftHSM
+  bool only_tls;                         // no connection moves to a Unix socket
   bool zero_gcm_iv;                      // an IV of zeros is used as it is, and does not make the HSM generate one
 };
 

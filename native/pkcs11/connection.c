@@ -12,7 +12,7 @@
 enum {
   RECEIVE_SIZE = 64 << 10,
   RECORD_SIZE = 16 << 10,  // maximum plaintext of one TLS record
-  INBOX_KEPT = 128 << 10,  // a larger inbox is freed after use
+  INBOX_KEPT = 256 << 10,  // a larger inbox is freed after use
   INBOX_LIMIT = 4 << 20,   // maximum data that is read ahead
   MAX_ADDRESSES = 32,      // of one host name
   MAX_SILENCE = 1000,      // milliseconds after which a waiting thread checks again whether the HSM still answers
@@ -24,6 +24,7 @@ enum {
 void sr_connection_init(struct sr_connection *c, const _Atomic bool *interrupted) {
   *c = (struct sr_connection){.interrupted = interrupted};
   atomic_init(&c->fd, -1);
+  atomic_init(&c->spare, -1);
 }
 
 bool sr_connection_is_open(const struct sr_connection *c) {
@@ -105,31 +106,70 @@ static enum sr_io connect_host(struct sr_connection *c, const struct sr_hsm_addr
 
 static enum sr_io read_some(struct sr_connection *c, enum sr_receive how);
 
-// Sends the output of TLS. `flow`: read incoming data while the socket can't accept more.
+// Waits for a tick, or until the socket accepts more. `flow`: read incoming data meanwhile.
+static enum sr_io wait_for_room(struct sr_connection *c, uint64_t deadline, bool flow) {
+  if (past(c, deadline)) return SR_IO_TIMEOUT;
+  int events = flow && c->end - c->start < INBOX_LIMIT ? SR_READABLE | SR_WRITABLE : SR_WRITABLE;
+  enum sr_io io = wait_for(c->fd, events, deadline) & SR_READABLE ? read_some(c, SR_NO_WAIT) : SR_IO_OK;
+  return io == SR_IO_TIMEOUT ? SR_IO_OK : io;
+}
+
+// Sends the output of TLS.
 static enum sr_io flush(struct sr_connection *c, uint64_t deadline, bool flow) {
-  int fd = atomic_load_explicit(&c->fd, memory_order_relaxed);
   size_t sent = 0, size;
   bool has_waited = false;
   const uint8_t *data = sr_tls_output(c->tls, &size);
   while (sent < size) {
-    ssize_t n = sr_socket_send(fd, data + sent, size - sent);
+    ssize_t n = sr_socket_send(c->fd, data + sent, size - sent);
     if (n >= 0) {
       sent += (size_t)n;
       c->has_heard |= has_waited;
       continue;
     }
-    if (n == SR_FAILED) return SR_IO_CLOSED;
-    if (past(c, deadline)) return SR_IO_TIMEOUT;
+    enum sr_io io = n == SR_FAILED ? SR_IO_CLOSED : wait_for_room(c, deadline, flow);
+    if (io != SR_IO_OK) return io;
     has_waited = true;
-    int events = flow && c->end - c->start < INBOX_LIMIT ? SR_READABLE | SR_WRITABLE : SR_WRITABLE;
-    if (wait_for(fd, events, deadline) & SR_READABLE) {
-      enum sr_io io = read_some(c, SR_NO_WAIT);
-      if (io != SR_IO_OK && io != SR_IO_TIMEOUT) return io;
-      data = sr_tls_output(c->tls, &size);  // a key update may have moved the data
-    }
+    data = sr_tls_output(c->tls, &size);  // a key update may have moved the data
   }
   sr_tls_output_sent(c->tls);
   return SR_IO_OK;
+}
+
+static enum sr_io send_locally(struct sr_connection *c, struct sr_piece *pieces, unsigned count, uint64_t deadline) {
+  for (bool has_waited = false;; has_waited = true) {
+    ssize_t n = sr_local_send(c->fd, pieces, count);
+    if (n == SR_FAILED) return SR_IO_CLOSED;
+    size_t sent = n > 0 ? (size_t)n : 0;
+    c->has_heard |= has_waited && sent > 0;
+    for (; count > 0 && sent >= pieces->size; pieces++, count--) sent -= pieces->size;
+    if (count == 0) return SR_IO_OK;
+    *pieces = (struct sr_piece){pieces->data + sent, pieces->size - sent};
+    enum sr_io io = wait_for_room(c, deadline, true);
+    if (io != SR_IO_OK) return io;
+  }
+}
+
+// Joins the pieces to full records, and encrypts them. Uses `received` as scratch space.
+static bool write_records(struct sr_connection *c, const struct sr_piece *pieces, unsigned count) {
+  size_t filled = 0, used = 0;
+  bool good = true;
+  for (unsigned i = 0; i < count; i++) {
+    for (size_t at = 0, part; good && at < pieces[i].size; at += part) {
+      part = pieces[i].size - at < RECORD_SIZE - filled ? pieces[i].size - at : RECORD_SIZE - filled;
+      if (part == RECORD_SIZE) {
+        good = sr_tls_write(c->tls, pieces[i].data + at, part);
+        continue;
+      }
+      memcpy(c->received + filled, pieces[i].data + at, part);
+      filled += part;
+      if (filled > used) used = filled;
+      if (filled == RECORD_SIZE) good = sr_tls_write(c->tls, c->received, filled);
+      filled %= RECORD_SIZE;
+    }
+  }
+  good = good && sr_tls_write(c->tls, c->received, filled);
+  sr_wipe(c->received, used);
+  return good;
 }
 
 static enum sr_io shake_hands(struct sr_connection *c, uint64_t deadline, char *error, size_t error_size) {
@@ -180,6 +220,21 @@ enum sr_io sr_connection_open(struct sr_connection *c, const struct sr_hsm_addre
   return io;
 }
 
+static void drop_tls(struct sr_connection *c) {
+  sr_tls_free(c->tls);
+  free(c->received);
+  c->tls = NULL;
+  c->received = NULL;
+}
+
+void sr_connection_move_to_spare(struct sr_connection *c) {
+  sr_openssl_enter();
+  sr_socket_close(atomic_exchange(&c->fd, atomic_exchange(&c->spare, -1)));
+  sr_openssl_leave();
+  drop_tls(c);
+  c->is_local = true;
+}
+
 bool sr_connection_has_ended(struct sr_connection *c) {
   uint64_t now = sr_now();
   if (now - c->last_used < 100) return false;  // busy connections are not checked, because they notice it anyway
@@ -194,18 +249,31 @@ bool sr_connection_has_input(const struct sr_connection *c) {
   return sr_socket_wait(atomic_load(&c->fd), SR_READABLE, 0) != 0;
 }
 
-enum sr_io sr_connection_send(struct sr_connection *c, const uint8_t *data, size_t size, uint64_t deadline) {
-  if (!sr_tls_write(c->tls, data, size)) return SR_IO_CLOSED;
-  return flush(c, deadline, true);
+enum sr_io sr_connection_send(struct sr_connection *c, struct sr_piece *pieces, unsigned count, uint64_t deadline) {
+  if (c->is_local) return send_locally(c, pieces, count, deadline);
+  return write_records(c, pieces, count) ? flush(c, deadline, true) : SR_IO_CLOSED;
+}
+
+bool sr_connection_yield(struct sr_connection *c) {
+  enum { TIME_SLICE = 1500000, PAUSE = 100000000 };  // nanoseconds
+  uint64_t before = sr_now_ns();
+  if (before < c->no_yield_until) return false;
+  sched_yield();
+  uint64_t after = sr_now_ns();
+  if (after - before < TIME_SLICE) return true;
+  // A single long yield also happens on an idle machine.
+  if (after < c->no_yield_until + PAUSE / 10) c->no_yield_until = after + PAUSE;
+  else c->no_yield_until = after;
+  return false;
 }
 
 // Polls for a reply. Returns whether it arrived in time.
-static bool watch(int fd) {
+static bool watch(struct sr_connection *c) {
   uint64_t begun = sr_now_ns(), now = begun;
   while (now - begun < WATCH) {
     uint8_t byte;
-    if (sr_socket_receive(fd, &byte, 1, SR_PEEK) != SR_AGAIN) return true;
-    sched_yield();
+    if (sr_socket_receive(c->fd, &byte, 1, SR_PEEK) != SR_AGAIN) return true;
+    if (!sr_connection_yield(c)) return false;
     uint64_t before = now;
     now = sr_now_ns();
     if (now - before > YIELDED) return false;
@@ -216,7 +284,7 @@ static bool watch(int fd) {
 void sr_connection_watch(struct sr_connection *c) {
   if (c->watch_rest > 0) {
     c->watch_rest--;
-  } else if (watch(atomic_load_explicit(&c->fd, memory_order_relaxed))) {
+  } else if (watch(c)) {
     c->watch_misses = 0;
   } else {
     if (c->watch_misses < WATCH_RESTS) c->watch_misses++;
@@ -247,8 +315,21 @@ static bool make_room(struct sr_connection *c, size_t more) {
   return true;
 }
 
+// Waits in poll, because recv would also wake up when the HSM reads the request.
+static enum sr_io read_locally(struct sr_connection *c, enum sr_receive how) {
+  if (!make_room(c, RECEIVE_SIZE)) return SR_IO_MEMORY;
+  ssize_t n = sr_socket_receive(c->fd, c->inbox + c->end, c->capacity - c->end, SR_NO_WAIT);
+  if (n == SR_AGAIN && how == SR_WAIT_A_TICK && sr_socket_wait(c->fd, SR_READABLE, SR_TICK) != 0)
+    return read_locally(c, SR_NO_WAIT);
+  if (n < 0) return n == SR_AGAIN ? SR_IO_TIMEOUT : SR_IO_CLOSED;
+  c->has_heard = true;
+  c->end += (size_t)n;
+  return SR_IO_OK;
+}
+
 // Calls recv once and decrypts everything that it returned.
 static enum sr_io read_some(struct sr_connection *c, enum sr_receive how) {
+  if (c->is_local) return read_locally(c, how);
   ssize_t n = sr_socket_receive(atomic_load_explicit(&c->fd, memory_order_relaxed), c->received, RECEIVE_SIZE, how);
   if (n < 0) return n == SR_AGAIN ? SR_IO_TIMEOUT : SR_IO_CLOSED;
   c->has_heard = true;
@@ -306,11 +387,11 @@ void sr_connection_close(struct sr_connection *c, bool polite) {
     flush(c, sr_now() + SR_TICK, false);
   }
   drop_socket(c);
-  sr_tls_free(c->tls);
-  c->tls = NULL;
+  drop_tls(c);
+  c->is_local = false;
+  c->batches = 0;
   if (c->inbox != NULL) sr_wipe(c->inbox, c->end);
   free(c->inbox);
-  free(c->received);
-  c->inbox = c->received = NULL;
+  c->inbox = NULL;
   c->start = c->end = c->capacity = 0;
 }

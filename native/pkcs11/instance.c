@@ -134,6 +134,8 @@ void sr_instance_abandon(void) {
     for (unsigned k = 0; k < SR_LINKS; k++) {
       int fd = atomic_exchange(&instance->clusters[i].links[k].connection.fd, -1);
       if (fd >= 0) sr_socket_close(fd);
+      fd = atomic_exchange(&instance->clusters[i].links[k].connection.spare, -1);
+      if (fd >= 0) sr_socket_close(fd);
     }
   }
   instance->previous = process.abandoned;

@@ -694,6 +694,53 @@ bool sr_read_echo(sr_reader *r, sr_arena *a, sr_echo_reply *out)
     return true;
 }
 
+bool sr_write_connect_local_socket(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_connect_local_socket_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 6u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_CONNECT_LOCAL_SOCKET);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_text(w, r->place.data, r->place.size);
+    sr_put_bytes(w, r->name.data, r->name.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_connect_local_socket(sr_reader *r, sr_arena *a, sr_connect_local_socket_reply *out)
+{
+    (void)a;
+    if (!sr_get_bytes(r, &out->secret, 32u)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->user)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_move_to_local_socket(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_move_to_local_socket_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_MOVE_TO_LOCAL_SOCKET);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_move_to_local_socket(sr_reader *r, sr_arena *a, sr_move_to_local_socket_reply *out)
+{
+    (void)r;
+    (void)out;
+    (void)a;
+    return true;
+}
+
 bool sr_write_login(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_login_request *r)
 {
     size_t mark = sr_frame_begin(w);

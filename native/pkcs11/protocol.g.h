@@ -105,6 +105,8 @@
 #define SR_FUNCTION_HELLO 1u
 #define SR_FUNCTION_ATTACH 2u
 #define SR_FUNCTION_ECHO 3u
+#define SR_FUNCTION_CONNECT_LOCAL_SOCKET 4u
+#define SR_FUNCTION_MOVE_TO_LOCAL_SOCKET 5u
 #define SR_FUNCTION_LOGIN 10u
 #define SR_FUNCTION_LOGIN_FOR_USE 15u
 #define SR_FUNCTION_LOGOUT 11u
@@ -234,6 +236,8 @@
 #define SR_RETRY_OF_hello SR_RETRY_ALWAYS
 #define SR_RETRY_OF_attach SR_RETRY_ALWAYS
 #define SR_RETRY_OF_echo SR_RETRY_ALWAYS
+#define SR_RETRY_OF_connect_local_socket SR_RETRY_ALWAYS
+#define SR_RETRY_OF_move_to_local_socket SR_RETRY_ALWAYS
 #define SR_RETRY_OF_login SR_RETRY_ALWAYS
 #define SR_RETRY_OF_login_for_use SR_RETRY_ALWAYS
 #define SR_RETRY_OF_logout SR_RETRY_ALWAYS
@@ -619,6 +623,32 @@ typedef struct sr_echo_reply {
 } sr_echo_reply;
 bool sr_write_echo(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_echo_request *r);
 bool sr_read_echo(sr_reader *r, sr_arena *a, sr_echo_reply *out);
+
+/* Makes the HSM connect to a Unix socket on which the client listens, and write a secret to it. The HSM refuses unless the client is connected directly, from the same network namespace. Each connection can ask once. It needs a login. */
+typedef struct sr_connect_local_socket_request {
+    sr_bytes place; /* Linux's boot id, the SO_NETNS_COOKIE of this connection, and the client's port, separated by spaces */
+    sr_bytes name; /* random bytes. The socket's abstract name is 'strongroom-' and these bytes in lower-case hexadecimal */
+} sr_connect_local_socket_request;
+
+/* Answers ConnectLocalSocket. */
+typedef struct sr_connect_local_socket_reply {
+    sr_bytes secret; /* the 32 random bytes that the HSM has written to the socket */
+    uint64_t user; /* the HSM's Unix user id. The client compares it with the socket's SO_PEERCRED */
+} sr_connect_local_socket_reply;
+bool sr_write_connect_local_socket(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_connect_local_socket_request *r);
+bool sr_read_connect_local_socket(sr_reader *r, sr_arena *a, sr_connect_local_socket_reply *out);
+
+/* Confirms that the client has read the secret of ConnectLocalSocket from its Unix socket. No other request may be pending. After the reply, both sides close the TCP socket, and send all frames over the Unix socket without TLS. */
+typedef struct sr_move_to_local_socket_request {
+    char unused; /* no fields */
+} sr_move_to_local_socket_request;
+
+/* Answers MoveToLocalSocket. */
+typedef struct sr_move_to_local_socket_reply {
+    char unused; /* no fields */
+} sr_move_to_local_socket_reply;
+bool sr_write_move_to_local_socket(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_move_to_local_socket_request *r);
+bool sr_read_move_to_local_socket(sr_reader *r, sr_arena *a, sr_move_to_local_socket_reply *out);
 
 /* C_Login. All sessions of the instance are then logged in. */
 typedef struct sr_login_request {

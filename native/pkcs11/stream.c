@@ -13,12 +13,24 @@
 void sr_result_free(struct sr_result *result) {
   if (result->data == NULL) return;
   sr_wipe(result->data, result->size);
-  if (result->data != result->place) free(result->data);
-  result->data = NULL;
+  free(result->block);
+  result->data = result->block = NULL;
   result->size = result->capacity = 0;
 }
 
-static CK_RV append(struct sr_result *result, const sr_bytes *more) {
+// `more` is a field of the call's reply. The other fields are invalid afterwards.
+static CK_RV append(struct sr_result *result, struct sr_call *call, const sr_bytes *more) {
+  if (result->data == NULL && more->size > sizeof call->body_inline) {
+    // Take over the reply's memory instead of copying it.
+    size_t before = (size_t)(more->data - call->body);
+    result->block = call->body;
+    result->data = call->body + before;
+    result->size = result->capacity = more->size;
+    sr_wipe(call->body, before);
+    sr_wipe(result->data + more->size, call->body_size - before - more->size);
+    call->body = NULL;
+    return CKR_OK;
+  }
   if (result->data == NULL) {
     result->data = result->place;
     result->capacity = sizeof result->place;
@@ -31,7 +43,7 @@ static CK_RV append(struct sr_result *result, const sr_bytes *more) {
     memcpy(memory, result->data, result->size);
     size_t size = result->size;
     sr_result_free(result);
-    *result = (struct sr_result){.data = memory, .size = size, .capacity = capacity};
+    *result = (struct sr_result){.data = memory, .size = size, .capacity = capacity, .block = memory};
   }
   if (more->size > 0) memcpy(result->data + result->size, more->data, more->size);
   result->size += more->size;
@@ -106,7 +118,7 @@ CK_RV sr_stream_whole(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_
   CK_RV rv = sr_exchange_perform(s->cluster, &call, &request, &reply);
   if (rv == CKR_OK) {
     rv = give_iv(o, &reply.iv);
-    if (rv == CKR_OK) rv = append(result, &reply.data);
+    if (rv == CKR_OK) rv = append(result, &call, &reply.data);
   } else {
     doubt_verdict(s, o, rv);
     rv = explain_lost_key(s, o, rv);
@@ -152,7 +164,7 @@ CK_RV sr_stream_part(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_U
     sr_update_reply reply;
     sr_update_request request = {.session = s->id, .use = use, .data = {in, part, true}};
     rv = sr_exchange_update(s->cluster, &call, &request, &reply);
-    rv = rv == CKR_OK ? append(result, &reply.data) : explain_loss(&call, rv);
+    rv = rv == CKR_OK ? append(result, &call, &reply.data) : explain_loss(&call, rv);
     sr_call_end(&call);
     s->operations[use].total_in += part;
     in += part;
@@ -179,7 +191,7 @@ CK_RV sr_stream_finish(struct sr_session *s, uint64_t use, const sr_bytes *signa
   if (signature != NULL) request.signature = *signature;
   CK_RV rv = sr_exchange_finish(s->cluster, &call, &request, &reply);
   *again = rv == CKR_OK && reply.again;
-  rv = rv == CKR_OK ? append(result, &reply.data) : explain_loss(&call, rv);
+  rv = rv == CKR_OK ? append(result, &call, &reply.data) : explain_loss(&call, rv);
   sr_call_end(&call);
   return rv;
 }

@@ -17,6 +17,7 @@ struct sr_result {
   uint8_t *data;
   size_t size;
   size_t capacity;
+  uint8_t *block;  // the memory on the heap that contains `data`, or NULL
   uint8_t place[512];
 };
 void sr_result_free(struct sr_result *result);

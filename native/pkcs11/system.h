@@ -75,6 +75,21 @@ ssize_t sr_socket_send(int socket, const void *data, size_t size);
 ssize_t sr_socket_receive(int socket, void *room, size_t size, enum sr_receive how);
 void sr_socket_close(int socket);
 
+// Unix sockets to an HSM on this machine. Wait, receive and close with the functions above.
+
+struct sr_piece {
+  const uint8_t *data;
+  size_t size;
+};
+
+// Writes the `place` of ConnectLocalSocket. False: the TCP socket's peer is another machine, or the system can't tell.
+bool sr_local_place(int socket, char *place, size_t size);
+// These return a socket, or -1. Neither waits.
+int sr_local_listen(const uint8_t name[16]);
+int sr_local_accept(int listener, uint64_t user);  // fails if another user has connected
+// Like sr_socket_send, for at most 1,024 pieces.
+ssize_t sr_local_send(int socket, const struct sr_piece *pieces, unsigned count);
+
 // Files. Failures set errno. An open file can be renamed.
 
 struct sr_file_status {

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
+#include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -147,6 +148,63 @@ ssize_t sr_socket_receive(int fd, void *room, size_t size, enum sr_receive how) 
 }
 
 void sr_socket_close(int fd) { close(fd); }
+
+union ip_address {
+  struct sockaddr any;
+  struct sockaddr_in v4;
+  struct sockaddr_in6 v6;
+};
+
+static bool is_same_host(const union ip_address *own, const union ip_address *peer) {
+  if (peer->any.sa_family == AF_INET6) return IN6_ARE_ADDR_EQUAL(&own->v6.sin6_addr, &peer->v6.sin6_addr);
+  return own->v4.sin_addr.s_addr == peer->v4.sin_addr.s_addr || ntohl(peer->v4.sin_addr.s_addr) >> 24 == IN_LOOPBACKNET;
+}
+
+bool sr_local_place(int fd, char *place, size_t size) {
+  enum { NETNS_COOKIE = 71 };  // SO_NETNS_COOKIE, since Linux 5.14
+  union ip_address own = {0}, peer = {0};
+  unsigned long long cookie;
+  char boot[36];
+  if (getsockname(fd, &own.any, &(socklen_t){sizeof own}) != 0 ||
+      getpeername(fd, &peer.any, &(socklen_t){sizeof peer}) != 0 || !is_same_host(&own, &peer) ||
+      getsockopt(fd, SOL_SOCKET, NETNS_COOKIE, &cookie, &(socklen_t){sizeof cookie}) != 0)
+    return false;
+  int file = sr_file_open("/proc/sys/kernel/random/boot_id");
+  if (file < 0) return false;
+  bool known = read(file, boot, sizeof boot) == sizeof boot;
+  close(file);
+  return known && snprintf(place, size, "%.36s %llu %u", boot, cookie, ntohs(own.v4.sin_port)) < (int)size;
+}
+
+int sr_local_listen(const uint8_t name[16]) {
+  struct sockaddr_un address = {.sun_family = AF_UNIX};
+  char *end = stpcpy(address.sun_path + 1, "strongroom-");  // an abstract name begins with a zero byte
+  for (unsigned i = 0; i < 16; i++) end += sprintf(end, "%02x", name[i]);
+  int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  enum { PASS_RIGHTS = 83 };  // since Linux 6.16. Closing descriptors that a stranger has sent could block
+  setsockopt(fd, SOL_SOCKET, PASS_RIGHTS, &(int){0}, sizeof(int));
+  if (fd < 0 || (bind(fd, (struct sockaddr *)&address, (socklen_t)(end - (char *)&address)) == 0 && listen(fd, 1) == 0))
+    return fd;
+  close(fd);
+  return -1;
+}
+
+int sr_local_accept(int listener, uint64_t user) {
+  struct ucred peer;
+  int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+  if (fd < 0 || (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &(socklen_t){sizeof peer}) == 0 && peer.uid == user))
+    return fd;
+  close(fd);
+  return -1;
+}
+
+ssize_t sr_local_send(int fd, const struct sr_piece *pieces, unsigned count) {
+  _Static_assert(sizeof(struct sr_piece) == sizeof(struct iovec) &&
+                     offsetof(struct sr_piece, size) == offsetof(struct iovec, iov_len),
+                 "the kernel reads a piece as an iovec");
+  struct msghdr message = {.msg_iov = (struct iovec *)pieces, .msg_iovlen = count};
+  return result_of(sendmsg(fd, &message, MSG_NOSIGNAL));
+}
 
 const char *sr_config_file(const char *name, char *room, size_t size) {
   snprintf(room, size, "/opt/cloudhsm/etc/%s", name);

@@ -21,6 +21,17 @@ enum mock_fault {
   MOCK_STOP,        // executes the request, then stops its own process with SIGSTOP before it replies
 };
 
+// What the mock does when a client offers a Unix socket.
+enum mock_local {
+  MOCK_LOCAL_UNKNOWN,        // refuses, like an older release
+  MOCK_LOCAL_NO_CONNECTION,  // agrees, but does not connect
+  MOCK_LOCAL_NO_SECRET,      // connects, but writes nothing
+  MOCK_LOCAL_WRONG_SECRET,   // connects like a stranger who guesses the secret
+  MOCK_LOCAL_WRONG_USER,     // connects like a stranger who relays the secret
+  MOCK_LOCAL_MOVE_REFUSED,
+  MOCK_LOCAL_MOVES,
+};
+
 enum {
   MOCK_CREATIONS = 4096,      // number of created keys that it remembers
   MOCK_FIRST_CREATED = 1000,  // the handle of the first of them; the next has the next number
@@ -55,8 +66,10 @@ struct mock_control {
   _Atomic uint64_t refuse_with;     // refuses all requests with this return value, except those that connect; 0: none
   _Atomic int login_has_ended;      // the last use of KEY_WITH_ENDING_LOGIN was refused
   _Atomic int wrong_pins;  // number of wrong PINs since the last right one; the fifth locks the user, as in the HSM
+  _Atomic int local;       // MOCK_LOCAL_…
 
   // Counts.
+  _Atomic uint64_t moved;  // connections that have moved to a Unix socket
   _Atomic int64_t open_sessions;
   _Atomic uint64_t
       sessions_lost;  // number of sessions, except the last one, that a request to close all sessions has closed

@@ -101,7 +101,7 @@ static bool serve_frames(SSL *ssl, uint8_t *in, size_t *held, uint8_t *out) {
   sr_writer_init(&w, out, OUT_SIZE);
   size_t at = 0;
   uint64_t batch = 0;
-  bool open = true;
+  bool open = true, is_local = mock_has_moved;
   while (open && *held - at >= 4) {
     size_t size = (size_t)in[at] << 24 | (size_t)in[at + 1] << 16 | (size_t)in[at + 2] << 8 | in[at + 3];
     if (*held - at - 4 < size) break;
@@ -114,7 +114,8 @@ static bool serve_frames(SSL *ssl, uint8_t *in, size_t *held, uint8_t *out) {
   if (batch > atomic_load(&mock_control->largest_batch)) atomic_store(&mock_control->largest_batch, batch);
   int delay = atomic_load(&mock_control->delay_microseconds);
   if (delay > 0) usleep((useconds_t)delay);
-  if (w.size > 0 && SSL_write(ssl, w.data, (int)w.size) <= 0) open = false;
+  if (w.size > 0 && (is_local ? write(mock_local_socket, w.data, w.size) : SSL_write(ssl, w.data, (int)w.size)) <= 0)
+    open = false;
   if (w.owned) free(w.data);
   return open && !atomic_load(&mock_control->drop_all);
 }
@@ -128,7 +129,8 @@ static void *serve_connection(void *argument) {
   size_t held = 0;
   bool open = SSL_accept(ssl) == 1;
   while (open) {
-    int n = SSL_read(ssl, in + held, IN_SIZE - (int)held);
+    ssize_t n = mock_has_moved ? read(mock_local_socket, in + held, IN_SIZE - held)
+                               : SSL_read(ssl, in + held, IN_SIZE - (int)held);
     if (n <= 0) break;
     held += (size_t)n;
     while (SSL_pending(ssl) > 0 && (n = SSL_read(ssl, in + held, IN_SIZE - (int)held)) > 0) held += (size_t)n;
@@ -137,6 +139,7 @@ static void *serve_connection(void *argument) {
   SSL_free(ssl);
   shutdown(c->fd, SHUT_RDWR);
   close(c->fd);
+  if (mock_local_socket >= 0) close(mock_local_socket);
   free(in);
   free(out);
   free(c);

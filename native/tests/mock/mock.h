@@ -42,6 +42,12 @@ bool mock_skip(sr_reader *r);
 // Counts requests with the same id as the previous one: they were repeated after a lost reply.
 void mock_count_repeated(const struct request *q);
 
+// local.c: the Unix socket of this thread's connection.
+extern _Thread_local int mock_local_socket;  // -1: none
+extern _Thread_local bool mock_has_moved;
+void mock_connect_local_socket(sr_writer *w, struct request *q);
+void mock_move_to_local_socket(sr_writer *w, struct request *q);
+
 // objects.c
 void mock_generate_key(sr_writer *w, struct request *q);
 void mock_destroy_object(sr_writer *w, struct request *q);

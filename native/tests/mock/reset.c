@@ -9,6 +9,8 @@ void mock_reset(struct mock_hsm *hsm) {
   atomic_store(&c->delay_microseconds, 0);
   atomic_store(&c->slow_function, 0);
   atomic_store(&c->holds_slow, 0);
+  atomic_store(&c->local, MOCK_LOCAL_UNKNOWN);
+  atomic_store(&c->moved, 0);
   atomic_store(&c->refuse, 0);
   atomic_store(&c->drop_all, 0);
   atomic_store(&c->forget_ticket, 0);

@@ -139,6 +139,8 @@ public enum Function : ulong
     Hello = 1,
     Attach = 2,
     Echo = 3,
+    ConnectLocalSocket = 4,
+    MoveToLocalSocket = 5,
     Login = 10,
     LoginForUse = 15,
     Logout = 11,
@@ -1338,6 +1340,90 @@ public readonly record struct EchoReply(ReadOnlyMemory<byte> Data) : IWireFields
     public void Write(CborWriter writer)
     {
         Fields.Write(writer, Data);
+    }
+}
+
+/// <summary>Makes the HSM connect to a Unix socket on which the client listens, and write a secret to it. The HSM refuses unless the client is connected directly, from the same network namespace. Each connection can ask once. It needs a login.</summary>
+/// <param name="Place">Linux's boot id, the SO_NETNS_COOKIE of this connection, and the client's port, separated by spaces</param>
+/// <param name="Name">random bytes. The socket's abstract name is 'strongroom-' and these bytes in lower-case hexadecimal</param>
+public readonly record struct ConnectLocalSocketRequest(string Place, ReadOnlyMemory<byte> Name) : IWireRequest<ConnectLocalSocketRequest, ConnectLocalSocketReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<ConnectLocalSocketRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ConnectLocalSocketRequest, ConnectLocalSocketReply>.Function => Function.ConnectLocalSocket;
+
+    public static ConnectLocalSocketRequest Read(CborReader reader)
+    {
+        var @place = Fields.Text(reader, 96, "ConnectLocalSocketRequest.Place");
+        var @name = Fields.Bytes(reader, 16, "ConnectLocalSocketRequest.Name");
+        return new ConnectLocalSocketRequest(@place, @name);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Place);
+        Fields.Write(writer, Name);
+    }
+}
+
+/// <summary>Answers ConnectLocalSocket.</summary>
+/// <param name="Secret">the 32 random bytes that the HSM has written to the socket</param>
+/// <param name="User">the HSM's Unix user id. The client compares it with the socket's SO_PEERCRED</param>
+public readonly record struct ConnectLocalSocketReply(ReadOnlyMemory<byte> Secret, ulong User) : IWireFields<ConnectLocalSocketReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<ConnectLocalSocketReply>.Count => FieldCount;
+
+    public static ConnectLocalSocketReply Read(CborReader reader)
+    {
+        var @secret = Fields.Bytes(reader, 32, "ConnectLocalSocketReply.Secret");
+        var @user = Fields.UInt(reader);
+        return new ConnectLocalSocketReply(@secret, @user);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Secret);
+        Fields.Write(writer, User);
+    }
+}
+
+/// <summary>Confirms that the client has read the secret of ConnectLocalSocket from its Unix socket. No other request may be pending. After the reply, both sides close the TCP socket, and send all frames over the Unix socket without TLS.</summary>
+public readonly record struct MoveToLocalSocketRequest() : IWireRequest<MoveToLocalSocketRequest, MoveToLocalSocketReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<MoveToLocalSocketRequest>.Count => FieldCount;
+
+    static Function IWireRequest<MoveToLocalSocketRequest, MoveToLocalSocketReply>.Function => Function.MoveToLocalSocket;
+
+    public static MoveToLocalSocketRequest Read(CborReader reader)
+    {
+        return new MoveToLocalSocketRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers MoveToLocalSocket.</summary>
+public readonly record struct MoveToLocalSocketReply() : IWireFields<MoveToLocalSocketReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<MoveToLocalSocketReply>.Count => FieldCount;
+
+    public static MoveToLocalSocketReply Read(CborReader reader)
+    {
+        return new MoveToLocalSocketReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
     }
 }
 

@@ -18,6 +18,7 @@ internal sealed class RawConnection : IDisposable
     private readonly FrameReader _reader = new();
     private readonly bool _ownsKey;
     private SslStream? _stream;
+    private Stream? _local;
 
     private RawConnection(InstanceKeyPair? key) => (Key, _ownsKey) = (key ?? new InstanceKeyPair(), key is null);
 
@@ -26,7 +27,9 @@ internal sealed class RawConnection : IDisposable
 
     public InstanceKeyPair Key { get; }
 
-    public SslStream Stream => _stream!;
+    public Stream Stream => _local ?? _stream!;
+
+    public Socket Tcp => _socket.Client;
 
     public FrameReader Reader => _reader;
 
@@ -56,6 +59,9 @@ internal sealed class RawConnection : IDisposable
         Assert.Equal(0UL, (await raw.AttachAsync(raw.Key.Sign(await raw.HelloAsync()))).Rv);
         return raw;
     }
+
+    /// <summary>Sends and receives all further frames over this socket, and owns it.</summary>
+    public void ContinueOn(Socket local) => _local = new NetworkStream(local, ownsSocket: true);
 
     /// <summary>Sends the hello request. Returns the data that the instance must sign to attach.</summary>
     public async Task<byte[]> HelloAsync()
@@ -139,6 +145,7 @@ internal sealed class RawConnection : IDisposable
             Key.Dispose();
         }
 
+        _local?.Dispose();
         _stream?.Dispose();
         _socket.Dispose();
     }

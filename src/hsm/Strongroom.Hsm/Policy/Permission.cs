@@ -8,6 +8,7 @@ internal enum Permission
     Digest,
     DrawRandom,
     SeedRandom,
+    UseLocalSocket,
 
     /// <summary>C_FindObjects, C_GetAttributeValue and C_GetObjectSize, for objects that the caller can see.</summary>
     SeeObjects,

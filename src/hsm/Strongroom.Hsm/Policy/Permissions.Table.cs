@@ -16,6 +16,7 @@ internal static partial class Permissions
             new(Permission.Digest, true, true, true, true, QuorumService.None),
             new(Permission.DrawRandom, true, true, true, true, QuorumService.None),
             new(Permission.SeedRandom, true, true, true, true, QuorumService.None),
+            new(Permission.UseLocalSocket, false, true, true, true, QuorumService.None),
             new(Permission.SeeObjects, true, true, true, true, QuorumService.None),
             new(Permission.UseKeys, false, false, true, false, QuorumService.None),
             new(Permission.MakeObjects, false, false, true, false, QuorumService.None),

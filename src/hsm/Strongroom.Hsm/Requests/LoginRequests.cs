@@ -155,6 +155,9 @@ public sealed class LoginRequests
 
     public Outcome<Ticket> RenewTicket(CallingInstance caller) => _loginService.Renew(caller);
 
+    /// <summary>A Unix socket needs a login, because the HSM can't limit all resources that its peer uses in the kernel.</summary>
+    public Outcome MayUseLocalSocket(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.UseLocalSocket);
+
     /// <summary>
     /// Returns the cause to show for a refusal. If the refusal only says that nobody is logged in, this returns what ended the login.
     /// </summary>

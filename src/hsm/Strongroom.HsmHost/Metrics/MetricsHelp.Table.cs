@@ -54,6 +54,7 @@ internal static class MetricsHelp
         // ---- Listener ----
         ["strongroom_connections"] = "Connections open.",
         ["strongroom_connections_accepted_total"] = "Connections accepted.",
+        ["strongroom_connections_moved_total"] = "Connections that moved from TLS to a Unix socket.",
         ["strongroom_connections_turned_away_total"] = "Connections closed because there were too many.",
         ["strongroom_malformed_frames_total"] = "Malformed frames; each one closed its connection.",
         ["strongroom_requests_total"] = "Requests read.",

@@ -60,14 +60,19 @@ internal sealed record ConnectionLimits
     public int FirstFrame { get; init; } = 4096;
 
     /// <summary>
-    /// Frames up to this length need no memory quota, so that clients with long frames can't block clients with short ones. The HSM also
-    /// reads this much ahead, and replies are sent when they reach this length.
+    /// Frames up to this length need no memory quota, so that clients with long frames can't block clients with short ones. With TLS, the
+    /// HSM also reads this much ahead, and replies are sent when they reach this length.
     /// </summary>
     public int SmallFrame { get; init; } = 64 << 10;
+
+    /// <summary>How much the HSM reads ahead and collects for one write on a local socket. A whole batch of the C library fits.</summary>
+    public int LocalBatch { get; init; } = 160 << 10;
 
     /// <summary>The memory quota for all longer frames together.</summary>
     public long LongFrames { get; init; } = 64 << 20;
 
     /// <summary>The memory quota for the longer frames from one source address.</summary>
     public long LongFramesOfSource { get; init; } = 16 << 20;
+
+    public int BatchOf(ClientSocket socket) => socket.IsLocal ? LocalBatch : SmallFrame;
 }

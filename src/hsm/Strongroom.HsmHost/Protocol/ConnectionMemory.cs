@@ -9,7 +9,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
     private int _received;
 
     /// <summary>How many bytes may be read before they are served. A long frame is read only to its end.</summary>
-    public int ReadLimit => _received > 0 ? Frames.PrefixSize + _received : hsm.Limits.SmallFrame + Frames.PrefixSize;
+    public int ReadLimit => _received > 0 ? Frames.PrefixSize + _received : hsm.Limits.BatchOf(connection) + Frames.PrefixSize;
 
     /// <summary>
     /// Waits for quota before the rest of a long frame is read. While it waits, nothing more is read from the socket, and no time limit

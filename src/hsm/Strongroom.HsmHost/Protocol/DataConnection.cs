@@ -37,7 +37,7 @@ internal sealed class DataConnection : IAsyncDisposable
         _hsm = hsm;
         _logger = logger;
         _stopping = stopping;
-        _peer = new Peer(hsm, connection.Address.ToString(), connection.Address.Address.ToString());
+        _peer = new Peer(hsm, connection);
         ClientAnchor = _peer.ClientAnchor = client.Anchor;
         IsHsm = client.IsHsm;
         _socket = connection;
@@ -246,8 +246,9 @@ internal sealed class DataConnection : IAsyncDisposable
             throw new WireFormatException($"{head.Function} by a client that shows the cluster's own certificate");
         }
 
-        // Hello and Attach only prove that the client has its key. They can be served even if this HSM is behind the store.
-        var isCurrent = _peer.Caller is null || _hsm.Module.IsCurrent(new Position(head.Epoch, head.Sequence));
+        // Functions that only set up the connection are served on the loop, even if this HSM is behind the store.
+        var setsUp = _peer.Caller is null || head.Function is Function.ConnectLocalSocket or Function.MoveToLocalSocket;
+        var isCurrent = setsUp || _hsm.Module.IsCurrent(new Position(head.Epoch, head.Sequence));
         var replyBytes = function.ReplyBytes(_exchange);
         if (function.IsDeferred || !isCurrent || replyBytes > _hsm.Limits.SmallFrame)
         {

@@ -10,6 +10,8 @@ internal static class Functions
         Immediate<HelloRequest, HelloReply>(Handshake.Hello),
         Immediate<AttachRequest, AttachReply>(Handshake.Attach),
         Immediate<EchoRequest, EchoReply>(Handshake.Echo),
+        Immediate<ConnectLocalSocketRequest, ConnectLocalSocketReply>(LocalSockets.Connect),
+        Immediate<MoveToLocalSocketRequest, MoveToLocalSocketReply>(LocalSockets.Move),
         Deferred<LoginRequest, LoginReply>(LoginFunctions.LoginAsync),
         Deferred<LoginForUseRequest, LoginForUseReply>(LoginFunctions.ConfirmUseAsync),
         Immediate<LogoutRequest, LogoutReply>(LoginFunctions.Logout),

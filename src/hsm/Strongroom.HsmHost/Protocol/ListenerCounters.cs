@@ -7,6 +7,7 @@ internal sealed class ListenerCounters
 {
     private long _connections;
     private ulong _accepted;
+    private ulong _moved;
     private ulong _turnedAway;
     private ulong _malformed;
     private ulong _requests;
@@ -23,6 +24,8 @@ internal sealed class ListenerCounters
 
     public void Closed() => Interlocked.Decrement(ref _connections);
 
+    public void CountMoved() => Interlocked.Increment(ref _moved);
+
     public void CountTurnedAway() => Interlocked.Increment(ref _turnedAway);
 
     public void CountMalformed() => Interlocked.Increment(ref _malformed);
@@ -36,6 +39,7 @@ internal sealed class ListenerCounters
         [
             new("strongroom_connections", (ulong)Math.Max(0, Connections), IsGauge: true),
             new("strongroom_connections_accepted_total", Volatile.Read(ref _accepted)),
+            new("strongroom_connections_moved_total", Volatile.Read(ref _moved)),
             new("strongroom_connections_turned_away_total", Volatile.Read(ref _turnedAway)),
             new("strongroom_malformed_frames_total", Volatile.Read(ref _malformed)),
             new("strongroom_requests_total", Volatile.Read(ref _requests)),

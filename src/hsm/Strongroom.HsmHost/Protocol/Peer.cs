@@ -6,7 +6,7 @@ using Strongroom.Hsm.Sessions;
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>The two sides of a connection: this HSM, and the application's instance after it has proved its key.</summary>
-internal sealed class Peer(ServingHsm hsm, string address, string host)
+internal sealed class Peer(ServingHsm hsm, ClientSocket socket)
 {
     /// <summary>The HSM's module.</summary>
     public Module Module => hsm.Module;
@@ -18,10 +18,15 @@ internal sealed class Peer(ServingHsm hsm, string address, string host)
     public ListenerCounters Counters => hsm.Counters;
 
     /// <summary>The address of the client, for the log.</summary>
-    public string Address => address;
+    public string Address { get; } = socket.Address.ToString();
 
     /// <summary>The same address without the port, for the audit log.</summary>
-    public string Host => host;
+    public string Host { get; } = socket.Address.Address.ToString();
+
+    /// <summary>Only functions that run on the reading loop can use the socket.</summary>
+    public ClientSocket Socket => socket;
+
+    public bool HasAskedForLocalSocket { get; set; }
 
     /// <summary>The trust anchor under which the client's certificate is valid. Null if the client presented no valid certificate.</summary>
     public ClientTrustAnchor? ClientAnchor { get; set; }

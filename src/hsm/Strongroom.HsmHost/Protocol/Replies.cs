@@ -26,7 +26,7 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     /// Whether the unsent replies are so long that they must be sent before all requests from the read are served. Otherwise many short
     /// requests with long replies could fill the memory.
     /// </summary>
-    public bool AreMany => Output.Length > limits.SmallFrame;
+    public bool AreMany => Output.Length > limits.BatchOf(connection);
 
     /// <summary>Waits until this caller can write.</summary>
     public Task TakeTurnAsync(CancellationToken cancel) => _turn.WaitAsync(cancel);

@@ -6,7 +6,7 @@ namespace Strongroom.HsmHost.Transport;
 /// <summary>Decrypted frames of a connection, with their passwords, key values and plaintext. Removed bytes are cleared. An emptied buffer has no memory.</summary>
 internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
 {
-    private const int MaxExpected = 128 << 10;
+    private const int MaxExpected = 256 << 10;
 
     private byte[] _block = [];
 

@@ -4,27 +4,44 @@ using Strongroom.Tls;
 
 namespace Strongroom.HsmHost.Transport;
 
-/// <summary>An application's TLS connection. libssl reads and writes the socket itself. One read and one write can run at the same time.</summary>
+/// <summary>
+/// An application's connection. It begins with TLS, where libssl reads and writes the socket itself, and can move to a <see cref="LocalSocket"/>.
+/// One read and one write can run at the same time.
+/// </summary>
 internal sealed class ClientSocket : IDisposable
 {
     private const int RecordSize = 16 << 10;
     private const int TcpCork = 3; // tcp(7)
 
-    private readonly Socket _socket;
+    private readonly Socket _tcp;
     private readonly TlsSession _tls;
     private readonly SocketWait _wait;
     private readonly CancellationTokenSource _closed = new();
+    private volatile LocalSocket? _local;
+    private Carrier _carrier;
 
     public ClientSocket(Socket socket, TlsContext context, bool asksForCertificate)
     {
         socket.Blocking = false;
         var descriptor = (int)socket.SafeHandle.DangerousGetHandle();
-        (_socket, Address, Closed) = (socket, (IPEndPoint)socket.RemoteEndPoint!, _closed.Token);
+        (_tcp, Address, Closed) = (socket, (IPEndPoint)socket.RemoteEndPoint!, _closed.Token);
         _tls = new TlsSession(context, descriptor, asksForCertificate);
         _wait = new SocketWait(descriptor);
     }
 
+    private enum Carrier
+    {
+        Tls,
+        TlsForOneWrite,
+        Local,
+    }
+
     public IPEndPoint Address { get; }
+
+    /// <summary>See <see cref="LocalSocket.PlaceOf"/>. Throws after the move.</summary>
+    public string? Place => LocalSocket.PlaceOf(_tcp, Address);
+
+    public bool IsLocal => _carrier == Carrier.Local;
 
     /// <summary>Cancelled when the client has closed the connection, or after <see cref="Abort"/>.</summary>
     public CancellationToken Closed { get; }
@@ -43,10 +60,29 @@ internal sealed class ClientSocket : IDisposable
         return _tls.UncheckedClientCertificates();
     }
 
+    /// <summary>Call this at most once.</summary>
+    public bool TryConnectLocally(ReadOnlySpan<byte> name, ReadOnlySpan<byte> secret) => (_local = LocalSocket.Connect(name, secret)) is not null;
+
+    /// <summary>Makes the next write the last one with TLS. Nothing may be read until that write has ended.</summary>
+    public bool TryMoveAfterWrite()
+    {
+        if (_local is null || _carrier != Carrier.Tls)
+        {
+            return false;
+        }
+
+        _carrier = Carrier.TlsForOneWrite;
+        return true;
+    }
+
     /// <summary>Waits until <see cref="Read"/> may find data. Returns false if nothing more is read.</summary>
     public async ValueTask<bool> WaitAsync()
     {
-        if (!_tls.HasReadAhead)
+        if (IsLocal)
+        {
+            await _wait.InputAsync();
+        }
+        else if (!_tls.HasReadAhead)
         {
             await (_tls.NeedsRoom ? _wait.RoomAsync() : _wait.InputAsync());
         }
@@ -59,27 +95,31 @@ internal sealed class ClientSocket : IDisposable
         return !_wait.IsInputEnded;
     }
 
-    /// <summary>Decrypts what has arrived, until the buffer has <paramref name="limit"/> bytes.</summary>
+    /// <summary>Reads what has arrived, until the buffer has <paramref name="limit"/> bytes.</summary>
     public void Read(CleanBuffer buffer, int limit)
     {
+        bool hasMore;
         do
         {
             var room = buffer.GetSpan();
-            var length = _tls.Read(room[..Math.Min(room.Length, limit - buffer.Length)]);
+            room = room[..Math.Min(room.Length, limit - buffer.Length)];
+            var length = IsLocal ? _local!.Read(room) : _tls.Read(room);
+            hasMore = IsLocal ? length == room.Length : _tls.HasReadAhead;
             buffer.Advance(length ?? 0);
             if (length == 0)
             {
                 _wait.EndInput();
                 _ = _closed.CancelAsync();
             }
-        } while (_tls.HasReadAhead && buffer.Length < limit);
+        } while (hasMore && buffer.Length < limit);
     }
 
     /// <exception cref="TimeoutException">The client has not made room in time. The connection is aborted.</exception>
     /// <exception cref="IOException">The connection has ended.</exception>
     public async ValueTask WriteAsync(CleanBuffer buffer, TimeSpan within)
     {
-        if (TryWrite(buffer))
+        var sent = 0;
+        if (TryWrite(buffer, ref sent))
         {
             return;
         }
@@ -90,12 +130,16 @@ internal sealed class ClientSocket : IDisposable
             do
             {
                 await _wait.RoomAsync().WaitAsync(deadline.Token);
-            } while (!TryWrite(buffer));
+            } while (!TryWrite(buffer, ref sent));
         }
         catch (OperationCanceledException)
         {
-            // Otherwise the kernel would keep the unsent replies after the socket is closed.
-            _socket.LingerState = new(enable: true, seconds: 0);
+            if (!IsLocal)
+            {
+                // Otherwise the kernel would keep the unsent replies after the socket is closed. Unix sockets have no such option.
+                _tcp.LingerState = new(enable: true, seconds: 0);
+            }
+
             Abort();
             throw new TimeoutException("it does not read its replies");
         }
@@ -110,41 +154,63 @@ internal sealed class ClientSocket : IDisposable
     /// <summary>Nothing more is read or written.</summary>
     public void Abort()
     {
-        try
-        {
-            _socket.Shutdown(SocketShutdown.Both);
-        }
-        catch (SocketException)
-        {
-            // The client has reset the connection.
-        }
-
+        ShutDown(_tcp);
+        ShutDown(_local?.Socket);
         _ = _closed.CancelAsync();
         _wait.EndInput();
     }
 
-    /// <summary>The caller closes the socket afterwards.</summary>
+    /// <summary>The caller closes the TCP socket afterwards.</summary>
     public void Dispose()
     {
         _wait.Dispose();
         _tls.Dispose();
         _closed.Dispose();
+        _local?.Dispose();
+        if (!IsLocal)
+        {
+            // Closing a TCP socket with unread data resets the connection, and the client may then lose the last replies.
+            _ = _tcp.Receive(stackalloc byte[4 * RecordSize], SocketFlags.None, out _);
+        }
+    }
 
-        // Closing a socket with unread data resets the connection, and the client may then lose the last replies.
-        _ = _socket.Receive(stackalloc byte[4 * RecordSize], SocketFlags.None, out _);
+    private static void ShutDown(Socket? socket)
+    {
+        try
+        {
+            socket?.Shutdown(SocketShutdown.Both);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The client has reset the connection, or the connection has left this socket.
+        }
+    }
+
+    private bool TryWrite(CleanBuffer buffer, ref int sent)
+    {
+        var isDone = IsLocal ? _local!.Write(buffer.Written.Span, ref sent) : TryWriteRecords(buffer);
+        if (isDone && _carrier == Carrier.TlsForOneWrite)
+        {
+            _carrier = Carrier.Local;
+            _wait.MoveTo(_local!.Descriptor);
+            _tls.Dispose();
+            _tcp.Dispose();
+        }
+
+        return isDone;
     }
 
     // libssl sends each record by itself. The cork joins them, so that the client is woken once.
-    private bool TryWrite(CleanBuffer buffer)
+    private bool TryWriteRecords(CleanBuffer buffer)
     {
         if (buffer.Length <= RecordSize)
         {
             return _tls.Write(buffer.Written.Span);
         }
 
-        _socket.SetRawSocketOption((int)ProtocolType.Tcp, TcpCork, [1, 0, 0, 0]);
+        _tcp.SetRawSocketOption((int)ProtocolType.Tcp, TcpCork, [1, 0, 0, 0]);
         var isDone = _tls.Write(buffer.Written.Span);
-        _socket.SetRawSocketOption((int)ProtocolType.Tcp, TcpCork, [0, 0, 0, 0]);
+        _tcp.SetRawSocketOption((int)ProtocolType.Tcp, TcpCork, [0, 0, 0, 0]);
         return isDone;
     }
 }

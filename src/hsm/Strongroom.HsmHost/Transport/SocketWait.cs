@@ -6,13 +6,14 @@ internal sealed class SocketWait : IDisposable
     // A connection is idle after this time without input.
     private const int BusyMilliseconds = 10;
 
-    private readonly int _socket;
     private readonly long _id;
+    private readonly InputPolling _polling = new();
 
     // Guards the fields below.
     private readonly Lock _gate = new();
     private TaskCompletionSource? _input;
     private TaskCompletionSource? _room;
+    private int _socket;
     private bool _isKnown;
     private volatile bool _isInputEnded;
 
@@ -25,7 +26,7 @@ internal sealed class SocketWait : IDisposable
     /// <summary>Blocks if the calling thread serves this socket and the input comes soon. Otherwise the caller continues on such a thread.</summary>
     public Task InputAsync()
     {
-        if (SocketThreads.MayStayWith(this) && Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds))
+        if (SocketThreads.MayStayWith(this) && GetsInputSoon())
         {
             return Task.CompletedTask;
         }
@@ -41,6 +42,15 @@ internal sealed class SocketWait : IDisposable
         lock (_gate)
         {
             return Arm(_room ??= new(TaskCreationOptions.RunContinuationsAsynchronously));
+        }
+    }
+
+    /// <summary>Continues with another socket. Call this while nothing waits.</summary>
+    public void MoveTo(int socket)
+    {
+        lock (_gate)
+        {
+            (_socket, _isKnown) = (socket, false);
         }
     }
 
@@ -87,6 +97,8 @@ internal sealed class SocketWait : IDisposable
             _input = _room = null;
         }
     }
+
+    private bool GetsInputSoon() => (SocketThreads.MayPoll && _polling.FindsInput(_socket)) || Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds);
 
     private Task Arm(TaskCompletionSource waiting)
     {

@@ -67,7 +67,7 @@ internal static class ConfigureOptions
 
     /// <summary>Returns the --enable and --disable options of a component.</summary>
     public static IReadOnlyList<ConfigureSwitch> Switches(Component component) =>
-        [.. ConfigureSwitch.All.Where(one => one.OnlyFor is null || one.OnlyFor == component)];
+        [.. ConfigureSwitch.All.Where(one => one.OnlyFor is null || one.OnlyFor.Contains(component))];
 
     /// <summary>Returns all options that describe a cluster.</summary>
     public static IEnumerable<Option> OfCluster(Component component) =>

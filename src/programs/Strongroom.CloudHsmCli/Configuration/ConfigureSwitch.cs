@@ -7,26 +7,32 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// - a key is checked at every use;
 /// - certificates are always stored;
 /// - the cluster's mode decides which hashes can be signed.
-/// The last three pairs change how a library works. CloudHSM has only the last pair.
+/// The last four pairs change how a library works. CloudHSM has only the last pair.
 /// </summary>
 /// <param name="Name">The name without "enable" and "disable".</param>
 /// <param name="Setting">The name of the setting in the file, under "options".</param>
 /// <param name="Enabled">The value of the setting when it is enabled.</param>
 /// <param name="Description">The text for --help.</param>
-/// <param name="OnlyFor">The only component that has these options, or null if all have them.</param>
-internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled, string Description, Component? OnlyFor = null)
+/// <param name="OnlyFor">The only components that have these options, or null if all have them.</param>
+internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled, string Description, Component[]? OnlyFor = null)
 {
     public static IReadOnlyList<ConfigureSwitch> All { get; } =
     [
         new("key-availability-check", "disable_key_availability_check", false, "accepted for compatibility: a key is always available"),
         new("validate-key-at-init", "disable_validate_key_at_init", false, "accepted for compatibility: permissions are checked at every use of a key"),
-        new("certificate-storage", "enable_certificate_storage", true, "accepted for compatibility: certificates are always stored", OnlyFor: Component.Pkcs11),
+        new(
+            "certificate-storage",
+            "enable_certificate_storage",
+            true,
+            "accepted for compatibility: certificates are always stored",
+            OnlyFor: [Component.Pkcs11]
+        ),
         new(
             "ecdh-without-kdf",
             "enable_ecdh_without_kdf",
             true,
             "accepted for compatibility: ECDH works with and without a key derivation function",
-            OnlyFor: Component.Pkcs11
+            OnlyFor: [Component.Pkcs11]
         ),
         new("ecdsa-with-weak-hash-function", "enable_ecdsa_with_weak_hash_function", true, "accepted for compatibility: the cluster's mode decides"),
         new(
@@ -34,31 +40,38 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
             "enable_sdk3_compatibility_mode",
             true,
             "can only be disabled: key reference files are not supported",
-            OnlyFor: Component.Ksp
+            OnlyFor: [Component.Ksp]
         )
         {
             Refusal = "the provider does not read key reference files. Use a key's label as the name of its container",
         },
         new(
+            "local-socket",
+            "disable_local_socket",
+            false,
+            "move busy connections from TLS to a Unix socket if the HSM is on this machine (default: enabled)",
+            OnlyFor: [Component.Pkcs11, Component.OpenSslEngine, Component.OpenSslProvider, Component.Jce]
+        ),
+        new(
             "default-key-uses",
             "enable_default_key_uses",
             true,
             "allow all uses except derive that a new key's template leaves out, as SoftHSM does (default: uses that are left out are not allowed)",
-            OnlyFor: Component.Pkcs11
+            OnlyFor: [Component.Pkcs11]
         ),
         new(
             "zero-gcm-iv",
             "enable_zero_gcm_iv",
             true,
             "use an AES-GCM IV of 12 zero bytes as it is (default: the HSM generates an IV and returns it in that buffer). Only for programs whose keys encrypt a single message",
-            OnlyFor: Component.Pkcs11
+            OnlyFor: [Component.Pkcs11]
         ),
         new(
             "clear-key-extraction-in-software",
             "enable_clear_key_extraction_in_software",
             true,
             "getEncoded() returns private and secret keys that are extractable; without it the result is null",
-            OnlyFor: Component.Jce
+            OnlyFor: [Component.Jce]
         ),
     ];
 

@@ -172,6 +172,7 @@ public sealed class ExportTableTests
             [Permission.ListUsers] = [.. all.Except(["unactivated"])],
             [Permission.Digest] = [.. all.Except(["unactivated"])],
             [Permission.DrawRandom] = [.. all.Except(["unactivated"])],
+            [Permission.UseLocalSocket] = [.. all.Except(["unactivated", "nobody"])],
             [Permission.SeedRandom] = [.. all.Except(["unactivated"])],
             [Permission.SeeObjects] = [.. all.Except(["unactivated"])],
             [Permission.UseKeys] = users,

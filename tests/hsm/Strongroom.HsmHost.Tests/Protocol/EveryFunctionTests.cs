@@ -48,6 +48,10 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
     internal static readonly (Function Function, Rv Nobody, Rv Admin, Rv Other, Func<RawConnection, ulong, ulong, Task> AskAsync)[] Table =
     [
         //                                 nobody admin     other
+        (Function.ConnectLocalSocket, In, Rejected, Rejected, (hsm, _, _) =>
+            AskAsync<ConnectLocalSocketRequest, ConnectLocalSocketReply>(hsm, new("elsewhere", new byte[16]))
+        ),
+        (Function.MoveToLocalSocket, Rejected, Rejected, Rejected, (hsm, _, _) => AskAsync<MoveToLocalSocketRequest, MoveToLocalSocketReply>(hsm, new())),
         (Function.Echo, Ok, Ok, Ok, (hsm, _, _) => AskAsync<EchoRequest, EchoReply>(hsm, new("x"u8.ToArray()))),
         (Function.GetTokenInfo, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetTokenInfoRequest, GetTokenInfoReply>(hsm, new())),
         (Function.GetMechanisms, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetMechanismsRequest, GetMechanismsReply>(hsm, new())),

@@ -48,6 +48,11 @@ final class Deployment {
         return setting("address");
     }
 
+    /** Returns the metric's line. */
+    String metric(String name) throws Exception {
+        return shell("exec 3<>/dev/tcp/$1/9223; printf 'GET /metrics HTTP/1.0\\n\\n' >&3; grep ^$2 <&3", address(), name);
+    }
+
     String caFile() throws Exception {
         return setting("ca_file");
     }

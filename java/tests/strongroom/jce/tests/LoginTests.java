@@ -209,6 +209,21 @@ final class LoginTests {
         refused(AccountLockedException.class, "locked", () -> provider.login(null, Hsm.pin(user, "java-password-2")));
     }
 
+    public static void A_busy_connection_moves_only_if_local_sockets_are_allowed() throws Exception {
+        for (boolean allowed : new boolean[] {false, true}) {
+            CloudHsmProvider provider = Hsm.provider(Hsm.SECOND.cluster("local-" + allowed).withOptions(OptionalParameters.LOCAL_SOCKET, allowed));
+            provider.login(null, Hsm.pin(Hsm.SECOND.createUser(Hsm.PASSWORD), Hsm.PASSWORD));
+            Mac mac = Mac.getInstance("HmacSHA256", provider);
+            mac.init(Hsm.secret(provider, "HmacSHA256"));
+            String before = Hsm.SECOND.metric("strongroom_connections_moved_total");
+            for (int i = 0; i < 300; i++) {
+                mac.doFinal(bytes(16));
+            }
+            same(allowed, !before.equals(Hsm.SECOND.metric("strongroom_connections_moved_total")));
+            provider.logout();
+        }
+    }
+
     public static void A_second_cluster_has_its_own_keys_and_survives_a_restart() throws Exception {
         CloudHsmProvider provider = Hsm.provider(Hsm.SECOND.cluster("second").withOptions(OptionalParameters.CLEAR_KEY_EXTRACTION_IN_SOFTWARE, true));
         provider.setCallbackHandler(Hsm.pin(Hsm.SECOND.createUser(Hsm.PASSWORD), Hsm.PASSWORD));

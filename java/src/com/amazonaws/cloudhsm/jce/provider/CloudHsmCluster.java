@@ -28,6 +28,7 @@ public final class CloudHsmCluster {
         private String clientCertificate;
         private String clientKey;
         private boolean allowsExtraction;
+        private boolean allowsLocalSocket = true;
 
         /** Becomes the name of the provider. */
         public CloudHsmClusterBuilder withClusterUniqueIdentifier(String identifier) {
@@ -68,6 +69,8 @@ public final class CloudHsmCluster {
         public CloudHsmClusterBuilder withOptions(OptionalParameters option, boolean value) {
             if (option == OptionalParameters.CLEAR_KEY_EXTRACTION_IN_SOFTWARE) {
                 allowsExtraction = value;
+            } else if (option == OptionalParameters.LOCAL_SOCKET) {
+                allowsLocalSocket = value;
             }
             return this;
         }
@@ -85,7 +88,7 @@ public final class CloudHsmCluster {
                     .put("client_cert_hsm_tls_path", clientCertificate)
                     .put("client_key_hsm_tls_path", clientKey)
                     .put("servers", servers)
-                    .put("options", new JsonObject().put(Connection.EXTRACTION_OPTION, allowsExtraction));
+                    .put("options", new JsonObject().put(Connection.EXTRACTION_OPTION, allowsExtraction).put("disable_local_socket", !allowsLocalSocket));
             return new CloudHsmCluster(identifier, settings);
         }
     }

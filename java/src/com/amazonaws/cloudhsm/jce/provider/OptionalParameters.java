@@ -7,5 +7,7 @@ public enum OptionalParameters {
     /** Accepted for compatibility. A key is always available. */
     KEY_AVAILABILITY_CHECK,
     /** Lets getEncoded() return extractable private and secret keys. */
-    CLEAR_KEY_EXTRACTION_IN_SOFTWARE
+    CLEAR_KEY_EXTRACTION_IN_SOFTWARE,
+    /** Only in Strongroom: busy connections to an HSM on this machine switch from TLS to a Unix socket. On by default. */
+    LOCAL_SOCKET
 }

@@ -1,0 +1,47 @@
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>The two functions that move a connection from TLS to a Unix socket. The connection keeps its instance and its client certificate.</summary>
+internal static class LocalSockets
+{
+    private const int SecretSize = 32;
+    private static readonly Cause Elsewhere = new(Rv.FunctionRejected, "the client is not connected directly from this HSM's network namespace");
+    private static readonly Cause AskedBefore = new(Rv.FunctionRejected, "this connection has already asked for a local socket");
+    private static readonly Cause Unreachable = new(Rv.FunctionFailed, "the HSM can't connect to the client's local socket");
+    private static readonly Cause NotConnected = new(Rv.FunctionRejected, "this connection has no unused local socket");
+
+    public static Outcome<ConnectLocalSocketReply> Connect(Exchange exchange, ConnectLocalSocketRequest request)
+    {
+        if (exchange.Module.Logins.MayUseLocalSocket(exchange.Caller) is { IsOk: false } refused)
+        {
+            return refused.Cause;
+        }
+
+        var peer = exchange.Peer;
+        if (peer.HasAskedForLocalSocket)
+        {
+            return AskedBefore;
+        }
+
+        peer.HasAskedForLocalSocket = true;
+        if (request.Place != peer.Socket.Place)
+        {
+            return Elsewhere;
+        }
+
+        var secret = new byte[SecretSize];
+        RandomSource.Fill(secret);
+        return peer.Socket.TryConnectLocally(request.Name.Span, secret) ? new ConnectLocalSocketReply(secret, LocalSocket.OwnUser()) : Unreachable;
+    }
+
+    public static Outcome<MoveToLocalSocketReply> Move(Exchange exchange, MoveToLocalSocketRequest request)
+    {
+        _ = exchange.Caller;
+        if (!exchange.Peer.Socket.TryMoveAfterWrite())
+        {
+            return NotConnected;
+        }
+
+        exchange.Peer.Counters.CountMoved();
+        return new MoveToLocalSocketReply();
+    }
+}
