@@ -6,7 +6,8 @@ namespace Strongroom.Bench;
 /// <summary>The goals beside SoftHSM2 and `openssl speed`, each with the limit that bench/load/limit measures.</summary>
 internal static class Goals
 {
-    private const string Limit = "limit",
+    private const string LocalLimit = "local",
+        TlsLimit = "tls",
         Soft = "SoftHSM2",
         OpenSsl = "openssl speed";
 
@@ -20,22 +21,24 @@ internal static class Goals
         (new("aes-gcm", 16, 16384), Soft, 1.0),
     ];
 
-    public static void MeasureLimit(string root, Work work, Results results)
+    public static bool Include(Work work) => All.Any(goal => goal.Work == work);
+
+    public static void MeasureLimits(string root, Work work, Results results)
     {
-        if (All.Any(goal => goal.Work == work))
+        foreach (var limit in new[] { LocalLimit, TlsLimit })
         {
-            var start = new ProcessStartInfo(Path.Combine(root, "bench/load/limit"), [work.Name, $"{work.Threads}", $"{work.Size}"])
+            var start = new ProcessStartInfo(Path.Combine(root, "bench/load/limit"), [work.Name, $"{work.Threads}", $"{work.Size}", limit])
             {
                 RedirectStandardOutput = true,
             };
             using var process = Process.Start(start)!;
-            results.Add(new(Limit, work, double.Parse(process.StandardOutput.ReadToEnd(), CultureInfo.InvariantCulture), 0, 0, 0, 0, 0, 0));
+            results.Add(new(limit, work, double.Parse(process.StandardOutput.ReadToEnd(), CultureInfo.InvariantCulture), 0, 0, 0, 0, 0, 0));
         }
     }
 
     public static string Table(Results results)
     {
-        var table = "| work | threads | compared with | goal | measured | limit | |\n|---|---|---|---|---|---|---|\n";
+        var table = "| work | threads | compared with | goal | measured | limit | with TLS | limit with TLS | |\n|---|---|---|---|---|---|---|---|---|\n";
         foreach (var (work, peer, least) in All)
         {
             var theirs = peer == Soft ? results.Of(Soft, work)?.PerSecond : results.BesideOpenSsl(work, round => round.OpenSsl);
@@ -43,11 +46,16 @@ internal static class Goals
             if ((peer == Soft ? results.Of("Strongroom", work)?.PerSecond / theirs : ratio) is { } ours)
             {
                 var name = work.Size > 0 ? $"{work.Name} {work.Size >> 10} KiB" : work.Name;
-                var limit = results.Of(Limit, work)?.PerSecond / theirs;
-                table += $"| {name} | {work.Threads} | {peer} | {least:F2} | {ours:F2} | {limit:F2} | {(ours >= least ? "met" : "**missed**")} |\n";
+                var others = string.Join(
+                    " | ",
+                    new[] { LocalLimit, Subject.OverTls, TlsLimit }.Select(other => $"{results.Of(other, work)?.PerSecond / theirs:F2}")
+                );
+                table += $"| {name} | {work.Threads} | {peer} | {least:F2} | {ours:F2} | {others} | {(ours >= least ? "met" : "**missed**")} |\n";
             }
         }
 
-        return table + "\nThe limit is that of a C program with only TLS, the cryptography and a write to a log (`bench/load/limit.c`).\n";
+        return table
+            + "\nClient and HSM use a [local socket](../docs/use/programs.md#hsms-on-the-same-machine), except in the columns for TLS. "
+            + "A limit is the speed of a C program with only the socket, the cryptography and a write to a log (`bench/load/limit.c`).\n";
     }
 }

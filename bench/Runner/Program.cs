@@ -56,6 +56,7 @@ var results = new Results(plan);
 var directory = Directory.CreateTempSubdirectory("run-").FullName;
 try
 {
+    var overTls = ours.WithoutLocalSocket(Path.Combine(directory, "tls.json"));
     Progress.Say("warming up");
     load.Measure(ours, new Work("p256-sign", 16), LoadGenerator.WarmUp(plan));
     load.Measure(ours, new Work("rsa2048-sign", 16), LoadGenerator.WarmUp(plan));
@@ -66,10 +67,15 @@ try
         {
             var openSsl = OpenSslSpeed.For(work);
             results.Add(load.Measure(ours, work, plan) with { OpenSsl = openSsl });
-            Goals.MeasureLimit(root, work, results);
             if (work.OnSoftHsm && softHsm is not null)
             {
                 results.Add(load.Measure(softHsm.Subject, work, plan));
+            }
+
+            if (Goals.Include(work))
+            {
+                results.Add(load.Measure(overTls, work, plan));
+                Goals.MeasureLimits(root, work, results);
             }
         }
     }

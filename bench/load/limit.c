@@ -1,5 +1,5 @@
-// Prints how many calls a second are possible if the key is behind TLS on this machine.
-//   limit p256-sign|aes-gcm THREADS BYTES
+// Prints how many calls a second are possible if the key is in another thread, behind a Unix socket or TLS.
+//   limit p256-sign|aes-gcm THREADS BYTES local|tls
 // The calls of THREADS callers travel in full batches on one or two connections. The server does the cryptography and
 // one write to a log for each batch. Nothing is parsed, authorised or cleared, and no caller has to be woken.
 #include <arpa/inet.h>
@@ -25,25 +25,25 @@ static void must(bool is_done, const char *what) {
   _exit(1);
 }
 
-static void receive_batch(SSL *ssl, unsigned char *data) {
+static void receive_batch(BIO *peer, unsigned char *data) {
   for (size_t have = 0, got = 0; have < batch * size; have += got)
-    must(SSL_read_ex(ssl, data + have, batch * size - have, &got) == 1, "reading");
+    must(BIO_read_ex(peer, data + have, batch * size - have, &got) == 1, "reading");
 }
 
-static void send_batch(SSL *ssl, const unsigned char *data) {
-  must(SSL_write(ssl, data, (int)(batch * size)) > 0 && BIO_flush(SSL_get_wbio(ssl)) == 1, "writing");
+static void send_batch(BIO *peer, const unsigned char *data) {
+  must(BIO_write(peer, data, (int)(batch * size)) > 0 && BIO_flush(peer) == 1, "writing");
 }
 
-static void *serve(void *ssl) {
+static void *serve(void *peer) {
   unsigned char *data = calloc(batch, size), constant[DIGEST_SIZE] = {1};
   EVP_PKEY_CTX *signer = EVP_PKEY_CTX_new(key, NULL);
   EVP_CIPHER_CTX *cipher = EVP_CIPHER_CTX_new();
   FILE *log = tmpfile();
-  must(data != NULL && log != NULL && SSL_accept(ssl) == 1 && EVP_PKEY_sign_init(signer) == 1 &&
+  must(data != NULL && log != NULL && EVP_PKEY_sign_init(signer) == 1 &&
            EVP_EncryptInit(cipher, EVP_aes_256_gcm(), constant, NULL) == 1,
        "starting the server");
-  for (;; send_batch(ssl, data)) {
-    receive_batch(ssl, data);
+  for (;; send_batch(peer, data)) {
+    receive_batch(peer, data);
     for (unsigned char *call = data; call < data + batch * size; call += size)
       must(signs ? EVP_PKEY_sign(signer, call, &(size_t){size}, constant, DIGEST_SIZE) == 1
                  : EVP_EncryptInit_ex(cipher, NULL, NULL, NULL, constant) == 1 &&
@@ -55,23 +55,29 @@ static void *serve(void *ssl) {
   return NULL;
 }
 
-static void *ask(void *ssl) {
+static void *ask(void *peer) {
   unsigned char *data = calloc(batch, size);
-  must(data != NULL && SSL_connect(ssl) == 1, "starting the client");
+  must(data != NULL, "starting the client");
   for (;; calls += batch) {
-    send_batch(ssl, data);
-    receive_batch(ssl, data);
+    send_batch(peer, data);
+    receive_batch(peer, data);
   }
   return NULL;
 }
 
-static void start(SSL_CTX *context, int socket, void *(*run)(void *)) {
+static void start(void *(*run)(void *), BIO *peer) {
+  must(pthread_create(&(pthread_t){0}, NULL, run, peer) == 0, "starting a thread");
+}
+
+static BIO *with_tls(SSL_CTX *context, int socket, bool is_client) {
   setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
-  SSL *ssl = SSL_new(context);
+  SSL *ssl;
+  BIO *tls = BIO_new_ssl(context, is_client);
+  BIO_get_ssl(tls, &ssl);
   BIO *joined = BIO_push(BIO_new(BIO_f_buffer()), BIO_new_socket(socket, BIO_NOCLOSE));
   BIO_set_write_buffer_size(joined, (long)(2 * batch * size));
   SSL_set_bio(ssl, BIO_new_socket(socket, BIO_NOCLOSE), joined);
-  must(pthread_create(&(pthread_t){0}, NULL, run, ssl) == 0, "starting a thread");
+  return tls;
 }
 
 static SSL_CTX *new_context(void) {
@@ -87,9 +93,12 @@ static SSL_CTX *new_context(void) {
 }
 
 int main(int argc, char **argv) {
-  signs = argc == 4 && strcmp(argv[1], "p256-sign") == 0;
-  if (argc != 4 || atoi(argv[2]) < 1 || (!signs && (strcmp(argv[1], "aes-gcm") != 0 || atoi(argv[3]) < EVENT_SIZE))) {
-    fprintf(stderr, "usage: limit p256-sign|aes-gcm THREADS BYTES (at least %d for aes-gcm)\n", EVENT_SIZE);
+  signs = argc == 5 && strcmp(argv[1], "p256-sign") == 0;
+  bool is_local = argc == 5 && strcmp(argv[4], "local") == 0;
+  if (argc != 5 || (!is_local && strcmp(argv[4], "tls") != 0) || atoi(argv[2]) < 1 ||
+      (!signs && (strcmp(argv[1], "aes-gcm") != 0 || atoi(argv[3]) < EVENT_SIZE))) {
+    fprintf(stderr, "usage: limit p256-sign|aes-gcm THREADS BYTES local|tls (at least %d bytes for aes-gcm)\n",
+            EVENT_SIZE);
     return 2;
   }
   int connections = atoi(argv[2]) > 1 ? 2 : 1, listener = socket(AF_INET, SOCK_STREAM, 0);
@@ -101,11 +110,16 @@ int main(int argc, char **argv) {
   must(bind(listener, &address, sizeof address) == 0 && listen(listener, connections) == 0 &&
            getsockname(listener, &address, &(socklen_t){sizeof address}) == 0,
        "listening");
-  while (connections-- > 0) {
+  for (int i = 0, ends[2]; is_local && i < connections; i++) {
+    must(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0, "connecting");
+    start(serve, BIO_new_socket(ends[0], BIO_NOCLOSE));
+    start(ask, BIO_new_socket(ends[1], BIO_NOCLOSE));
+  }
+  for (int i = 0; !is_local && i < connections; i++) {
     int client = socket(AF_INET, SOCK_STREAM, 0);
     must(connect(client, &address, sizeof address) == 0, "connecting");
-    start(context, accept(listener, NULL, NULL), serve);
-    start(context, client, ask);
+    start(serve, with_tls(context, accept(listener, NULL, NULL), false));
+    start(ask, with_tls(context, client, true));
   }
   usleep(100000);  // for the handshakes
   calls = 0;
