@@ -19,6 +19,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
         var algorithm = UseRequest.AlgorithmOf(call, key, "KeyAgreementAlgorithm");
         var point = PointOf(call.Input.Blob("PublicKey")!, key.Record.Spec);
         var secret = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Derive, algorithm, isDigest: false, point, cancel);
+        using var clearedOnExit = new ClearedBytes(secret);
         UseRequest.EndDryRun(call);
         uses.Note(call, key);
         return new JsonObject
@@ -58,6 +59,7 @@ internal sealed class AgreementOperations(KeyAccess access, KeyFleet fleet, Last
             call.Input.Blob("SharedSecretCiphertextBlob"),
             cancel
         );
+        using var clearedOnExit = new ClearedBytes(secret);
         UseRequest.EndDryRun(call);
         uses.Note(call, key);
         return new JsonObject
