@@ -142,7 +142,14 @@ public sealed class VolumeControl(VolumeKeys kms)
 
         if (File.Exists(VolumeContent.Mapped(volume)))
         {
-            await VolumeContent.CloseAsync(volume);
+            try
+            {
+                await VolumeContent.CloseAsync(volume);
+            }
+            catch (VolumeException failed) when (failed.Remedy is null)
+            {
+                throw new VolumeException(failed.Message, $"{HowToFree(VolumeContent.Mapped(volume))} Then run this command again.");
+            }
         }
 
         foreach (var device in await LoopDevices.OfAsync(path))
@@ -152,10 +159,7 @@ public sealed class VolumeControl(VolumeKeys kms)
 
         if (await LoopDevices.WaitForRemovalAsync(path) is [var used, ..])
         {
-            throw new VolumeException(
-                $"{path} is unmounted here, but {used} is still in use, probably in another mount namespace.",
-                $"End the processes that this command lists: grep -lw {used} /proc/*/mountinfo. The kernel then detaches the volume."
-            );
+            throw new VolumeException($"{path} is unmounted here, but {used} is still in use.", $"{HowToFree(used)} The kernel then detaches the volume.");
         }
     }
 
@@ -186,6 +190,10 @@ public sealed class VolumeControl(VolumeKeys kms)
         var volume = VolumeHeader.Read(path);
         return (volume.Id, volume.Kind, volume.Key, Where(await LoopDevices.OfAsync(path), volume));
     }
+
+    private static string HowToFree(string device) =>
+        $"Find mounts in another mount namespace with `grep -w {device} /proc/*/mountinfo`, and remove them with `nsenter -t PID -m umount {device}`. "
+        + $"Stop the programs that `fuser {device}` lists.";
 
     private static string[] Where(string[] devices, VolumeHeader volume) => [.. devices.Append(VolumeContent.Mapped(volume)).SelectMany(LoopDevices.MountsOf)];
 

@@ -73,7 +73,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 
         """;
 
-    // The namespace's first line shows that it has its copy of the mount.
+    // The shell prints its process id after unshare has copied the mount.
     private const string InUse = """
         strongroom volume attach --file cut.volume --at data
         exec 3< <(exec unshare --mount sh -c 'echo $$; exec sleep 600')
@@ -81,7 +81,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         strongroom volume detach --file cut.volume >refusal 2>&1 && code=0 || code=$?
         kill "$holder"
         test "$code" -ne 0
-        grep --quiet 'in use' refusal
+        grep --quiet 'nsenter' refusal
 
         """;
 
