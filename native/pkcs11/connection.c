@@ -262,7 +262,7 @@ bool sr_connection_yield(struct sr_connection *c) {
   uint64_t after = sr_now_ns();
   if (after - before < TIME_SLICE) return true;
   // A single long yield also happens on an idle machine.
-  if (after < c->no_yield_until + PAUSE / 10) c->no_yield_until = after + PAUSE;
+  if (before < c->no_yield_until + PAUSE / 10) c->no_yield_until = after + PAUSE;
   else c->no_yield_until = after;
   return false;
 }

@@ -58,8 +58,8 @@ bool sr_connection_has_input(const struct sr_connection *c);
 // Sends all data in as few TLS records as possible. Reads while it can't write, so that two peers with full buffers do
 // not wait for each other. It changes the array of pieces.
 enum sr_io sr_connection_send(struct sr_connection *c, struct sr_piece *pieces, unsigned count, uint64_t deadline);
-// Lets other threads run. Returns false if the caller should stop waiting in this way. While other programs keep the
-// cores busy, each yield costs a whole time slice. So after two long yields, this function does not yield for 0.1 s.
+// Lets other threads run. Returns false if the caller should stop yielding. While other programs keep the cores busy,
+// each yield costs a whole time slice. So after two long yields within 10 ms, this function does not yield for 0.1 s.
 bool sr_connection_yield(struct sr_connection *c);
 // Polls for the reply for a short time without sleeping. Sleeping and waking up takes longer than the HSM needs for an
 // elliptic-curve signature, so polling is faster for a single thread with such requests. It yields the processor to

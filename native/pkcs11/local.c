@@ -42,6 +42,7 @@ static enum sr_io move(struct sr_link *link, const sr_connect_local_socket_reque
     io = sr_link_direct(link, &call, sr_now() + TIMEOUT);
     if (io == SR_IO_OK && call.rv == CKR_OK) sr_connection_move_to_spare(&link->connection);
   }
+  if (call.rv == CKR_USER_NOT_LOGGED_IN) link->connection.batches = 0;  // the application may log in again
   if (link->connection.is_local) sr_log(SR_LOG_DEBUG, "a connection has moved to a local socket");
   else
     sr_log(io == SR_IO_OK ? SR_LOG_DEBUG : SR_LOG_WARN, "a connection can't move to a local socket: %s",

@@ -8,7 +8,7 @@
 // A connection is busy after this many batches. For a program that makes only a few calls, moving would not save time.
 enum { SR_BATCHES_BEFORE_MOVE = 100 };
 
-// The leader calls this after each batch. It returns true at most once for each connection.
+// The leader calls this after each batch. A connection that is logged in gets one attempt.
 bool sr_link_should_move(struct sr_link *link);
 // Returns false if the connection was lost. After any other failure, the connection continues with TLS.
 bool sr_link_move(struct sr_link *link);

@@ -8,7 +8,7 @@ internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket
     // The quota for the long frame that is being read. It is returned when the reply has been sent. Only the reading loop uses this field.
     private int _received;
 
-    /// <summary>How many bytes may be read before they are served. A long frame is read only to its end.</summary>
+    /// <summary>How many bytes may be read before they are served. A frame with quota is read only to its end.</summary>
     public int ReadLimit => _received > 0 ? Frames.PrefixSize + _received : hsm.Limits.BatchOf(connection) + Frames.PrefixSize;
 
     /// <summary>

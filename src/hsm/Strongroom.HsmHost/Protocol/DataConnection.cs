@@ -111,6 +111,7 @@ internal sealed class DataConnection : IAsyncDisposable
         _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
         while (await _socket.WaitAsync())
         {
+            _input.MaxExpected = _replies.Output.MaxExpected = _hsm.Limits.BatchOf(_socket) + Frames.PrefixSize;
             _socket.Read(_input, _memory.ReadLimit);
             var requests = await ServeInputAsync();
             if (_peer.Ending is not null)

@@ -7,7 +7,7 @@ internal static class LocalSockets
     private static readonly Cause Elsewhere = new(Rv.FunctionRejected, "the client is not connected directly from this HSM's network namespace");
     private static readonly Cause AskedBefore = new(Rv.FunctionRejected, "this connection has already asked for a local socket");
     private static readonly Cause Unreachable = new(Rv.FunctionFailed, "the HSM can't connect to the client's local socket");
-    private static readonly Cause NotConnected = new(Rv.FunctionRejected, "this connection has no unused local socket");
+    private static readonly Cause NotConnected = new(Rv.FunctionRejected, "ConnectLocalSocket has not succeeded, or the connection has already moved");
 
     public static Outcome<ConnectLocalSocketReply> Connect(Exchange exchange, ConnectLocalSocketRequest request)
     {

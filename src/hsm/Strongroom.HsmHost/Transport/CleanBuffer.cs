@@ -6,12 +6,13 @@ namespace Strongroom.HsmHost.Transport;
 /// <summary>Decrypted frames of a connection, with their passwords, key values and plaintext. Removed bytes are cleared. An emptied buffer has no memory.</summary>
 internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
 {
-    private const int MaxExpected = 256 << 10;
-
     private byte[] _block = [];
 
     // The next batch is probably as long as the last one. A block of this size saves copies.
     private int _expected;
+
+    /// <summary>A longer batch does not make the next block larger.</summary>
+    public int MaxExpected { get; set; }
 
     public int Length { get; private set; }
 

@@ -19,7 +19,7 @@ internal sealed unsafe partial class LocalSocket : IDisposable
 
     public int Descriptor { get; }
 
-    /// <summary>Identifies the running kernel, the network namespace and the client's port. Null if the system does not tell, as before Linux 5.14.</summary>
+    /// <summary>Identifies the running kernel, the network namespace and the client's port. Null if these are unavailable, as on Linux before 5.14.</summary>
     public static string? PlaceOf(Socket tcp, IPEndPoint client)
     {
         try

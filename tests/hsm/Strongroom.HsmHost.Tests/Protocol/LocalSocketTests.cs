@@ -21,7 +21,7 @@ public sealed class LocalSocketTests(TestHsm hsm) : IClassFixture<TestHsm>, IDis
         using var raw = await MovedAsync();
         Assert.Equal(0, await raw.Tcp.ReceiveAsync(new byte[1], Cancel));
         var data = RandomNumberGenerator.GetBytes(ProtocolLimits.Data);
-        var lengths = new[] { 32, 4 << 10, 64 << 10, data.Length - 8 }.SelectMany(size => Enumerable.Range(size - 24, 32)).ToHashSet();
+        var lengths = new[] { 32, 4 << 10, 64 << 10, 128 << 10, 160 << 10, data.Length - 8 }.SelectMany(size => Enumerable.Range(size - 24, 32)).ToHashSet();
         var frames = lengths.SelectMany(length => RawConnection.Frame<EchoRequest, EchoReply>((ulong)length, new(data.AsMemory(0, length))));
         var sending = raw.Stream.WriteAsync(frames.ToArray(), Cancel).AsTask();
         while (lengths.Count > 0)
