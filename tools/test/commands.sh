@@ -11,8 +11,9 @@ build_installed_programs() {
     compiled=ahead with_solution=true build_if_needed
 }
 
-# tests/windows/installer.sh makes these packages again, and compares them.
+# tests/windows/installer.sh makes these packages again, and compares them. Most suites wait for the Linux programs, so those get the cores first.
 build_for_windows() {
+    renice -n 5 -p "$BASHPID" >/dev/null
     SOURCE_DATE_EPOCH=1700000000 packaging/windows artifacts/windows/packages 0.1.0+1 && make -s -j2 -C native -f windows.mk tests
 }
 
