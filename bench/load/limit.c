@@ -76,7 +76,8 @@ static BIO *with_tls(SSL_CTX *context, int socket, bool is_client) {
   BIO_get_ssl(tls, &ssl);
   BIO *joined = BIO_push(BIO_new(BIO_f_buffer()), BIO_new_socket(socket, BIO_NOCLOSE));
   BIO_set_write_buffer_size(joined, (long)(2 * batch * size));
-  SSL_set_bio(ssl, BIO_new_socket(socket, BIO_NOCLOSE), joined);
+  BIO_push(tls, joined);
+  SSL_set0_rbio(ssl, BIO_new_socket(socket, BIO_NOCLOSE));
   return tls;
 }
 
