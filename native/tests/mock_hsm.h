@@ -21,7 +21,7 @@ enum mock_fault {
   MOCK_STOP,        // executes the request, then stops its own process with SIGSTOP before it replies
 };
 
-// What the mock does when a client offers a Unix socket.
+// The reactions of the mock to ConnectLocalSocket.
 enum mock_local {
   MOCK_LOCAL_UNKNOWN,        // refuses, like an older release
   MOCK_LOCAL_NO_CONNECTION,  // agrees, but does not connect
