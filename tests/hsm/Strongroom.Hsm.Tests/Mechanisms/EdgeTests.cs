@@ -121,11 +121,9 @@ public sealed class EdgeTests
     {
         var mechanism = MechanismCatalog.Find(0x3)!;
         using var modulus = ((RsaKey)TestKeys.Rsa.Private).Evp.ReadNumber("n", 256);
-        modulus.Span.Reverse();
-        var last = modulus.Span.ToArray();
-        last[^1]--;
-        var before = last.ToArray();
-        before[^1]--;
+        var n = new System.Numerics.BigInteger(modulus.Span, isUnsigned: true);
+        var last = (n - 1).ToByteArray(isUnsigned: true, isBigEndian: true);
+        var before = (n - 2).ToByteArray(isUnsigned: true, isBigEndian: true);
         foreach (
             var (number, expected) in new (byte[], bool)[]
             {
