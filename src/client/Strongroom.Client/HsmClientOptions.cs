@@ -64,6 +64,12 @@ public sealed record HsmClientOptions
     public int Connections { get; init; } = 4;
 
     /// <summary>
+    /// Maximum number of additional connections for calls with asymmetric KMS keys. These calls can take milliseconds, and the HSM serves the
+    /// calls of a connection in order. With 0, they share the other connections.
+    /// </summary>
+    public int AsymmetricKmsConnections { get; init; }
+
+    /// <summary>
     /// Whether a call is repeated for up to <see cref="ReachWithin"/> if no HSM can serve it. If false, it fails after each HSM was tried
     /// once.
     /// </summary>

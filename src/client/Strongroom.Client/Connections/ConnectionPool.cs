@@ -22,6 +22,9 @@ internal sealed class ConnectionPool : IAsyncDisposable
     private readonly SilenceWatch _watch;
     private readonly Slot[] _slots;
 
+    // The same array as _slots, unless asymmetric KMS keys have their own connections.
+    private readonly Slot[] _asymmetricSlots;
+
     // Held by the first connection that returns to a former home.
     private readonly SemaphoreSlim _returning = new(1, 1);
 
@@ -39,8 +42,9 @@ internal sealed class ConnectionPool : IAsyncDisposable
         _connector = sibling?._connector ?? new Connector(options);
         _ownsConnector = sibling is null;
         _hsms = new KnownHsms(options.Hsms, options.Zone ?? "", options.FollowCluster, TimeProvider.System);
-        _slots = [.. Enumerable.Range(0, Math.Max(1, options.Connections)).Select(_ => new Slot())];
-        _watch = new SilenceWatch(() => _slots.Select(slot => slot.Connection).OfType<Connection>(), _hsms, Lose, _connector);
+        _slots = NewSlots(Math.Max(1, options.Connections));
+        _asymmetricSlots = options.AsymmetricKmsConnections > 0 ? NewSlots(options.AsymmetricKmsConnections) : _slots;
+        _watch = new SilenceWatch(AllConnections, _hsms, Lose, _connector);
         _listAt = options.FollowCluster ? Environment.TickCount64 : long.MaxValue;
     }
 
@@ -74,7 +78,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        var connection = await GetAsync(giveUp, cancel).ConfigureAwait(false);
+        var isAsymmetric = request is UseKeyTokenRequest use && !use.Algorithm.StartsWith("HMAC", StringComparison.Ordinal);
+        var connection = await GetAsync(Choose(isAsymmetric ? _asymmetricSlots : _slots), giveUp, cancel).ConfigureAwait(false);
         _watch.Begin();
         var reply = await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel).ConfigureAwait(false);
         if (IsListDue())
@@ -113,12 +118,9 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         await _disposed.CancelAsync().ConfigureAwait(false);
         _watch.Dispose();
-        foreach (var slot in _slots)
+        foreach (var connection in AllConnections())
         {
-            if (slot.Connection is { } connection)
-            {
-                await connection.DisposeAsync().ConfigureAwait(false);
-            }
+            await connection.DisposeAsync().ConfigureAwait(false);
         }
 
         if (_ownsConnector)
@@ -127,10 +129,13 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
     }
 
+    private static Slot[] NewSlots(int count) => [.. Enumerable.Range(0, count).Select(_ => new Slot())];
+
+    private IEnumerable<Connection> AllConnections() => _slots.Union(_asymmetricSlots).Select(slot => slot.Connection).OfType<Connection>();
+
     // Returns an open, attached connection.
-    private async ValueTask<Connection> GetAsync(Deadline giveUp, CancellationToken cancel)
+    private async ValueTask<Connection> GetAsync(Slot slot, Deadline giveUp, CancellationToken cancel)
     {
-        var slot = Choose();
         if (IsGood(slot))
         {
             return slot.Connection!;
@@ -186,17 +191,17 @@ internal sealed class ConnectionPool : IAsyncDisposable
 
     // Returns an idle connection, else a new one, else the one with the fewest calls. So a program that makes one call at a time uses only
     // the first connection.
-    private Slot Choose()
+    private Slot Choose(Slot[] slots)
     {
         // A new connection needs other threads, and perhaps all of them are blocked like this one.
-        if (BlockingCall.IsBeginning && _slots.Where(IsGood).MinBy(slot => slot.Connection?.Calls ?? 0) is { } open)
+        if (BlockingCall.IsBeginning && slots.Where(IsGood).MinBy(slot => slot.Connection?.Calls ?? 0) is { } open)
         {
             return open;
         }
 
         var unused = default(Slot);
-        var best = _slots[0];
-        foreach (var slot in _slots)
+        var best = slots[0];
+        foreach (var slot in slots)
         {
             var load = LoadOf(slot);
             if (load == 0 && IsGood(slot))

@@ -23,9 +23,15 @@ internal sealed class KmsConfiguration(Layout layout, TimeProvider time)
         var clusters = new ClusterControl(layout);
         var hsms = await clusters.ClientOptionsAsync(clusters.Find(made.Cluster), cancel);
 
-        // On a machine with few cores, one connection is fastest, because more calls are sent together.
-        var connections = Math.Max(1, Environment.ProcessorCount / 4);
-        return new KmsSetup(files.Folder, hsms with { InstanceKey = files.InstanceKey(), Application = "strongroom-kms", Connections = connections })
+        // Short calls are fastest on few connections, because more of them are sent together. Long calls need a connection for each core.
+        var client = hsms with
+        {
+            InstanceKey = files.InstanceKey(),
+            Application = "strongroom-kms",
+            Connections = Math.Max(1, Environment.ProcessorCount / 4),
+            AsymmetricKmsConnections = Math.Min(16, Environment.ProcessorCount),
+        };
+        return new KmsSetup(files.Folder, client)
         {
             Clusters = new DeployedClusters(layout),
             Shared = made.IsShared ? Shared(clusters.Find(made.Cluster)) : null,
