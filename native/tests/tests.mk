@@ -1,6 +1,10 @@
 # Seconds after which a test program counts as hung and is ended.
 GUARD := $(if $(STRONGROOM_SOAK),3600,600)
 
+# The tests take longer to build than to run. So their own code is hardly optimised, and gold links OpenSSL if it is installed.
+TEST_CFLAGS := $(ALL_CFLAGS) $(if $(SAN),,-Og)
+TEST_LIBRARIES := $(OPENSSL) $(if $(SAN),,$(if $(shell command -v $(MACHINE)-ld.gold),-fuse-ld=gold))
+
 # Tests that need nothing but this folder. Each *_test.c is a program, linked with the library's objects, the mock HSM and
 # the files of tests/ that are not tests themselves, which the tests share.
 TEST_PROGRAMS := $(patsubst tests/%_test.c,$(OUT)/%_test,$(wildcard tests/*_test.c))
@@ -8,17 +12,17 @@ MOCK := $(patsubst tests/mock/%.c,$(OUT)/mock_%.o,$(wildcard tests/mock/*.c))
 SHARED := $(patsubst tests/%.c,$(OUT)/shared_%.o,$(filter-out %_test.c,$(wildcard tests/*.c)))
 
 $(OUT)/%_test: tests/%_test.c $(SHARED) $(MOCK) $(OBJECTS)
-	$(CC) $(filter-out -fvisibility=hidden,$(ALL_CFLAGS)) -Itests -o $@ $< $(SHARED) $(MOCK) $(OBJECTS) $(OPENSSL)
+	$(CC) $(filter-out -fvisibility=hidden,$(TEST_CFLAGS)) -Itests -o $@ $< $(SHARED) $(MOCK) $(OBJECTS) $(TEST_LIBRARIES)
 
 # This one loads the built library, as applications do.
 $(OUT)/library_test: tests/library_test.c | $(OUT)
-	$(CC) $(ALL_CFLAGS) -Itests -o $@ $< -ldl
+	$(CC) $(TEST_CFLAGS) -Itests -o $@ $< -ldl
 
 $(OUT)/mock_%.o: tests/mock/%.c | $(OUT)
-	$(CC) $(ALL_CFLAGS) -Itests -c -o $@ $<
+	$(CC) $(TEST_CFLAGS) -Itests -c -o $@ $<
 
 $(OUT)/shared_%.o: tests/%.c | $(OUT)
-	$(CC) $(ALL_CFLAGS) -Itests -c -o $@ $<
+	$(CC) $(TEST_CFLAGS) -Itests -c -o $@ $<
 
 # Runs the inputs in fuzz/corpus again, without a fuzzer.
 $(OUT)/fuzz/readers.h: pkcs11/protocol.g.h | $(OUT)
@@ -26,24 +30,24 @@ $(OUT)/fuzz/readers.h: pkcs11/protocol.g.h | $(OUT)
 	sed -n 's/^bool sr_read_\([a-z_0-9]*\)(.*/X(\1, SR_FUNCTION_\U\1)/p' $< > $@
 
 $(OUT)/replay_%: fuzz/replay.c fuzz/%.c $(OUT)/fuzz/readers.h $(OBJECTS)
-	$(CC) $(filter-out -fvisibility=hidden,$(ALL_CFLAGS)) -I$(OUT)/fuzz -o $@ fuzz/replay.c fuzz/$*.c $(OBJECTS) $(OPENSSL)
+	$(CC) $(filter-out -fvisibility=hidden,$(TEST_CFLAGS)) -I$(OUT)/fuzz -o $@ fuzz/replay.c fuzz/$*.c $(OBJECTS) $(TEST_LIBRARIES)
 
 # Programs that load the built library as applications do, each run beside a mock HSM (tests/hosts).
 $(OUT)/with_mock $(OUT)/mock_process: $(OUT)/%: tests/hosts/%.c $(MOCK) $(OBJECTS)
-	$(CC) $(filter-out -fvisibility=hidden,$(ALL_CFLAGS)) -Itests -o $@ $< $(MOCK) $(OBJECTS) $(OPENSSL)
+	$(CC) $(filter-out -fvisibility=hidden,$(TEST_CFLAGS)) -Itests -o $@ $< $(MOCK) $(OBJECTS) $(TEST_LIBRARIES)
 
 $(OUT)/ending: tests/hosts/ending.c tests/hosts/module.h | $(OUT)
-	$(CC) $(ALL_CFLAGS) -Itests -o $@ $< -ldl -lpthread
+	$(CC) $(TEST_CFLAGS) -Itests -o $@ $< -ldl -lpthread
 
 $(OUT)/openssl_host: tests/hosts/openssl_host.c tests/hosts/module.h | $(OUT)
-	$(CC) $(ALL_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Itests -o $@ $< -lssl -lcrypto -ldl
+	$(CC) $(TEST_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Itests -o $@ $< -lssl -lcrypto -ldl
 
 $(OUT)/engine_host: tests/hosts/engine_host.c tests/known_keys.h | $(OUT)
-	$(CC) $(ALL_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Itests -o $@ $< -lcrypto -lpthread
+	$(CC) $(TEST_CFLAGS) -DOPENSSL_SUPPRESS_DEPRECATED -Itests -o $@ $< -lcrypto -lpthread
 
 # -MF: provider_host.d belongs to openssl-provider/host.c.
 $(OUT)/provider_host: tests/hosts/provider_host.c tests/known_keys.h | $(OUT)
-	$(CC) $(ALL_CFLAGS) -MF $@_program.d -Itests -o $@ $< -lcrypto -lpthread
+	$(CC) $(TEST_CFLAGS) -MF $@_program.d -Itests -o $@ $< -lcrypto -lpthread
 
 HOST_OPENSSL := $(foreach name,libssl.so libcrypto.so,$(shell $(CC) -print-file-name=$(name)))
 $(OUT)/other_openssl.so: tests/hosts/other_openssl.sh | $(OUT)
@@ -91,7 +95,7 @@ valgrind: $(LIBRARY) $(ENGINE) $(PROVIDER) $(UNDER_VALGRIND:%=$(OUT)/%_test) $(H
 # Against a running HSM, with DIR/env sourced.
 LIVE := $(patsubst tests/live/%.c,$(OUT)/live_%.o,$(wildcard tests/live/*.c))
 $(OUT)/live_%.o: tests/live/%.c | $(OUT)
-	$(CC) $(ALL_CFLAGS) -Itests -c -o $@ $<
+	$(CC) $(TEST_CFLAGS) -Itests -c -o $@ $<
 
 $(OUT)/live: $(LIVE)
 	$(CC) $(SANITIZE) -o $@ $(LIVE) -ldl -lpthread

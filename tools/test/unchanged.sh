@@ -3,7 +3,7 @@
 # A suite's inputs are the compiled projects that it needs, all files of the clone except C# sources, and the installed packages.
 # A run without a change, a run of named suites and a run in CI leave nothing out.
 
-max_seconds_always_run=15
+max_seconds_always_run=5
 may_leave_out=false
 common_inputs= # a checksum from before the builds; empty outside a Git clone
 declare -A inputs_of

@@ -66,10 +66,21 @@ public sealed class EvpKeyTests
         using var reader = ECDsa.Create();
         reader.ImportSubjectPublicKeyInfo(key.SubjectPublicKeyInfo(), out _);
         var signature = new byte[2 * curve.Size];
-        for (var round = 0; round < 600; round++) // enough to include numbers with leading zero bytes
+        var (sawShortR, sawShortS) = (false, false);
+
+        // The first rounds change each byte once. The later rounds look for numbers with a leading zero byte.
+        for (var round = 0; round < signature.Length || !sawShortR || !sawShortS; round++)
         {
+            Assert.True(round < 10_000, "no number has a leading zero byte");
             var hash = SHA256.HashData(BitConverter.GetBytes(round));
             key.Sign(SignatureScheme.Ecdsa, hash, signature);
+            var (isShortR, isShortS) = (signature[0] == 0, signature[curve.Size] == 0);
+            (sawShortR, sawShortS) = (sawShortR || isShortR, sawShortS || isShortS);
+            if (round >= signature.Length && !isShortR && !isShortS)
+            {
+                continue;
+            }
+
             Assert.True(reader.VerifyHash(hash, signature));
             Assert.True(key.Verify(SignatureScheme.Ecdsa, hash, signature));
             signature[round % signature.Length] ^= 1;
