@@ -192,8 +192,7 @@ public sealed class VolumeControl(VolumeKeys kms)
     }
 
     private static string HowToFree(string device) =>
-        $"Find mounts in another mount namespace with `grep -w {device} /proc/*/mountinfo`, and remove them with `nsenter -t PID -m umount {device}`. "
-        + $"Stop the programs that `fuser {device}` lists.";
+        $"Stop the programs and containers that use it. To find their process ids, run `fuser {device}` and `grep -lw {device} /proc/*/mountinfo`.";
 
     private static string[] Where(string[] devices, VolumeHeader volume) => [.. devices.Append(VolumeContent.Mapped(volume)).SelectMany(LoopDevices.MountsOf)];
 

@@ -81,7 +81,7 @@ public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
         strongroom volume detach --file cut.volume >refusal 2>&1 && code=0 || code=$?
         kill "$holder"
         test "$code" -ne 0
-        grep --quiet 'nsenter' refusal
+        grep --quiet 'mountinfo' refusal
 
         """;
 
