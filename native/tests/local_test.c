@@ -53,6 +53,16 @@ static void Connection_moves_only_after_a_login(void) {
   finalize();
 }
 
+static void Connection_asks_again_if_the_login_had_ended(void) {
+  CK_SESSION_HANDLE h = begin(MOCK_LOCAL_LOGIN_ENDED);
+  keep_busy(h);
+  CHECK_EQUAL(hsm.control->moved, 0);
+  hsm.control->local = MOCK_LOCAL_MOVES;
+  keep_busy(h);
+  CHECK_EQUAL(hsm.control->moved, 1);
+  finalize();
+}
+
 static void Calls_succeed_despite_each_fault_during_and_after_the_move(void) {
   static const uint64_t steps[] = {SR_FUNCTION_CONNECT_LOCAL_SOCKET, SR_FUNCTION_MOVE_TO_LOCAL_SOCKET,
                                    SR_FUNCTION_PERFORM};
@@ -132,6 +142,7 @@ int main(void) {
   sockets_at_start = open_sockets();
   RUN(Connection_asks_once_and_moves_only_with_the_right_secret_and_user);
   RUN(Connection_moves_only_after_a_login);
+  RUN(Connection_asks_again_if_the_login_had_ended);
   RUN(Calls_succeed_despite_each_fault_during_and_after_the_move);
   RUN(Data_around_each_buffer_size_is_returned_unchanged);
   RUN(Each_thread_gets_its_own_replies_while_connections_move);

@@ -30,6 +30,7 @@ enum mock_local {
   MOCK_LOCAL_WRONG_USER,     // connects like a stranger who relays the secret
   MOCK_LOCAL_MOVE_REFUSED,
   MOCK_LOCAL_MOVES,
+  MOCK_LOCAL_LOGIN_ENDED,
 };
 
 enum {

@@ -68,7 +68,7 @@ internal sealed record ConnectionLimits
     /// <summary>How much the HSM reads ahead and collects for one write on a local socket. The C library has the same SR_LOCAL_BATCH_BYTES.</summary>
     public int LocalBatch { get; init; } = 160 << 10;
 
-    /// <summary>The memory quota for all longer frames together. A frame needs none if it was read ahead as a whole.</summary>
+    /// <summary>The memory quota for all frames longer than <see cref="SmallFrame"/>. A frame needs none if it was read ahead as a whole.</summary>
     public long LongFrames { get; init; } = 64 << 20;
 
     /// <summary>The memory quota for the longer frames from one source address.</summary>

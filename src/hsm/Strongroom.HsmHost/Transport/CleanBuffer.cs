@@ -11,7 +11,7 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
     // The next batch is probably as long as the last one. A block of this size saves copies.
     private int _expected;
 
-    /// <summary>A longer batch does not make the next block larger.</summary>
+    /// <summary>The upper limit for the expected length of the next batch, in bytes.</summary>
     public int MaxExpected { get; set; }
 
     public int Length { get; private set; }
