@@ -55,7 +55,9 @@ internal static class PrivateKeyDer
     {
         var fields = DerFormats.Fields(der);
         var (curve, size) = CurveOf(parameters.IsEmpty ? Optional(0xA0) : parameters);
-        var secret = fields.Count > 1 ? Reader(fields[1]).PeekContentBytes().TrimStart((byte)0) : default;
+
+        // The version is an INTEGER of one byte, and the secret is an OCTET STRING. With a damaged length, other bytes could pass as the secret.
+        var secret = fields is [{ Span: [2, 1, _] }, { Span: [4, ..] }, ..] ? Reader(fields[1]).PeekContentBytes().TrimStart((byte)0) : default;
         if (secret.IsEmpty || secret.Length > size || fields.Skip(2).Any(field => field.Span[0] is not (0xA0 or 0xA1)))
         {
             throw new CryptographicException("its EC key has a wrong structure");

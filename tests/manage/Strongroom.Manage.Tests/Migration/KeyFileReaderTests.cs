@@ -143,6 +143,20 @@ public sealed class KeyFileReaderTests
         }
     }
 
+    [Theory]
+    [InlineData("020101 04020707", 1)]
+    [InlineData("02020101 040107", 0)]
+    [InlineData("040101 04020707", 0)]
+    [InlineData("020101 8A020707", 0)]
+    public void EC_key_needs_a_short_version_and_an_octet_string(string fields, int keys)
+    {
+        var pkcs8 = $"3023 020100 3013 06072A8648CE3D0201 06082A8648CE3D030107 0409 3007 {fields}";
+        List<SkippedEntry> skipped = [];
+        using var reader = new KeyFileReader(_ => throw new UnreachableException(), skipped.Add);
+        reader.Read("a.key", Convert.FromHexString(pkcs8.Replace(" ", "", StringComparison.Ordinal)));
+        Assert.Equal((keys, 1 - keys), (reader.Keys.Count, skipped.Count));
+    }
+
     private static byte[] OpenSsl(string command, byte[] input)
     {
         using var process = Process.Start(
