@@ -7,10 +7,10 @@ build_log=$root/artifacts/build.log
 # shellcheck source=tools/packages.sh
 . "$(dirname "${BASH_SOURCE[0]}")/packages.sh"
 
-# Runs a command with settings for short-lived .NET programs. The runtime then collects no profiles, compiles only very hot methods again, and
-# does not remap its code for each change. The compilers need about a third less time.
-short_lived() { DOTNET_EnableWriteXorExecute=0 DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 "$@"; }
-sdk() { DOTNET_gcConcurrent=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 short_lived dotnet "$@"; }
+# Runs a command with settings for short-lived .NET programs. The runtime then collects no profiles, and compiles only very hot methods again. The
+# compilers need about a third less time.
+short_lived() { DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=0x1000 "$@"; }
+sdk() { DOTNET_EnableWriteXorExecute=0 DOTNET_gcConcurrent=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 short_lived dotnet "$@"; }
 
 say() { printf '%s\n' "strongroom: $*" >&2; }
 fail() { say "$@"; exit 1; }

@@ -15,6 +15,7 @@ start_suite() { # NAME
     (
         tier=${tier_of[$1]}
         [ "$tier" = quick ] || export STRONGROOM_SYSTEM_TESTS=1 STRONGROOM_PROGRAMS=$programs Ahead=true PATH=$conda_programs:$PATH
+        [ "$tier" != quick ] || export DOTNET_EnableWriteXorExecute=0 # .NET then compiles faster
         eval "${command_of[$1]}"
     ) >"$logs/$1.log" 2>&1 </dev/null 9>&- &
     set +m
