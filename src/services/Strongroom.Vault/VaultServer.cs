@@ -1,3 +1,4 @@
+using Strongroom.Aws.Tls;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
@@ -48,7 +49,7 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync);
         await using var application = WebServer.Create(
             IPEndPoint.Parse(record.Listens),
-            https => https.ServerCertificate = certificate,
+            TlsServer.With(certificate),
             watched.AnswerAsync,
             loggers
         );

@@ -1,3 +1,4 @@
+using Strongroom.Aws.Tls;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
@@ -41,7 +42,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
                 IPEndPoint.Parse(settings.Listen),
                 new Gate(site).AnswerAsync,
                 loggers,
-                certificate is null ? null : certificate.Secure
+                certificate is null ? null : () => new TlsServer(() => certificate.Current)
             );
             await File.WriteAllTextAsync(_files.ServedFile, ConsoleFiles.MarkOf(settings), stop);
             _log.ConsoleServes(settings.PublicAddress);

@@ -1,9 +1,9 @@
+using Strongroom.Aws.Tls;
 using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
-using Strongroom.Xks.Tls;
 
 namespace Strongroom.Xks;
 
@@ -100,15 +100,8 @@ public sealed class XksServer(
         var api = new XksApi(file, keys, _log, time);
         var watched = new WatchedServer("xks", _calls, WatchedServer.Check(FindTroubleAsync, time), api.AnswerAsync);
         var listens = IPEndPoint.Parse(record.Listens);
-        await using var application = record.ClientAuthority is { } authority
-            ? WebServer.Create(
-                listens,
-                tls: null,
-                watched.AnswerAsync,
-                loggers,
-                connections: new MutualTls(certificate, new ClientCheck(authority, record.ClientName, _log)).ServeAsync
-            )
-            : WebServer.Create(listens, certificate.Secure, watched.AnswerAsync, loggers);
+        var tls = new TlsServer(() => certificate.Current, record.ClientAuthority is { } authority ? new ClientCheck(authority, record.ClientName, _log).Accepts : null);
+        await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers);
         _keys = keys;
         try
         {

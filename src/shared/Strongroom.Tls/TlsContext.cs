@@ -46,10 +46,9 @@ public sealed unsafe class TlsContext : SafeHandle
             "versions and ciphers"
         );
 
-        // A resumed session would skip the check of the client's certificate.
         _ = SSL_CTX_ctrl(this, SetSessionCacheMode, 0, 0);
-        _ = SSL_CTX_set_options(this, CleansePlaintext | IgnoreUnexpectedEnd | NoTicket | PreferServersCiphers | NoRenegotiation);
-        _ = SSL_CTX_set_num_tickets(this, 0);
+        _ = SSL_CTX_set_options(this, CleansePlaintext | IgnoreUnexpectedEnd | PreferServersCiphers | NoRenegotiation | (options.AllowsResumption ? 0 : NoTicket));
+        _ = SSL_CTX_set_num_tickets(this, options.AllowsResumption ? 1u : 0);
         _ = SSL_CTX_ctrl(this, SetReadAhead, 1, 0);
         if (options.Protocol is not null)
         {

@@ -4,6 +4,9 @@ public sealed record TlsOptions
 {
     public bool AllowsTls12 { get; init; }
 
+    /// <summary>Whether clients get session tickets. A resumed session skips the check of the client's certificate.</summary>
+    public bool AllowsResumption { get; init; }
+
     /// <summary>The name for ALPN. A client that offers only other names is refused.</summary>
     public string? Protocol { get; init; }
 

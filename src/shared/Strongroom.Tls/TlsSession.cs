@@ -11,6 +11,9 @@ public sealed unsafe class TlsSession : IDisposable
     private const int MaxStepsOfCall = 200;
     private const int BothDirections = 2;
 
+    // libssl answers each attempt to renegotiate with an alert, which waits in memory for the next Send.
+    private const int MaxUnsent = 64 * 1024;
+
     [ThreadStatic]
     private static int _stepsOfCall;
 
@@ -55,7 +58,7 @@ public sealed unsafe class TlsSession : IDisposable
     /// <summary>Whether the last <see cref="Accept"/> or <see cref="Read"/> stopped because the socket was full, and not because it was empty.</summary>
     public bool NeedsRoom { get; private set; }
 
-    /// <summary>Whether libssl kept bytes from the socket after the last complete <see cref="Accept"/> or <see cref="Read"/>.</summary>
+    /// <summary>Whether the session has bytes from the network that <see cref="Read"/> has not looked at.</summary>
     public bool HasReadAhead { get; private set; }
 
     /// <summary>In DER. The client has proved that it has the key of the first one, and nothing else.</summary>
@@ -127,7 +130,13 @@ public sealed unsafe class TlsSession : IDisposable
     {
         lock (_using)
         {
-            Begin();
+            ObjectDisposedException.ThrowIf(_ssl == 0, this);
+            if (BIO_ctrl_pending(_toSend) > MaxUnsent)
+            {
+                throw new IOException("The client has caused too many alerts.");
+            }
+
+            HasReadAhead |= !records.IsEmpty;
             foreach (var part in records)
             {
                 fixed (byte* start = part.Span)
@@ -146,7 +155,7 @@ public sealed unsafe class TlsSession : IDisposable
     {
         lock (_using)
         {
-            Begin();
+            ObjectDisposedException.ThrowIf(_ssl == 0, this);
             while (BIO_ctrl_pending(_toSend) > 0)
             {
                 var room = records.GetSpan();
@@ -202,7 +211,7 @@ public sealed unsafe class TlsSession : IDisposable
     private int? Result(int result)
     {
         var error = result > 0 ? 0 : TakeError(result);
-        (NeedsRoom, HasReadAhead) = (error == ErrorWantWrite, result > 0 && SSL_has_pending(_ssl) == 1);
+        (NeedsRoom, HasReadAhead) = (error == ErrorWantWrite, result > 0 && (SSL_has_pending(_ssl) == 1 || (_received != 0 && BIO_ctrl_pending(_received) > 0)));
         return error switch
         {
             0 => result,

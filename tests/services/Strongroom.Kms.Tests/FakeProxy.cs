@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Serving;
+using Strongroom.Aws.Tls;
 
 namespace Strongroom.Kms.Tests;
 
@@ -25,7 +26,7 @@ internal sealed class FakeProxy : IAsyncDisposable
         EndPoint = endPoint;
         _application = WebServer.Create(
             endPoint,
-            https => https.ServerCertificate = authority.IssueServer(endPoint.Address),
+            TlsServer.With(authority.IssueServer(endPoint.Address)),
             AnswerAsync,
             NullLoggerFactory.Instance
         );

@@ -2,8 +2,8 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Tls;
 
 namespace Strongroom.Aws.Serving;
 
@@ -26,10 +26,10 @@ public sealed class LazyWebServer : IAsyncDisposable
     /// <param name="answer">each request</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
     public static LazyWebServer Start(IPEndPoint endPoint, X509Certificate2? certificate, RequestDelegate answer, ILoggerFactory loggers) =>
-        Start(endPoint, answer, loggers, certificate is null ? null : https => https.ServerCertificate = certificate);
+        Start(endPoint, answer, loggers, certificate is null ? null : () => TlsServer.With(certificate));
 
-    /// <param name="tls">Sets the certificate. Null: plain HTTP.</param>
-    public static LazyWebServer Start(IPEndPoint endPoint, RequestDelegate answer, ILoggerFactory loggers, Action<HttpsConnectionAdapterOptions>? tls)
+    /// <param name="tls">Called at the first connection. Null: plain HTTP.</param>
+    public static LazyWebServer Start(IPEndPoint endPoint, RequestDelegate answer, ILoggerFactory loggers, Func<TlsServer>? tls)
     {
         var first = new FirstConnection(endPoint);
         return new LazyWebServer(first, ServeAsync(first, tls, answer, loggers));
@@ -46,10 +46,10 @@ public sealed class LazyWebServer : IAsyncDisposable
         }
     }
 
-    // Null if it was stopped before anyone connected.
+    // Null if it was stopped before anyone connected, or could not be created.
     private static async Task<WebApplication?> ServeAsync(
         FirstConnection first,
-        Action<HttpsConnectionAdapterOptions>? tls,
+        Func<TlsServer>? tls,
         RequestDelegate answer,
         ILoggerFactory loggers
     )
@@ -59,9 +59,10 @@ public sealed class LazyWebServer : IAsyncDisposable
             return null;
         }
 
-        var application = WebServer.Create(first.EndPoint, tls, answer, loggers, socket);
+        WebApplication? application = null;
         try
         {
+            application = WebServer.Create(first.EndPoint, tls?.Invoke(), answer, loggers, socket);
             await application.StartAsync();
         }
 #pragma warning disable CA1031 // Nobody waits for this task but the end of the server.

@@ -1,7 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace Strongroom.Aws.Serving;
 
@@ -34,12 +33,6 @@ public sealed class ServedCertificate(string certificate, string key)
                 return _served.Context;
             }
         }
-    }
-
-    public void Secure(HttpsConnectionAdapterOptions https)
-    {
-        https.ServerCertificate = Current.TargetCertificate;
-        https.OnAuthenticate = (_, tls) => tls.ServerCertificateContext = Current;
     }
 
     private Served? Read(((DateTime, long), (DateTime, long)) files)

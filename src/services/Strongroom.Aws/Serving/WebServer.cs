@@ -1,28 +1,27 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Requests;
+using Strongroom.Aws.Tls;
 
 namespace Strongroom.Aws.Serving;
 
 /// <summary>Creates ASP.NET's web server with the limits that apply to all of Strongroom's APIs.</summary>
 public static class WebServer
 {
-    /// <param name="tls">Sets the certificate. Null: plain HTTP.</param>
+    /// <param name="tls">Null: plain HTTP.</param>
     /// <param name="socket">A socket that is already bound to <paramref name="endPoint"/>. Null: the server binds its own.</param>
-    /// <param name="connections">Sees each connection before HTTP does, for a server with its own TLS. Null: none.</param>
+    /// <param name="connections">Sees each connection before TLS and HTTP do. Null: none.</param>
     public static WebApplication Create(
         IPEndPoint endPoint,
-        Action<HttpsConnectionAdapterOptions>? tls,
+        TlsServer? tls,
         RequestDelegate answer,
         ILoggerFactory loggers,
         Socket? socket = null,
@@ -47,7 +46,6 @@ public static class WebServer
 
         builder
             .WebHost.UseKestrelCore()
-            .UseKestrelHttpsConfiguration()
             .ConfigureKestrel(options =>
             {
                 options.AddServerHeader = false;
@@ -66,11 +64,7 @@ public static class WebServer
 
                     if (tls is not null)
                     {
-                        listen.UseHttps(https =>
-                        {
-                            https.SslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13;
-                            tls(https);
-                        });
+                        listen.Use(next => connection => tls.ServeAsync(connection, next));
                     }
                 });
             });

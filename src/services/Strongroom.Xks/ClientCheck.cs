@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 
-namespace Strongroom.Xks.Tls;
+namespace Strongroom.Xks;
 
 /// <summary>Decides which client certificates the proxy accepts.</summary>
 /// <param name="authority">PEM file of the CA; read for each connection</param>

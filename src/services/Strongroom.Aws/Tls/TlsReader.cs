@@ -1,0 +1,124 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Strongroom.Tls;
+
+namespace Strongroom.Aws.Tls;
+
+/// <summary>Decrypts a connection's input, and clears each byte when it is consumed. Its user must limit how much it leaves unconsumed.</summary>
+internal sealed class TlsReader(TlsSession session, PipeReader network) : PipeReader
+{
+    // Pinned, so that the garbage collector makes no copies. All bytes outside _start.._end are zero.
+    private byte[] _plain = GC.AllocateArray<byte>(4096, pinned: true);
+    private int _start;
+    private int _end;
+    private bool _hasUnexamined;
+    private bool _hasEnded;
+
+    private ReadOnlySequence<byte> Unconsumed => new(_plain, _start, _end - _start);
+
+    /// <summary>Moves the records of a read into the session.</summary>
+    public static void Receive(TlsSession session, PipeReader network, in ReadResult read)
+    {
+        try
+        {
+            session.Receive(read.Buffer);
+        }
+        finally
+        {
+            network.AdvanceTo(read.Buffer.End);
+        }
+    }
+
+    public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
+        cancellationToken.IsCancellationRequested ? ValueTask.FromCanceled<ReadResult>(cancellationToken)
+        : _hasUnexamined || _hasEnded ? new(Result(isCanceled: false))
+        : ReadMoreAsync(cancellationToken);
+
+    public override bool TryRead(out ReadResult result)
+    {
+        var read = default(ReadResult);
+        var hasResult = _hasUnexamined || _hasEnded || Decrypt() || (network.TryRead(out read) && Take(read));
+        result = hasResult ? Result(read.IsCanceled) : default;
+        return hasResult;
+    }
+
+    public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
+
+    public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
+    {
+        var unconsumed = Unconsumed;
+        var length = (int)unconsumed.Slice(unconsumed.Start, consumed).Length;
+        _hasUnexamined = !examined.Equals(unconsumed.End);
+        CryptographicOperations.ZeroMemory(_plain.AsSpan(_start, length));
+        _start += length;
+    }
+
+    // Takes effect at the next read that needs the network.
+    public override void CancelPendingRead() => network.CancelPendingRead();
+
+    public override void Complete(Exception? exception = null) => CryptographicOperations.ZeroMemory(_plain);
+
+    private ReadResult Result(bool isCanceled) => new(Unconsumed, isCanceled, _hasEnded);
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<ReadResult> ReadMoreAsync(CancellationToken cancel)
+    {
+        var read = default(ReadResult);
+        for (var hasResult = Decrypt(); !hasResult; hasResult = Take(read))
+        {
+            read = await network.ReadAsync(cancel);
+        }
+
+        return Result(read.IsCanceled);
+    }
+
+    private bool Take(in ReadResult read)
+    {
+        Receive(session, network, read);
+        if (Decrypt())
+        {
+            return true;
+        }
+
+        _hasEnded = read.IsCompleted;
+        return _hasEnded || read.IsCanceled;
+    }
+
+    // Returns false if more records are needed.
+    private bool Decrypt()
+    {
+        if (!session.HasReadAhead)
+        {
+            return false;
+        }
+
+        MakeRoom();
+        if (session.Read(_plain.AsSpan(_end)) is not { } length)
+        {
+            return false;
+        }
+
+        _end += length;
+        (_hasUnexamined, _hasEnded) = (length > 0, length == 0);
+        return true;
+    }
+
+    private void MakeRoom()
+    {
+        var length = _end - _start;
+        if (length == 0)
+        {
+            (_start, _end) = (0, 0);
+        }
+        else if (_end == _plain.Length)
+        {
+            // The bytes move to the front only if they don't overlap their new place.
+            var next = length <= _start ? _plain : GC.AllocateArray<byte>(2 * _plain.Length, pinned: true);
+            _plain.AsSpan(_start).CopyTo(next);
+            CryptographicOperations.ZeroMemory(_plain.AsSpan(_start));
+            (_plain, _start, _end) = (next, 0, length);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.IO.Pipelines;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
+using Strongroom.Tls;
+
+namespace Strongroom.Aws.Tls;
+
+/// <summary>
+/// TLS for the web server, through libssl. .NET's SslStream is slower, and leaves plaintext in buffers that we can't clear. It also checks a
+/// client's certificate only after the handshake (dotnet/runtime#18837), but AWS's specification of XKS requires the handshake to fail.
+/// </summary>
+public sealed class TlsServer
+{
+    private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10);
+
+    // Closing a socket with unread data resets the connection, and the client may then lose the alert.
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
+
+    private readonly Func<SslStreamCertificateContext> _certificate;
+    private readonly TlsOptions _options;
+
+    // Replaced after a renewal. The old context is finalized when its last connection has ended.
+    private volatile Served _served;
+
+    /// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
+    /// <param name="acceptsClient">See <see cref="TlsOptions.AcceptsClient"/>. Null: clients need no certificate.</param>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">libssl does not accept the certificate or its key.</exception>
+    public TlsServer(Func<SslStreamCertificateContext> certificate, Func<IReadOnlyList<byte[]>, bool>? acceptsClient = null)
+    {
+        _certificate = certificate;
+        _options = new() { AllowsTls12 = true, AllowsResumption = acceptsClient is null, AcceptsClient = acceptsClient };
+        _served = Load(certificate());
+    }
+
+    /// <param name="certificate">Includes the private key.</param>
+    public static TlsServer With(X509Certificate2 certificate)
+    {
+        var chain = SslStreamCertificateContext.Create(certificate, additionalCertificates: null);
+        return new TlsServer(() => chain);
+    }
+
+    /// <summary>Does the handshake and serves the connection.</summary>
+    public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        var (current, served, network) = (_certificate(), _served, connection.Transport);
+        if (served.Certificate != current)
+        {
+            _served = served = Load(current);
+        }
+
+        using var session = new TlsSession(served.Context);
+        try
+        {
+            if (await AcceptAsync(session, network))
+            {
+                await ServePlaintextAsync(session, connection, next);
+                session.Close();
+                using var deadline = new CancellationTokenSource(Linger);
+                await FlushAsync(session, network, deadline.Token);
+            }
+        }
+        catch (Exception ended) when (ended is IOException or OperationCanceledException)
+        {
+            // The client has disconnected or is too slow.
+        }
+    }
+
+    private static async Task ServePlaintextAsync(TlsSession session, ConnectionContext connection, ConnectionDelegate next)
+    {
+        var network = connection.Transport;
+        var plain = new Plaintext(new TlsReader(session, network.Input), new TlsWriter(session, network.Output));
+        connection.Transport = plain;
+
+        // Sets HttpRequest.IsHttps, and so the condition key aws:SecureTransport.
+        connection.Features.Set<ITlsConnectionFeature>(new TlsConnectionFeature());
+        try
+        {
+            await next(connection);
+        }
+        finally
+        {
+            connection.Transport = network;
+            await plain.Input.CompleteAsync();
+            await plain.Output.CompleteAsync();
+        }
+    }
+
+    private static async Task<bool> AcceptAsync(TlsSession session, IDuplexPipe network)
+    {
+        using var deadline = new CancellationTokenSource(HandshakeWithin);
+        try
+        {
+            while (true)
+            {
+                var read = await network.Input.ReadAsync(deadline.Token);
+                TlsReader.Receive(session, network.Input, read);
+                var isDone = session.Accept();
+                await FlushAsync(session, network, deadline.Token);
+                if (isDone || read.IsCompleted)
+                {
+                    return isDone;
+                }
+            }
+        }
+        catch (IOException)
+        {
+            deadline.CancelAfter(Linger);
+            await FlushAsync(session, network, deadline.Token);
+            await network.Input.CopyToAsync(Stream.Null, deadline.Token);
+            return false;
+        }
+    }
+
+    private static ValueTask<FlushResult> FlushAsync(TlsSession session, IDuplexPipe network, CancellationToken cancel)
+    {
+        session.Send(network.Output);
+        return network.Output.FlushAsync(cancel);
+    }
+
+    private Served Load(SslStreamCertificateContext certificate) =>
+        new(certificate, new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, _options));
+
+    private sealed record Served(SslStreamCertificateContext Certificate, TlsContext Context);
+
+    private sealed record Plaintext(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+}
