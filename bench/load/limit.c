@@ -1,8 +1,11 @@
 // Prints how many calls a second are possible if the key is in another thread, behind a Unix socket or TLS.
 //   limit p256-sign|aes-gcm THREADS BYTES local|tls
 // The calls of THREADS callers travel in full batches on one or two connections. The server does the cryptography and
-// one write to a log for each batch. Nothing is parsed, authorised or cleared, and no caller has to be woken.
+// one write to a log for each batch. Each caller is a thread that sleeps until its answer arrives. Nothing is parsed,
+// authorised or cleared.
 #include <arpa/inet.h>
+#include <limits.h>
+#include <linux/futex.h>
 #include <netinet/tcp.h>
 #include <openssl/ssl.h>
 #include <pthread.h>
@@ -10,6 +13,7 @@
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 enum { SIGNATURE_FRAME = 96, EVENT_SIZE = 64, DIGEST_SIZE = 32 };
@@ -55,18 +59,37 @@ static void *serve(void *peer) {
   return NULL;
 }
 
-static void *ask(void *peer) {
-  unsigned char *data = calloc(batch, size);
-  must(data != NULL, "starting the client");
-  for (;; calls += batch) {
-    send_batch(peer, data);
-    receive_batch(peer, data);
+struct client {
+  BIO *peer;
+  unsigned char *data;
+  atomic_uint arrived, answered;  // calls and batches
+};
+
+// The last caller of a batch sends it, and wakes the others with one system call.
+static void *ask(void *shared) {
+  struct client *c = shared;
+  for (unsigned round = 0;; round++) {
+    if (++c->arrived % batch == 0) {
+      send_batch(c->peer, c->data);
+      receive_batch(c->peer, c->data);
+      calls += batch;
+      c->answered++;
+      if (batch > 1) syscall(SYS_futex, &c->answered, FUTEX_WAKE_PRIVATE, INT_MAX, NULL, NULL, 0);
+    }
+    while (c->answered == round) syscall(SYS_futex, &c->answered, FUTEX_WAIT_PRIVATE, round, NULL, NULL, 0);
   }
   return NULL;
 }
 
-static void start(void *(*run)(void *), BIO *peer) {
-  must(pthread_create(&(pthread_t){0}, NULL, run, peer) == 0, "starting a thread");
+static void start(void *(*run)(void *), void *argument) {
+  must(pthread_create(&(pthread_t){0}, NULL, run, argument) == 0, "starting a thread");
+}
+
+static void start_callers(BIO *peer) {
+  struct client *c = calloc(1, sizeof *c);
+  must(c != NULL && (c->data = calloc(batch, size)) != NULL, "starting the client");
+  c->peer = peer;
+  for (size_t i = 0; i < batch; i++) start(ask, c);
 }
 
 static BIO *with_tls(SSL_CTX *context, int socket, bool is_client) {
@@ -114,13 +137,13 @@ int main(int argc, char **argv) {
   for (int i = 0, ends[2]; is_local && i < connections; i++) {
     must(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0, "connecting");
     start(serve, BIO_new_socket(ends[0], BIO_NOCLOSE));
-    start(ask, BIO_new_socket(ends[1], BIO_NOCLOSE));
+    start_callers(BIO_new_socket(ends[1], BIO_NOCLOSE));
   }
   for (int i = 0; !is_local && i < connections; i++) {
     int client = socket(AF_INET, SOCK_STREAM, 0);
     must(connect(client, &address, sizeof address) == 0, "connecting");
     start(serve, with_tls(context, accept(listener, NULL, NULL), false));
-    start(ask, with_tls(context, client, true));
+    start_callers(with_tls(context, client, true));
   }
   usleep(100000);  // for the handshakes
   calls = 0;
