@@ -52,7 +52,8 @@ internal sealed class KmsApi
 
     public async Task<JsonObject> AnswerAsync(AwsCall call, Func<AwsCall, CancellationToken, Task<JsonObject>> operation, CancellationToken cancel)
     {
-        JsonObject answer;
+        JsonObject? answer;
+        AwsException? refusal = null;
         using var place = TrailEvent.IsReadOnly(call.Operation) ? null : FindPlace(call);
         try
         {
@@ -66,14 +67,34 @@ internal sealed class KmsApi
                 Recipients.Seal(answer, recipient.Key);
             }
         }
-        catch (AwsException refusal)
+        catch (AwsException refused)
         {
-            await LogAsync(call, null, refusal, place);
-            throw;
+            (answer, refusal) = (null, refused);
         }
 
-        await LogAsync(call, answer, null, place);
-        return answer;
+        try
+        {
+            var written = TrailEvent.Write(call, _time.GetUtcNow(), answer, refusal);
+            if (place is null)
+            {
+                await _trail.AppendAsync(written.Span);
+            }
+            else
+            {
+                place.Append(written.Span);
+            }
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw Fail(failed);
+        }
+
+        if (_trouble is not null)
+        {
+            _trouble = null;
+        }
+
+        return answer ?? throw refusal!;
     }
 
     // If something is not found or not ready, another server may have created it or made it ready a moment ago. So this reads the newest
@@ -100,31 +121,6 @@ internal sealed class KmsApi
         try
         {
             return _log.Promise(TrailEvent.Write(call, _time.GetUtcNow(), null, null).Length + TrailEvent.MaxOutcomeLength);
-        }
-        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
-        {
-            throw Fail(failed);
-        }
-    }
-
-    private async ValueTask LogAsync(AwsCall call, JsonObject? answer, AwsException? refusal, TrailPlace? place)
-    {
-        try
-        {
-            var written = TrailEvent.Write(call, _time.GetUtcNow(), answer, refusal);
-            if (place is null)
-            {
-                await _trail.AppendAsync(written.Span);
-            }
-            else
-            {
-                place.Append(written.Span);
-            }
-
-            if (_trouble is not null)
-            {
-                _trouble = null;
-            }
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {

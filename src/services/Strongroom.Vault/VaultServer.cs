@@ -1,10 +1,10 @@
-using Strongroom.Aws.Tls;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
+using Strongroom.Aws.Tls;
 
 namespace Strongroom.Vault;
 
@@ -47,12 +47,7 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
         var health = WatchedServer.Check(FindTroubleAsync, time);
         var api = new VaultApi(file, new UserCalls(identities, kms, time), Versions, health, _log);
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync);
-        await using var application = WebServer.Create(
-            IPEndPoint.Parse(record.Listens),
-            TlsServer.With(certificate),
-            watched.AnswerAsync,
-            loggers
-        );
+        await using var application = WebServer.Create(IPEndPoint.Parse(record.Listens), TlsServer.With(certificate), watched.AnswerAsync, loggers);
         await LastingServer.ServeAsync(application, $"Vault's clients at https://{record.Listens}", IsSame, _log, stop, State);
         return true;
 

@@ -1,8 +1,8 @@
-using Strongroom.Aws.Tls;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
+using Strongroom.Aws.Tls;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.WebConsole.Logins;

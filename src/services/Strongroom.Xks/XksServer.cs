@@ -1,8 +1,8 @@
-using Strongroom.Aws.Tls;
 using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
+using Strongroom.Aws.Tls;
 using Strongroom.Client;
 
 namespace Strongroom.Xks;
@@ -100,7 +100,10 @@ public sealed class XksServer(
         var api = new XksApi(file, keys, _log, time);
         var watched = new WatchedServer("xks", _calls, WatchedServer.Check(FindTroubleAsync, time), api.AnswerAsync);
         var listens = IPEndPoint.Parse(record.Listens);
-        var tls = new TlsServer(() => certificate.Current, record.ClientAuthority is { } authority ? new ClientCheck(authority, record.ClientName, _log).Accepts : null);
+        var tls = new TlsServer(
+            () => certificate.Current,
+            record.ClientAuthority is { } authority ? new ClientCheck(authority, record.ClientName, _log).Accepts : null
+        );
         await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers);
         _keys = keys;
         try

@@ -47,7 +47,10 @@ public sealed unsafe class TlsContext : SafeHandle
         );
 
         _ = SSL_CTX_ctrl(this, SetSessionCacheMode, 0, 0);
-        _ = SSL_CTX_set_options(this, CleansePlaintext | IgnoreUnexpectedEnd | PreferServersCiphers | NoRenegotiation | (options.AllowsResumption ? 0 : NoTicket));
+        _ = SSL_CTX_set_options(
+            this,
+            CleansePlaintext | IgnoreUnexpectedEnd | PreferServersCiphers | NoRenegotiation | (options.AllowsResumption ? 0 : NoTicket)
+        );
         _ = SSL_CTX_set_num_tickets(this, options.AllowsResumption ? 1u : 0);
         _ = SSL_CTX_ctrl(this, SetReadAhead, 1, 0);
         if (options.Protocol is not null)

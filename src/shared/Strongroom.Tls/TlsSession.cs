@@ -211,7 +211,10 @@ public sealed unsafe class TlsSession : IDisposable
     private int? Result(int result)
     {
         var error = result > 0 ? 0 : TakeError(result);
-        (NeedsRoom, HasReadAhead) = (error == ErrorWantWrite, result > 0 && (SSL_has_pending(_ssl) == 1 || (_received != 0 && BIO_ctrl_pending(_received) > 0)));
+        (NeedsRoom, HasReadAhead) = (
+            error == ErrorWantWrite,
+            result > 0 && (SSL_has_pending(_ssl) == 1 || (_received != 0 && BIO_ctrl_pending(_received) > 0))
+        );
         return error switch
         {
             0 => result,

@@ -24,12 +24,7 @@ internal sealed class FakeProxy : IAsyncDisposable
     private FakeProxy(IPEndPoint endPoint, TestAuthority authority)
     {
         EndPoint = endPoint;
-        _application = WebServer.Create(
-            endPoint,
-            TlsServer.With(authority.IssueServer(endPoint.Address)),
-            AnswerAsync,
-            NullLoggerFactory.Instance
-        );
+        _application = WebServer.Create(endPoint, TlsServer.With(authority.IssueServer(endPoint.Address)), AnswerAsync, NullLoggerFactory.Instance);
     }
 
     public IPEndPoint EndPoint { get; }

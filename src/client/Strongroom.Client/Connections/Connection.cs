@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
+using System.Runtime.InteropServices;
 
 namespace Strongroom.Client.Connections;
 
@@ -213,6 +214,10 @@ internal sealed class Connection : IAsyncDisposable
                 {
                     // The byte strings of a reply are slices of this array, so each frame needs its own array.
                     Dispatch(reader, System.Buffers.BuffersExtensions.ToArray(frame));
+                    foreach (var part in frame)
+                    {
+                        CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(part).Span);
+                    }
                 }
 
                 _input.AdvanceTo(received.Start, received.End);

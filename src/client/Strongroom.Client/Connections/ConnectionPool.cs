@@ -74,12 +74,26 @@ internal sealed class ConnectionPool : IAsyncDisposable
 
     /// <summary>Sends a request over one of the connections and waits for its reply.</summary>
     /// <exception cref="HsmBehindException">The HSM must first read newer changes of the cluster.</exception>
-    public async Task<TReply> CallAsync<TRequest, TReply>(ulong id, TRequest request, Deadline giveUp, CancellationToken cancel)
+    public Task<TReply> CallAsync<TRequest, TReply>(ulong id, TRequest request, Deadline giveUp, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
         var isAsymmetric = request is UseKeyTokenRequest use && !use.Algorithm.StartsWith("HMAC", StringComparison.Ordinal);
-        var connection = await GetAsync(Choose(isAsymmetric ? _asymmetricSlots : _slots), giveUp, cancel).ConfigureAwait(false);
+        var slot = Choose(isAsymmetric ? _asymmetricSlots : _slots);
+        if (!IsGood(slot) || slot.Connection is not { } open || Environment.TickCount64 >= Volatile.Read(ref _listAt))
+        {
+            return ConnectAndCallAsync<TRequest, TReply>(slot, id, request, giveUp, cancel);
+        }
+
+        _watch.Begin();
+        return open.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel);
+    }
+
+    private async Task<TReply> ConnectAndCallAsync<TRequest, TReply>(Slot slot, ulong id, TRequest request, Deadline giveUp, CancellationToken cancel)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        var connection = await GetAsync(slot, giveUp, cancel).ConfigureAwait(false);
         _watch.Begin();
         var reply = await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel).ConfigureAwait(false);
         if (IsListDue())

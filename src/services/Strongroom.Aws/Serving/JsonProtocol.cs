@@ -38,6 +38,11 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
             call.Operation = operation.Name;
             var (caller, _, _, region, body, identities) = await authentication.RunAsync(request, api.Model.SigningName, mayBePresigned: false);
             using var received = new ClearedBytes(body);
+            if (Stages.ShouldYield)
+            {
+                await Task.Yield();
+            }
+
             var output = await CheckedCall.AnswerAsync(
                 api,
                 operation,

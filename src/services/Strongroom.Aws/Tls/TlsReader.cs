@@ -2,12 +2,14 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Strongroom.Aws.Serving;
 using Strongroom.Tls;
 
 namespace Strongroom.Aws.Tls;
 
 /// <summary>Decrypts a connection's input, and clears each byte when it is consumed. Its user must limit how much it leaves unconsumed.</summary>
-internal sealed class TlsReader(TlsSession session, PipeReader network) : PipeReader
+/// <param name="shouldYield">See <see cref="Stages"/>.</param>
+internal sealed class TlsReader(TlsSession session, PipeReader network, Func<bool> shouldYield) : PipeReader
 {
     // Pinned, so that the garbage collector makes no copies. All bytes outside _start.._end are zero.
     private byte[] _plain = GC.AllocateArray<byte>(4096, pinned: true);
@@ -69,6 +71,11 @@ internal sealed class TlsReader(TlsSession session, PipeReader network) : PipeRe
         for (var hasResult = Decrypt(); !hasResult; hasResult = Take(read))
         {
             read = await network.ReadAsync(cancel);
+        }
+
+        if (shouldYield())
+        {
+            await Task.Yield();
         }
 
         return Result(read.IsCanceled);

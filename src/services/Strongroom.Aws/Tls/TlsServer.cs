@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
+using Strongroom.Aws.Serving;
 using Strongroom.Tls;
 
 namespace Strongroom.Aws.Tls;
@@ -30,9 +31,16 @@ public sealed class TlsServer
     public TlsServer(Func<SslStreamCertificateContext> certificate, Func<IReadOnlyList<byte[]>, bool>? acceptsClient = null)
     {
         _certificate = certificate;
-        _options = new() { AllowsTls12 = true, AllowsResumption = acceptsClient is null, AcceptsClient = acceptsClient };
+        _options = new()
+        {
+            AllowsTls12 = true,
+            AllowsResumption = acceptsClient is null,
+            AcceptsClient = acceptsClient,
+        };
         _served = Load(certificate());
     }
+
+    internal Func<bool> ShouldYield { get; init; } = static () => Stages.ShouldYield;
 
     /// <param name="certificate">Includes the private key.</param>
     public static TlsServer With(X509Certificate2 certificate)
@@ -67,10 +75,10 @@ public sealed class TlsServer
         }
     }
 
-    private static async Task ServePlaintextAsync(TlsSession session, ConnectionContext connection, ConnectionDelegate next)
+    private async Task ServePlaintextAsync(TlsSession session, ConnectionContext connection, ConnectionDelegate next)
     {
         var network = connection.Transport;
-        var plain = new Plaintext(new TlsReader(session, network.Input), new TlsWriter(session, network.Output));
+        var plain = new Plaintext(new TlsReader(session, network.Input, ShouldYield), new TlsWriter(session, network.Output, ShouldYield));
         connection.Transport = plain;
 
         // Sets HttpRequest.IsHttps, and so the condition key aws:SecureTransport.

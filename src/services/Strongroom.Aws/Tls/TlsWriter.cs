@@ -1,11 +1,13 @@
 using System.IO.Pipelines;
 using System.Security.Cryptography;
+using Strongroom.Aws.Serving;
 using Strongroom.Tls;
 
 namespace Strongroom.Aws.Tls;
 
 /// <summary>Encrypts a connection's output, and clears the plaintext. After a failure of TLS, it drops all output, and a flush reports the end.</summary>
-internal sealed class TlsWriter(TlsSession session, PipeWriter network) : PipeWriter
+/// <param name="shouldYield">See <see cref="Stages"/>.</param>
+internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<bool> shouldYield) : PipeWriter
 {
     private const int MaxRecord = 16 * 1024;
 
@@ -14,12 +16,19 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network) : PipeWr
     private int _length;
     private bool _hasEnded;
 
+    // Whether the output since the last flush did not fit into the buffer.
+    private bool _isLong;
+
+    // The flush of the last short output, which its caller did not wait for. Until it ends, only this task may use the network.
+    private Task<FlushResult> _sending = Task.FromResult<FlushResult>(default);
+
     public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     public override Memory<byte> GetMemory(int sizeHint = 0)
     {
         if (_plain.Length - _length < Math.Max(sizeHint, 1))
         {
+            _isLong = true;
             Encrypt();
             _plain = sizeHint > _plain.Length ? GC.AllocateArray<byte>(sizeHint, pinned: true) : _plain;
         }
@@ -32,7 +41,25 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network) : PipeWr
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
         Encrypt();
-        return _hasEnded ? new(new FlushResult(isCanceled: false, isCompleted: true)) : network.FlushAsync(cancellationToken);
+        if (_hasEnded)
+        {
+            return new(new FlushResult(isCanceled: false, isCompleted: true));
+        }
+
+        if (!_sending.IsCompletedSuccessfully)
+        {
+            return FlushNextAsync(cancellationToken);
+        }
+
+        session.Send(network);
+        if (_isLong || !shouldYield())
+        {
+            _isLong = false;
+            return network.FlushAsync(cancellationToken);
+        }
+
+        _sending = FlushLaterAsync();
+        return default;
     }
 
     public override void CancelPendingFlush() => network.CancelPendingFlush();
@@ -43,6 +70,35 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network) : PipeWr
         _hasEnded = true;
     }
 
+    /// <summary>Afterwards, the caller may use the network again. It must send the records that remain in the session.</summary>
+    public override async ValueTask CompleteAsync(Exception? exception = null)
+    {
+        Complete(exception);
+        if (!_sending.IsCompleted)
+        {
+            // A cancelled flush still passes on its bytes. It only stops waiting for the client.
+            network.CancelPendingFlush();
+            await _sending;
+        }
+    }
+
+    private async Task<FlushResult> FlushLaterAsync()
+    {
+        await Task.Yield();
+        return await network.FlushAsync();
+    }
+
+    private async ValueTask<FlushResult> FlushNextAsync(CancellationToken cancel)
+    {
+        if ((await _sending.WaitAsync(cancel)).IsCanceled)
+        {
+            network.CancelPendingFlush();
+        }
+
+        session.Send(network);
+        return await network.FlushAsync(cancel);
+    }
+
     private void Encrypt()
     {
         var written = _plain.AsSpan(0, _length);
@@ -51,7 +107,12 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network) : PipeWr
             for (var at = 0; at < written.Length && !_hasEnded; at += MaxRecord)
             {
                 session.Write(written[at..Math.Min(written.Length, at + MaxRecord)]);
-                session.Send(network);
+
+                // The session's buffer never shrinks, so long output should not gather there.
+                if (_isLong && _sending.IsCompleted)
+                {
+                    session.Send(network);
+                }
             }
         }
         catch (IOException)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Strongroom.Aws.Serving;
 
 namespace Strongroom.Kms.Trail;
 
@@ -17,7 +18,7 @@ internal sealed class TrailQueue(TrailLog log)
     public Task AppendAsync(ReadOnlySpan<byte> json)
     {
         // There is no other call that could share the write.
-        if (ThreadPool.PendingWorkItemCount == 0)
+        if (!Stages.ShouldYield)
         {
             log.Append(json, [json.Length]);
             return Task.CompletedTask;
