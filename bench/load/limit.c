@@ -62,7 +62,7 @@ static void *serve(void *peer) {
 struct client {
   BIO *peer;
   unsigned char *data;
-  atomic_uint arrived, answered;  // calls and batches
+  atomic_uint arrived, answered;  // calls that arrived; batches that were answered
 };
 
 // The last caller of a batch sends it, and wakes the others with one system call.

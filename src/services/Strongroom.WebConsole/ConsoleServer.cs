@@ -38,11 +38,12 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         var site = new Site(layout, settings, identities, endpoint.Region, time, _log);
         try
         {
+            var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
             await using var server = LazyWebServer.Start(
                 IPEndPoint.Parse(settings.Listen),
                 new Gate(site).AnswerAsync,
                 loggers,
-                certificate is null ? null : () => new TlsServer(() => certificate.Current)
+                tls is null ? null : () => tls
             );
             await File.WriteAllTextAsync(_files.ServedFile, ConsoleFiles.MarkOf(settings), stop);
             _log.ConsoleServes(settings.PublicAddress);

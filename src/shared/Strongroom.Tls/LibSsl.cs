@@ -30,6 +30,12 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Ssl)]
     public static partial int SSL_CTX_set_num_tickets(TlsContext context, nuint count);
 
+    [LibraryImport(Ssl)]
+    public static partial nint SSL_CTX_get_ciphers(TlsContext context);
+
+    [LibraryImport(Ssl)]
+    public static partial nint SSL_CIPHER_get_name(nint cipher);
+
     [LibraryImport(Ssl, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int SSL_CTX_set_cipher_list(TlsContext context, string list);
 

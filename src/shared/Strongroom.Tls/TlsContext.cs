@@ -28,8 +28,6 @@ public sealed unsafe class TlsContext : SafeHandle
     // X509_V_ERR_APPLICATION_VERIFICATION. libssl sends the alert handshake_failure for it, which AWS's test client expects.
     private const int Refused = 50;
 
-    // For TLS 1.2; .NET's own default has the same ciphers.
-    private const string Ciphers = "ECDHE+AESGCM:ECDHE+AES+SHA384:ECDHE+AES+SHA256";
     private const int MaxCertificates = 10;
 
     private GCHandle<TlsOptions> _options;
@@ -41,11 +39,9 @@ public sealed unsafe class TlsContext : SafeHandle
         SetHandle(SSL_CTX_new(TLS_server_method()));
         Must(!IsInvalid, "a new context");
         _options = new GCHandle<TlsOptions>(options);
-        Must(
-            SSL_CTX_ctrl(this, SetMinimumVersion, options.AllowsTls12 ? Tls12 : Tls13, 0) == 1 && SSL_CTX_set_cipher_list(this, Ciphers) == 1,
-            "versions and ciphers"
-        );
-
+        var ciphers = options.AllowsTls12 ? CiphersOfTls12() : "";
+        Must(SSL_CTX_ctrl(this, SetMinimumVersion, ciphers.Length > 0 ? Tls12 : Tls13, 0) == 1, "the versions of TLS");
+        Must(ciphers.Length == 0 || SSL_CTX_set_cipher_list(this, ciphers) == 1, "the ciphers");
         _ = SSL_CTX_ctrl(this, SetSessionCacheMode, 0, 0);
         _ = SSL_CTX_set_options(
             this,
@@ -139,6 +135,16 @@ public sealed unsafe class TlsContext : SafeHandle
         }
 
         return encoded;
+    }
+
+    // .NET's default ciphers, without those that the host's openssl.cnf excludes.
+    private string CiphersOfTls12()
+    {
+        var configured = SSL_CTX_get_ciphers(this);
+        var names = Enumerable
+            .Range(0, OPENSSL_sk_num(configured))
+            .Select(at => Marshal.PtrToStringUTF8(SSL_CIPHER_get_name(OPENSSL_sk_value(configured, at)))!);
+        return string.Join(':', names.Where(name => name.Split('-') is ["ECDHE", "ECDSA" or "RSA", "AES128" or "AES256", .., "SHA256" or "SHA384"]));
     }
 
     private void UseCertificates(X509Certificate2 certificate, IEnumerable<X509Certificate2> intermediates)

@@ -46,7 +46,7 @@ public sealed class LazyWebServer : IAsyncDisposable
         }
     }
 
-    // Null if it was stopped before anyone connected, or could not be created.
+    // Null if the server was stopped before anyone connected, or could not be created.
     private static async Task<WebApplication?> ServeAsync(FirstConnection first, Func<TlsServer>? tls, RequestDelegate answer, ILoggerFactory loggers)
     {
         if (await first.WaitAsync() is not { } socket)

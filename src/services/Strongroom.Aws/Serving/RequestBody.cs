@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Numerics;
+using System.Security.Cryptography;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Requests;
 
@@ -20,7 +22,7 @@ public static class RequestBody
     /// </remarks>
     /// <exception cref="BadHttpRequestException">The body ended early, or does not have the framing of HTTP/1.1.</exception>
     /// <exception cref="TooManyBodiesException">Incomplete bodies take too much memory, and this one began first.</exception>
-    public static async Task<byte[]?> ReadAsync(HttpRequest request)
+    public static async ValueTask<byte[]?> ReadAsync(HttpRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
         try
@@ -45,7 +47,7 @@ public static class RequestBody
 
     private static async Task<byte[]?> ReadPartsAsync(HttpRequest request)
     {
-        using var body = new MemoryStream();
+        var (body, length) = (Array.Empty<byte>(), 0);
         using var place = Quota.Begin(request.HttpContext.RequestAborted);
         var isTooLarge = false;
         try
@@ -53,31 +55,35 @@ public static class RequestBody
             while (true)
             {
                 var read = await request.BodyReader.ReadAsync(place.Refused);
-                isTooLarge |= body.Length + read.Buffer.Length > Limit;
-                if (isTooLarge)
+                isTooLarge |= length + read.Buffer.Length > Limit;
+                var needed = isTooLarge ? 0 : length + (int)read.Buffer.Length;
+                if (isTooLarge || needed > body.Length)
                 {
-                    body.SetLength(0);
-                    body.Capacity = 0;
-                }
-                else
-                {
-                    foreach (var part in read.Buffer)
-                    {
-                        body.Write(part.Span);
-                    }
+                    using var old = new ClearedBytes(body);
+                    Array.Resize(ref body, (int)BitOperations.RoundUpToPowerOf2((uint)needed));
                 }
 
-                place.Take(body.Capacity);
+                if (!isTooLarge)
+                {
+                    read.Buffer.CopyTo(body.AsSpan(length));
+                }
+
+                length = needed;
+                place.Take(body.Length);
                 request.BodyReader.AdvanceTo(read.Buffer.End);
                 if (read.IsCompleted)
                 {
-                    return isTooLarge ? null : body.ToArray();
+                    return isTooLarge ? null : body[..length];
                 }
             }
         }
         catch (OperationCanceledException) when (!request.HttpContext.RequestAborted.IsCancellationRequested)
         {
             throw new TooManyBodiesException();
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(body);
         }
     }
 }

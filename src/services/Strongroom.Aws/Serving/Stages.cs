@@ -1,7 +1,7 @@
 namespace Strongroom.Aws.Serving;
 
 /// <summary>
-/// The code of a request does not fit into the processor's caches. So a busy server yields between the stages of a request: decrypt,
+/// The code that handles a request does not fit into the processor's caches. So a busy server yields between the stages: decrypt,
 /// authenticate, run, log, answer and send. The thread pool's queue then runs each stage for many requests in a row.
 /// </summary>
 public static class Stages

@@ -38,6 +38,7 @@ public static class WebServer
 
             // Saves an empty read before each request. An idle connection then keeps a buffer of 4 KiB.
             options.WaitForDataBeforeAllocatingBuffer = false;
+            options.MaxReadBufferSize = RequestLimits.Unread;
             if (socket is not null)
             {
                 options.CreateBoundListenSocket = _ => socket;

@@ -7,7 +7,7 @@ using Strongroom.Tls;
 
 namespace Strongroom.Aws.Tls;
 
-/// <summary>Decrypts a connection's input, and clears each byte when it is consumed. Its user must limit how much it leaves unconsumed.</summary>
+/// <summary>Decrypts a connection's input, and clears each byte when it is consumed. The buffer has no limit, so the caller must limit unconsumed data.</summary>
 /// <param name="shouldYield">See <see cref="Stages"/>.</param>
 internal sealed class TlsReader(TlsSession session, PipeReader network, Func<bool> shouldYield) : PipeReader
 {
@@ -35,7 +35,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
 
     public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
         cancellationToken.IsCancellationRequested ? ValueTask.FromCanceled<ReadResult>(cancellationToken)
-        : _hasUnexamined || _hasEnded ? new(Result(isCanceled: false))
+        : _hasUnexamined || _hasEnded || Decrypt() ? new(Result(isCanceled: false))
         : ReadMoreAsync(cancellationToken);
 
     public override bool TryRead(out ReadResult result)
@@ -50,6 +50,12 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
 
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
     {
+        // Kestrel passes empty positions after a malformed trailer.
+        if (consumed.GetObject() is null)
+        {
+            return;
+        }
+
         var unconsumed = Unconsumed;
         var length = (int)unconsumed.Slice(unconsumed.Start, consumed).Length;
         _hasUnexamined = !examined.Equals(unconsumed.End);
@@ -67,11 +73,11 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<ReadResult> ReadMoreAsync(CancellationToken cancel)
     {
-        var read = default(ReadResult);
-        for (var hasResult = Decrypt(); !hasResult; hasResult = Take(read))
+        ReadResult read;
+        do
         {
             read = await network.ReadAsync(cancel);
-        }
+        } while (!Take(read));
 
         if (shouldYield())
         {
@@ -121,7 +127,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
         }
         else if (_end == _plain.Length)
         {
-            // The bytes move to the front only if they don't overlap their new place.
+            // The two places must not overlap, because the old one is cleared.
             var next = length <= _start ? _plain : GC.AllocateArray<byte>(2 * _plain.Length, pinned: true);
             _plain.AsSpan(_start).CopyTo(next);
             CryptographicOperations.ZeroMemory(_plain.AsSpan(_start));

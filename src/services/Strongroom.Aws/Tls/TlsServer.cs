@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
@@ -14,20 +16,24 @@ namespace Strongroom.Aws.Tls;
 /// </summary>
 public sealed class TlsServer
 {
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
     private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10);
 
-    // Closing a socket with unread data resets the connection, and the client may then lose the alert.
+    // How long a client has to take the last alert.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
+
+    // A context has the key of its session tickets, which can decrypt recorded sessions of TLS 1.2.
+    private static readonly TimeSpan ContextLifetime = TimeSpan.FromHours(1);
 
     private readonly Func<SslStreamCertificateContext> _certificate;
     private readonly TlsOptions _options;
 
-    // Replaced after a renewal. The old context is finalized when its last connection has ended.
+    // Replaced as a whole. The old context is finalized when its last connection has ended.
     private volatile Served _served;
 
     /// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
     /// <param name="acceptsClient">See <see cref="TlsOptions.AcceptsClient"/>. Null: clients need no certificate.</param>
-    /// <exception cref="System.Security.Cryptography.CryptographicException">libssl does not accept the certificate or its key.</exception>
+    /// <exception cref="CryptographicException">The certificate or its key can't be used.</exception>
     public TlsServer(Func<SslStreamCertificateContext> certificate, Func<IReadOnlyList<byte[]>, bool>? acceptsClient = null)
     {
         _certificate = certificate;
@@ -52,13 +58,8 @@ public sealed class TlsServer
     /// <summary>Does the handshake and serves the connection.</summary>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        var (current, served, network) = (_certificate(), _served, connection.Transport);
-        if (served.Certificate != current)
-        {
-            _served = served = Load(current);
-        }
-
-        using var session = new TlsSession(served.Context);
+        var network = connection.Transport;
+        using var session = new TlsSession(CurrentContext());
         try
         {
             if (await AcceptAsync(session, network))
@@ -81,7 +82,7 @@ public sealed class TlsServer
         var plain = new Plaintext(new TlsReader(session, network.Input, ShouldYield), new TlsWriter(session, network.Output, ShouldYield));
         connection.Transport = plain;
 
-        // Sets HttpRequest.IsHttps, and so the condition key aws:SecureTransport.
+        // Makes HttpRequest.IsHttps true. The condition key aws:SecureTransport depends on it.
         connection.Features.Set<ITlsConnectionFeature>(new TlsConnectionFeature());
         try
         {
@@ -116,6 +117,8 @@ public sealed class TlsServer
         {
             deadline.CancelAfter(Linger);
             await FlushAsync(session, network, deadline.Token);
+
+            // Closing a socket with unread data resets the connection, and the client may then lose the alert.
             await network.Input.CopyToAsync(Stream.Null, deadline.Token);
             return false;
         }
@@ -127,10 +130,23 @@ public sealed class TlsServer
         return network.Output.FlushAsync(cancel);
     }
 
-    private Served Load(SslStreamCertificateContext certificate) =>
-        new(certificate, new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, _options));
+    private TlsContext CurrentContext()
+    {
+        var (current, served) = (_certificate(), _served);
+        if (served.Certificate != current || Stopwatch.GetElapsedTime(served.LoadedAt) > ContextLifetime)
+        {
+            _served = served = Load(current);
+        }
 
-    private sealed record Served(SslStreamCertificateContext Certificate, TlsContext Context);
+        return served.Context;
+    }
+
+    private Served Load(SslStreamCertificateContext certificate) =>
+        certificate.TargetCertificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Any(usages => usages.EnhancedKeyUsages[ServerAuthentication] is null)
+            ? throw new CryptographicException("The certificate's extended key usage lacks serverAuth. Use a certificate for TLS servers.")
+            : new(certificate, new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, _options), Stopwatch.GetTimestamp());
+
+    private sealed record Served(SslStreamCertificateContext Certificate, TlsContext Context, long LoadedAt);
 
     private sealed record Plaintext(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

@@ -5,7 +5,7 @@ using Strongroom.Tls;
 
 namespace Strongroom.Aws.Tls;
 
-/// <summary>Encrypts a connection's output, and clears the plaintext. After a failure of TLS, it drops all output, and a flush reports the end.</summary>
+/// <summary>Encrypts a connection's output, and clears the plaintext. After a failure of TLS, it drops all output, and FlushAsync returns IsCompleted.</summary>
 /// <param name="shouldYield">See <see cref="Stages"/>.</param>
 internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<bool> shouldYield) : PipeWriter
 {
@@ -19,7 +19,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
     // Whether the output since the last flush did not fit into the buffer.
     private bool _isLong;
 
-    // The flush of the last short output, which its caller did not wait for. Until it ends, only this task may use the network.
+    // The deferred flush of a short output. While it runs, no other code may write to the network.
     private Task<FlushResult> _sending = Task.FromResult<FlushResult>(default);
 
     public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
@@ -70,7 +70,7 @@ internal sealed class TlsWriter(TlsSession session, PipeWriter network, Func<boo
         _hasEnded = true;
     }
 
-    /// <summary>Afterwards, the caller may use the network again. It must send the records that remain in the session.</summary>
+    /// <summary>Waits for the deferred flush. The caller must then send the records that remain in the session.</summary>
     public override async ValueTask CompleteAsync(Exception? exception = null)
     {
         Complete(exception);
