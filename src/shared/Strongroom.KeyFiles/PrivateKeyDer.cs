@@ -6,6 +6,7 @@ namespace Strongroom.KeyFiles;
 internal static class PrivateKeyDer
 {
     private const string Supported = "only RSA, EC, Ed25519 and X25519 keys can be imported from files";
+    private const string OtherPublicKey = "its public key does not belong to its secret";
 
     public static FileKey Read(string label, ReadOnlyMemory<byte> der) =>
         DerFormats.Of(der) switch
@@ -29,9 +30,22 @@ internal static class PrivateKeyDer
             Pkcs8.Rsa => Rsa(label, key),
             Pkcs8.RsaPss => Rsa(label, key) with { IsForPss = true },
             Pkcs8.Ec => Ec(label, key, algorithm.HasData ? algorithm.ReadEncodedValue() : default),
-            (Pkcs8.Ed25519 or Pkcs8.X25519) and var oid => FileKey.Of25519(label, oid == Pkcs8.Ed25519, Reader(key).PeekContentBytes().Span),
+            (Pkcs8.Ed25519 or Pkcs8.X25519) and var oid => Curve25519(label, oid == Pkcs8.Ed25519, key, fields[^1].Span),
             var other => throw OtherAlgorithm(KeyFileException.NameOf(other)),
         };
+    }
+
+    // The last field can be the public key. Its tag is 0x81 (RFC 8410 7), or 0xA1 in files of the library ring.
+    private static FileKey Curve25519(string label, bool isEdwards, ReadOnlyMemory<byte> der, ReadOnlySpan<byte> lastField)
+    {
+        var key = FileKey.Of25519(label, isEdwards, der.Span is [4, ..] ? Reader(der).PeekContentBytes().Span : default);
+        if (lastField[0] is 4 or 0xA0 || lastField.EndsWith(key.PublicKey.AsSpan(^32)))
+        {
+            return key;
+        }
+
+        key.Dispose();
+        throw new CryptographicException(OtherPublicKey);
     }
 
     private static FileKey Rsa(string label, ReadOnlyMemory<byte> der)
@@ -58,7 +72,15 @@ internal static class PrivateKeyDer
 
         // The version is an INTEGER of one byte, and the secret is an OCTET STRING. With a damaged length, other bytes could pass as the secret.
         var secret = fields is [{ Span: [2, 1, _] }, { Span: [4, ..] }, ..] ? Reader(fields[1]).PeekContentBytes().TrimStart((byte)0) : default;
-        if (secret.IsEmpty || secret.Length > size || fields.Skip(2).Any(field => field.Span[0] is not (0xA0 or 0xA1)))
+
+        // A damaged tag must not hide the public key, because only the public key shows whether the secret is intact.
+        var hasValidEnd = fields.Skip(2).ToArray() switch
+        {
+            [] or [{ Span: [0xA1, > 0, ..] }] => true,
+            [{ Span: [0xA0, ..] }] or [{ Span: [0xA0, ..] }, { Span: [0xA1, > 0, ..] }] => CurveOf(Optional(0xA0)).Curve.Oid.Value == curve.Oid.Value,
+            _ => false,
+        };
+        if (secret.IsEmpty || secret.Length > size || !hasValidEnd)
         {
             throw new CryptographicException("its EC key has a wrong structure");
         }
@@ -69,7 +91,7 @@ internal static class PrivateKeyDer
             return ECDsa.Create(new ECParameters { Curve = curve, D = padded });
         });
         return Optional(0xA1) is { IsEmpty: false } point && point.Span.IndexOf(key.ExportParameters(includePrivateParameters: false).Q.X) < 0
-            ? throw new CryptographicException("its public key does not belong to its secret")
+            ? throw new CryptographicException(OtherPublicKey)
             : FileKey.Of(label, key);
 
         ReadOnlyMemory<byte> Optional(byte tag) =>

@@ -157,6 +157,37 @@ public sealed class KeyFileReaderTests
         Assert.Equal((keys, 1 - keys), (reader.Keys.Count, skipped.Count));
     }
 
+    // In CBC, one damaged bit garbles its own block and flips one bit of the next block. The second key is from RFC 8032, 7.1.
+    [Theory]
+    [InlineData(null, 50)]
+    [InlineData(
+        "3051020101300506032B657004220420"
+            + "9D61B19DEFFD5A60BA844AF492EC2CC44449C5697B326919703BAC031CAE7F60812100D75A980182B10AB7D54BFED3C964073A0EE172F3DAA62325AF021A68F707511A",
+        40
+    )]
+    public void No_flipped_bit_hides_a_damaged_secret(string? hexadecimal, int inSecret)
+    {
+        using var ec = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = SHA256.HashData([]) });
+        var pkcs8 = hexadecimal is null ? ec.ExportPkcs8PrivateKey() : Convert.FromHexString(hexadecimal);
+        Assert.Equal(1, CountKeys(pkcs8));
+
+        var nextBlock = (inSecret / 16) + 1;
+        Assert.All(Enumerable.Range(nextBlock * 128, 128), bit =>
+        {
+            byte[] damaged = [.. pkcs8];
+            damaged[inSecret] ^= 0xFF;
+            damaged[bit / 8] ^= (byte)(1 << (bit % 8));
+            Assert.Equal(0, CountKeys(damaged));
+        });
+
+        static int CountKeys(byte[] file)
+        {
+            using var reader = new KeyFileReader(_ => throw new UnreachableException(), _ => { });
+            reader.Read("a.key", [.. file]);
+            return reader.Keys.Count;
+        }
+    }
+
     private static byte[] OpenSsl(string command, byte[] input)
     {
         using var process = Process.Start(
