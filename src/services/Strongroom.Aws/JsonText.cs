@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -10,13 +11,35 @@ namespace Strongroom.Aws;
 /// </summary>
 public static class JsonText
 {
+    private const int KeptSize = 16 * 1024;
     private static readonly AnswerNodes Nodes = new(new JsonSerializerOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+
+    // JsonSerializer's own buffer would return to a pool with the plaintexts in it.
+    [ThreadStatic]
+    private static (ArrayBufferWriter<byte>, Utf8JsonWriter)? _kept;
 
     /// <summary>Returns a value that contains bytes. It is written as base64.</summary>
     internal static JsonValue Blob(byte[] bytes) => JsonValue.Create(bytes, Nodes.ByteArray)!;
 
-    /// <summary>Serializes an object as UTF-8.</summary>
-    public static byte[] Bytes(JsonObject json) => JsonSerializer.SerializeToUtf8Bytes(json, Nodes.JsonObject);
+    /// <summary>Serializes an object as UTF-8. Up to <see cref="KeptSize"/>, the result is the only copy.</summary>
+    public static byte[] Bytes(JsonObject json)
+    {
+        var (output, writer) = _kept ?? NewWriter();
+        _kept = null;
+        json.WriteTo(writer, Nodes.Options);
+        writer.Flush();
+        var bytes = output.WrittenSpan.ToArray();
+        output.Clear();
+        writer.Reset();
+        _kept = output.Capacity == KeptSize ? (output, writer) : null;
+        return bytes;
+    }
+
+    private static (ArrayBufferWriter<byte>, Utf8JsonWriter) NewWriter()
+    {
+        var output = new ArrayBufferWriter<byte>(KeptSize);
+        return (output, new Utf8JsonWriter(output, new JsonWriterOptions { Encoder = Nodes.Options.Encoder, SkipValidation = true }));
+    }
 }
 
 /// <summary>The serializer, generated at build time.</summary>

@@ -33,12 +33,11 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
 
         var mark = ConsoleFiles.MarkOf(settings);
         var certificate = settings.UsesTls ? new ServedCertificate(settings.Certificate ?? _endpoint.Certificate, settings.Key ?? _endpoint.Key) : null;
-        _ = certificate?.Current;
+        var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
         using var identities = new IdentityStore(_endpoint.Folder);
         var site = new Site(layout, settings, identities, endpoint.Region, time, _log);
         try
         {
-            var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
             await using var server = LazyWebServer.Start(
                 IPEndPoint.Parse(settings.Listen),
                 new Gate(site).AnswerAsync,

@@ -11,7 +11,15 @@ namespace Strongroom.Wire;
 public sealed class FrameWriter
 {
     private const int HeadCount = 4;
-    private readonly CborWriter _cbor = new(CborConformanceMode.Canonical, convertIndefiniteLengthEncodings: false, allowMultipleRootLevelValues: false);
+
+    // The encoder does not clear its old buffer when it grows. So it starts with room for keys, passwords and the KMS's plaintexts.
+    private const int FirstCapacity = 32 * 1024;
+    private readonly CborWriter _cbor = new(
+        CborConformanceMode.Canonical,
+        convertIndefiniteLengthEncodings: false,
+        allowMultipleRootLevelValues: false,
+        FirstCapacity
+    );
 
     /// <summary>Writes a request.</summary>
     /// <exception cref="WireFormatException">the frame would be longer than the protocol allows</exception>

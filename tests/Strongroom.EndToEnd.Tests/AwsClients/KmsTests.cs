@@ -74,6 +74,67 @@ public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
         Assert.Contains("\"eventName\":\"Encrypt\"", run.Output, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("TLSv1_2")]
+    [InlineData("TLSv1_3")]
+    public void Client_can_resume_its_tls_session(string version) =>
+        Assert.Equal(
+            "False\nTrue\n",
+            Run(
+                    $"""
+                    /usr/bin/python3 - <<'END'
+                    import os, socket, ssl, urllib.parse
+                    url, session = urllib.parse.urlsplit(os.environ["AWS_ENDPOINT_URL"]), None
+                    context = ssl.create_default_context(cafile=os.environ["AWS_CA_BUNDLE"])
+                    context.maximum_version = ssl.TLSVersion.{version}
+                    for _ in range(2):
+                        with context.wrap_socket(socket.create_connection((url.hostname, url.port)), server_hostname=url.hostname, session=session) as tls:
+                            tls.sendall(b"GET /healthz HTTP/1.0\r\n\r\n")
+                            tls.recv(1000)
+                            session = tls.session
+                            print(tls.session_reused)
+                    END
+                    """
+                )
+                .MustSucceed()
+                .Output
+        );
+
+    // A garbage collection during a call can leave a copy. So the test has five attempts. The description shows that the scan works.
+    [Theory]
+    [InlineData(64, false)]
+    [InlineData(4096, false)]
+    [InlineData(4096, true)]
+    public void Request_and_response_leave_no_plaintext_in_the_server(int size, bool decrypts)
+    {
+        var server = Assert.Single(RunningProcesses.With("\0serve\0", deployment.Dir));
+        Assert.Contains(Enumerable.Range(0, 5), _ =>
+        {
+            var scan = new SecretScan();
+            _scratch.Write("plaintext", scan.Plant("plaintext", size));
+            _scratch.Write("description", scan.PlantPassword("description"));
+            Run(
+                    $"""
+                    /usr/bin/python3 - <<'END'
+                    import boto3, os
+                    kms = boto3.client("kms", endpoint_url=os.environ["AWS_ENDPOINT_URL"])
+                    key = kms.create_key(Description=open("description").read())["KeyMetadata"]["KeyId"]
+                    encrypted = kms.encrypt(KeyId=key, Plaintext=open("plaintext", "rb").read())
+                    if {decrypts}:
+                        kms.decrypt(CiphertextBlob=encrypted["CiphertextBlob"])
+                    END
+                    """
+                )
+                .MustSucceed();
+
+            var found = ProcessMemory.Look(server, scan).ConvertAll(find => find.Secret);
+            Assert.Contains("description in UTF-16", found);
+
+            // The HSM's last reply remains in .NET's TLS, but not as text.
+            return !found.Exists(name => name.StartsWith(decrypts ? "plaintext in" : "plaintext", StringComparison.Ordinal));
+        });
+    }
+
     public void Dispose() => _scratch.Dispose();
 
     private Finished Run(string script) =>

@@ -1,9 +1,12 @@
 using System.Buffers;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Serving;
+using Strongroom.Aws.Tls;
 
 namespace Strongroom.Aws.Tests.Tls;
 
@@ -128,6 +131,28 @@ public sealed class TlsServerTests
 
         await server.StopAsync();
         Assert.Equal(1, server.EndedConnections);
+    }
+
+    [Fact]
+    public async Task Malformed_trailer_in_a_later_record_is_a_bad_request()
+    {
+        await using var server = await HttpsServer.StartAsync(false, EchoAsync);
+        await using var client = await server.ConnectAsync();
+        await client.WriteAsync("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nX: y\r\n"u8.ToArray(), Cancel);
+        await client.WriteAsync("no colon\r\n\r\n"u8.ToArray(), Cancel);
+
+        using var reader = new StreamReader(client);
+        Assert.Equal("HTTP/1.1 400 Bad Request", await reader.ReadLineAsync(Cancel));
+    }
+
+    [Fact]
+    public void Certificate_that_is_only_for_clients_is_refused()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.2")], critical: false));
+        using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
+        Assert.Contains("serverAuth", Assert.Throws<CryptographicException>(() => TlsServer.With(certificate)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace Strongroom.HsmHost.Attacks;
+namespace Strongroom.Tests;
 
 /// <summary>
 /// Looks for planted secrets in any bytes: a process's memory, its files, its log. Any eight consecutive bytes of a secret count as a match, also in reverse

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Strongroom.HsmHost.Attacks;
+namespace Strongroom.Tests;
 
 /// <summary>All memory of another process, as root sees it through /proc/PID/mem (proc(5)).</summary>
 internal static class ProcessMemory
