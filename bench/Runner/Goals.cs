@@ -56,6 +56,6 @@ internal static class Goals
 
         return table
             + "\nClient and HSM use a [local socket](../docs/use/programs.md#hsms-on-the-same-machine), except in the columns for TLS. "
-            + "A limit is the speed of a C program with only the socket, the cryptography and a write to a log (`bench/load/limit.c`).\n";
+            + "A limit is the speed of a C program with only the callers' threads, the socket, the cryptography and a write to a log (`bench/load/limit.c`).\n";
     }
 }

@@ -180,7 +180,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
             # The KMS API
 
             Written by `./bench/run kms`. The requests use persistent TLS connections. Each is signed, authorised, executed by an HSM and logged. The load generator, the KMS and one HSM share {Environment.ProcessorCount} cores.
-            For comparison, a web server of the same kind is measured alternately. It only checks the signature and returns the same number of bytes. Its speed is the limit for a KMS on this machine. The ratio to it is in brackets.
+            For comparison, a bare endpoint is measured alternately: Kestrel with .NET's own TLS. It only checks the signature and returns the same number of bytes. The tables call its speed the limit. The ratio to it is in brackets.
             Vault's transit engine takes turns with them, with TLS, one key in memory, the root token and its audit log in a file.
 
             | requests a second | {string.Join(" | ", Connections.Select(connections => $"{connections} connection{(connections == 1 ? "" : "s")}"))} |

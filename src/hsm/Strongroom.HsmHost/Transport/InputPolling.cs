@@ -23,14 +23,15 @@ internal sealed class InputPolling
             return false;
         }
 
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Limit; )
+        var began = Stopwatch.GetTimestamp();
+        do
         {
             if (Epoll.WaitFor(socket, Epoll.Readable, 0))
             {
                 _misses = 0;
                 return true;
             }
-        }
+        } while (Stopwatch.GetElapsedTime(began) < Limit);
 
         _misses = Math.Min(_misses + 1, MaxMisses);
         _waitsToSkip = (1 << _misses) - 1;

@@ -26,6 +26,7 @@ public sealed class TlsServerTests
         await using var server = await HttpsServer.StartAsync(isBusy, EchoAsync);
         await Task.WhenAll(Enumerable.Range(0, 4).Select(seed => ExchangeAsync(new Random(seed))));
 
+#pragma warning disable CA5394 // A seed makes the test repeatable.
         async Task ExchangeAsync(Random random)
         {
             int[] sizes = [1, 1, 30, 30, 3950, 4096, 4097, 16384, 16385, 70_000, 300_000];
@@ -42,6 +43,7 @@ public sealed class TlsServerTests
 
             Assert.Equal(bodies, await reading);
         }
+#pragma warning restore CA5394
     }
 
     [Theory]

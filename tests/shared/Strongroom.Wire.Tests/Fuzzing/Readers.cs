@@ -15,6 +15,9 @@ public static class Readers
 
     private static readonly Dictionary<int, Action<ReadOnlyMemory<byte>>> Known = Find();
 
+    // As in the HSM, each thread keeps its writer.
+    private static readonly ThreadLocal<FrameWriter> Writer = new(() => new FrameWriter());
+
     /// <summary>Checks an input.</summary>
     /// <returns>Null if the input was read or refused correctly. Otherwise a description of the mistake.</returns>
     public static string? Judge(byte[] input)
@@ -47,7 +50,7 @@ public static class Readers
         if (head.Function == TRequest.Function)
         {
             var output = new ArrayBufferWriter<byte>(frame.Length + Frames.PrefixSize);
-            new FrameWriter().Request<TRequest, TReply>(output, head.Id, head.Epoch, head.Sequence, request);
+            Writer.Value!.Request<TRequest, TReply>(output, head.Id, head.Epoch, head.Sequence, request);
             Same(frame, output);
         }
     }
@@ -61,11 +64,11 @@ public static class Readers
         var output = new ArrayBufferWriter<byte>(frame.Length + Frames.PrefixSize);
         if (head.Rv != 0)
         {
-            new FrameWriter().Refusal(output, head.Id, head.Rv, head.Epoch, head.Sequence, reader.Cause());
+            Writer.Value!.Refusal(output, head.Id, head.Rv, head.Epoch, head.Sequence, reader.Cause());
         }
         else
         {
-            new FrameWriter().Reply(output, head.Id, head.Epoch, head.Sequence, reader.Fields<TReply>());
+            Writer.Value!.Reply(output, head.Id, head.Epoch, head.Sequence, reader.Fields<TReply>());
         }
 
         Same(frame, output);
