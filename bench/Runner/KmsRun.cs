@@ -12,7 +12,7 @@ namespace Strongroom.Bench;
 /// <param name="withMillion">Whether to also measure with a million keys.</param>
 internal sealed class KmsRun(string root, string directory, bool withMillion)
 {
-    private const int Rounds = 3;
+    private const int Rounds = 5;
     private const double Seconds = 2;
     private const int Makers = 64;
     private const string Vault = "Vault's encrypt";
