@@ -21,7 +21,7 @@ public static class JsonText
     /// <summary>Returns a value that contains bytes. It is written as base64.</summary>
     internal static JsonValue Blob(byte[] bytes) => JsonValue.Create(bytes, Nodes.ByteArray)!;
 
-    /// <summary>Serializes an object as UTF-8. Up to <see cref="KeptSize"/>, the result is the only copy.</summary>
+    /// <summary>Serializes an object as UTF-8. The result is the only copy, unless the buffer had to grow.</summary>
     public static byte[] Bytes(JsonObject json)
     {
         var (output, writer) = _kept ?? NewWriter();

@@ -35,11 +35,11 @@ internal static class PrivateKeyDer
         };
     }
 
-    // The last field can be the public key. Its tag is 0x81 (RFC 8410 7), or 0xA1 in files of the library ring.
+    // The last field can be the public key. Its tag is 0x81 (RFC 8410 7), or 0xA1 around a BIT STRING (3) in files of the library ring.
     private static FileKey Curve25519(string label, bool isEdwards, ReadOnlyMemory<byte> der, ReadOnlySpan<byte> lastField)
     {
         var key = FileKey.Of25519(label, isEdwards, der.Span is [4, ..] ? Reader(der).PeekContentBytes().Span : default);
-        if (lastField[0] is 4 or 0xA0 || lastField.EndsWith(key.PublicKey.AsSpan(^32)))
+        if (lastField is [4 or 0xA0, ..] and not [0xA0, _, 3, ..] || lastField.EndsWith(key.PublicKey.AsSpan(^32)))
         {
             return key;
         }

@@ -100,7 +100,7 @@ public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
                 .Output
         );
 
-    // A garbage collection during a call can leave a copy. So the test has five attempts. The description shows that the scan works.
+    // A garbage collection during a call can leave a copy. So the test has five attempts. As a control, the scan must find the key's description.
     [Theory]
     [InlineData(64, false)]
     [InlineData(4096, false)]

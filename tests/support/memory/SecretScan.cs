@@ -38,6 +38,7 @@ internal sealed class SecretScan
         Add($"{name} in hexadecimal", Encoding.ASCII.GetBytes(Convert.ToHexString(secret)), TextWindow);
         Add($"{name} in hexadecimal", Encoding.ASCII.GetBytes(Convert.ToHexStringLower(secret)), TextWindow);
         Add($"{name} in base64", Encoding.ASCII.GetBytes(Convert.ToBase64String(secret)), TextWindow);
+        Add($"{name} in a string of base64", Encoding.Unicode.GetBytes(Convert.ToBase64String(secret)), 2 * TextWindow);
         return secret;
     }
 

@@ -65,7 +65,8 @@ public static class WebServer
 
                     if (tls is not null)
                     {
-                        listen.Use(next => connection => tls.ServeAsync(connection, next));
+                        var log = loggers.CreateLogger("api");
+                        listen.Use(next => connection => tls.ServeAsync(connection, next, log));
                     }
                 });
             });

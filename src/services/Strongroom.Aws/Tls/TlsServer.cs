@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Tls;
 
@@ -19,17 +20,18 @@ public sealed class TlsServer
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
     private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10);
 
-    // How long a client has to take the last alert.
+    // Time limit for sending the last alert.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
-    // A context has the key of its session tickets, which can decrypt recorded sessions of TLS 1.2.
+    // A context's ticket key can decrypt recorded sessions of TLS 1.2, so contexts are replaced.
     private static readonly TimeSpan ContextLifetime = TimeSpan.FromHours(1);
 
     private readonly Func<SslStreamCertificateContext> _certificate;
     private readonly TlsOptions _options;
 
-    // Replaced as a whole. The old context is finalized when its last connection has ended.
+    // Replaced as a whole. The garbage collector frees the old context after its last connection has ended.
     private volatile Served _served;
+    private volatile SslStreamCertificateContext? _refused;
 
     /// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
     /// <param name="acceptsClient">See <see cref="TlsOptions.AcceptsClient"/>. Null: clients need no certificate.</param>
@@ -56,10 +58,10 @@ public sealed class TlsServer
     }
 
     /// <summary>Does the handshake and serves the connection.</summary>
-    public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, ILogger log)
     {
         var network = connection.Transport;
-        using var session = new TlsSession(CurrentContext());
+        using var session = new TlsSession(CurrentContext(log));
         try
         {
             if (await AcceptAsync(session, network))
@@ -130,12 +132,21 @@ public sealed class TlsServer
         return network.Output.FlushAsync(cancel);
     }
 
-    private TlsContext CurrentContext()
+    private TlsContext CurrentContext(ILogger log)
     {
         var (current, served) = (_certificate(), _served);
+        current = current == _refused ? served.Certificate : current;
         if (served.Certificate != current || Stopwatch.GetElapsedTime(served.LoadedAt) > ContextLifetime)
         {
-            _served = served = Load(current);
+            try
+            {
+                _served = served = Load(current);
+            }
+            catch (CryptographicException refusal)
+            {
+                _refused = current;
+                log.RenewalRefused(refusal.Message);
+            }
         }
 
         return served.Context;

@@ -157,12 +157,17 @@ public sealed class KeyFileReaderTests
         Assert.Equal((keys, 1 - keys), (reader.Keys.Count, skipped.Count));
     }
 
-    // In CBC, one damaged bit garbles its own block and flips one bit of the next block. The second key is from RFC 8032, 7.1.
+    // Simulates damage under CBC, which garbles one block and flips a bit of the next. The Ed25519 key is from RFC 8032, 7.1.
     [Theory]
     [InlineData(null, 50)]
     [InlineData(
         "3051020101300506032B657004220420"
             + "9D61B19DEFFD5A60BA844AF492EC2CC44449C5697B326919703BAC031CAE7F60812100D75A980182B10AB7D54BFED3C964073A0EE172F3DAA62325AF021A68F707511A",
+        40
+    )]
+    [InlineData(
+        "3053020101300506032B657004220420"
+            + "9D61B19DEFFD5A60BA844AF492EC2CC44449C5697B326919703BAC031CAE7F60A123032100D75A980182B10AB7D54BFED3C964073A0EE172F3DAA62325AF021A68F707511A",
         40
     )]
     public void No_flipped_bit_hides_a_damaged_secret(string? hexadecimal, int inSecret)

@@ -26,9 +26,11 @@ internal sealed class HttpsServer : IAsyncDisposable, ILoggerFactory, ILogger
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         _certificate = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
         var chain = SslStreamCertificateContext.Create(_certificate, null, offline: true);
-        var tls = new TlsServer(() => chain) { ShouldYield = () => isBusy };
+        var tls = new TlsServer(() => Renewed ?? chain) { ShouldYield = () => isBusy };
         _application = WebServer.Create(new IPEndPoint(IPAddress.Loopback, 0), tls, answer, this, connections: CountAsync);
     }
+
+    public SslStreamCertificateContext? Renewed { get; set; }
 
     public int EndedConnections => Volatile.Read(ref _ended);
 
@@ -51,10 +53,17 @@ internal sealed class HttpsServer : IAsyncDisposable, ILoggerFactory, ILogger
 
     public async Task<SslStream> ConnectAsync(SslProtocols version = SslProtocols.None) => await HandshakeAsync(await ConnectWithoutTlsAsync(), version);
 
-    public async Task<SslStream> HandshakeAsync(Stream network, SslProtocols version)
+    public async Task<SslStream> HandshakeAsync(Stream network, SslProtocols version, CipherSuitesPolicy? ciphers = null)
     {
         var client = new SslStream(network, leaveInnerStreamOpen: false, (_, certificate, _, _) => _certificate.Equals(certificate));
-        await client.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = "a", EnabledSslProtocols = version });
+        await client.AuthenticateAsClientAsync(
+            new SslClientAuthenticationOptions
+            {
+                TargetHost = "a",
+                EnabledSslProtocols = version,
+                CipherSuitesPolicy = ciphers,
+            }
+        );
         return client;
     }
 
@@ -79,9 +88,9 @@ internal sealed class HttpsServer : IAsyncDisposable, ILoggerFactory, ILogger
     // Warnings without an exception are about a slow machine.
     void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (logLevel >= LogLevel.Warning && exception is not null)
+        if (logLevel >= (exception is null ? LogLevel.Error : LogLevel.Warning))
         {
-            Errors.Enqueue(exception.ToString());
+            Errors.Enqueue($"{formatter(state, exception)} {exception}");
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
@@ -131,7 +132,8 @@ public sealed class TlsServerTests
         await client.WriteAsync(Post("x", isLast: false), Cancel);
         await client.ReadExactlyAsync(new byte[1], Cancel);
 
-        await server.StopAsync();
+        // After 30 s, the server would abort the connection.
+        await server.StopAsync().WaitAsync(TimeSpan.FromSeconds(25), Cancel);
         Assert.Equal(1, server.EndedConnections);
     }
 
@@ -148,13 +150,18 @@ public sealed class TlsServerTests
     }
 
     [Fact]
-    public void Certificate_that_is_only_for_clients_is_refused()
+    public async Task Certificate_that_is_only_for_clients_is_refused_and_replaces_no_other()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.2")], critical: false));
         using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
         Assert.Contains("serverAuth", Assert.Throws<CryptographicException>(() => TlsServer.With(certificate)).Message, StringComparison.Ordinal);
+
+        await using var server = await HttpsServer.StartAsync(false, EchoAsync);
+        server.Renewed = SslStreamCertificateContext.Create(certificate, null, offline: true);
+        Assert.Equal(("a", "b"), (await AskAsync(server, "a"), await AskAsync(server, "b")));
+        Assert.Contains("serverAuth", Assert.Single(server.Errors), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -175,6 +182,17 @@ public sealed class TlsServerTests
 
         await Waiting.UntilAsync(() => aborted.Task.IsCompleted && server.EndedConnections == 1, "the request is aborted");
         Assert.Empty(server.Errors);
+    }
+
+    [Theory]
+    [InlineData(TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, true)]
+    [InlineData(TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384, true)]
+    [InlineData(TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA, false)]
+    public async Task Tls_12_needs_sha_2(TlsCipherSuite cipher, bool isAccepted)
+    {
+        await using var server = await HttpsServer.StartAsync(false, EchoAsync);
+        await using var network = await server.ConnectWithoutTlsAsync();
+        Assert.Equal(isAccepted, await Record.ExceptionAsync(() => server.HandshakeAsync(network, SslProtocols.None, new([cipher]))) is null);
     }
 
     private static async Task EchoAsync(HttpContext http) => await WriteAsync(http, (await RequestBody.ReadAsync(http.Request))!);
