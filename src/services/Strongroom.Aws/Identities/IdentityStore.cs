@@ -12,6 +12,7 @@ namespace Strongroom.Aws.Identities;
 public sealed class IdentityStore(string folder) : IDisposable
 {
     private const string Purpose = "identities";
+    private const string RootFile = "root.key";
     private const int MaxFileLength = 64 << 20;
     private const int MarkSize = 29; // version, salt and nonce; the last two are random for each encryption
     private const string CommonPurpose = "common identities";
@@ -22,7 +23,9 @@ public sealed class IdentityStore(string folder) : IDisposable
     // The content of the file identities-common.sealed, as far as this process knows.
     private byte[]? _written;
     private readonly string _file = Path.Combine(folder, "identities.sealed");
-    private readonly ServerRoot _root = ServerRoot.OpenOrCreate(Path.Combine(folder, "root.key"));
+
+    // Replaced when a restore has replaced the folder. The old key is not cleared, because other threads may still use it.
+    private volatile ServerRoot _root = ServerRoot.OpenOrCreate(Path.Combine(folder, RootFile));
 
     // If the file's last write is longer ago than this, any later write has another time. Then the time is enough to show whether the file was
     // replaced.
@@ -186,9 +189,23 @@ public sealed class IdentityStore(string folder) : IDisposable
         }
     }
 
+    private byte[]? OpenWithReplacedRoot(byte[] content)
+    {
+        var root = ServerRoot.Open(Path.Combine(folder, RootFile));
+        if (root.Open(Purpose, content) is not { } plaintext)
+        {
+            root.Dispose();
+            return null;
+        }
+
+        _root = root;
+        return plaintext;
+    }
+
     private IdentityRecord Parse(byte[] content)
     {
         var plaintext = _root.Open(Purpose, content)
+            ?? OpenWithReplacedRoot(content)
             ?? throw new IdentityException($"{_file} can't be decrypted: it was changed, or does not belong to the root.key in the same folder.");
         return JsonSerializer.Deserialize(plaintext, IdentityJson.Default.IdentityRecord) switch
         {

@@ -65,7 +65,7 @@ internal sealed class SessionTokens(IdentityStore identities)
     private TokenKey Current()
     {
         var file = new FileInfo(identities.SessionKeyFile);
-        return _key is { } known && known.Written == file.LastWriteTimeUtc
+        return _key is { } known && known.Written == file.LastWriteTimeUtc && (file.Exists || known.Key == identities.Root)
             ? known
             : _key = new(file.Exists ? ServerRoot.Open(file.FullName) : identities.Root, file.LastWriteTimeUtc);
     }

@@ -25,6 +25,28 @@ public sealed class IdentityStoreTests : IDisposable
     }
 
     [Fact]
+    public void Running_server_uses_the_users_and_the_root_key_of_a_restored_folder()
+    {
+        using var server = new IdentityStore(_folder);
+        server.Change(record => record);
+        _ = server.Read();
+        var sessions = new SessionTokens(server);
+        var before = sessions.Issue("AKIA", Now, TimeSpan.FromHours(1));
+        Assert.NotNull(sessions.Open(before.Token, before.Session.KeyId));
+
+        Array.ForEach(Directory.GetFiles(_folder), File.Delete);
+        using var restored = new IdentityStore(_folder);
+        var account = restored.Change(record => record).Accounts[0];
+        var after = new SessionTokens(restored).Issue("AKIA", Now, TimeSpan.FromHours(1));
+
+        Assert.Equal(account, server.Read().Record.Accounts[0]);
+        Assert.Null(sessions.Open(before.Token, before.Session.KeyId));
+        Assert.NotNull(sessions.Open(after.Token, after.Session.KeyId));
+        server.Change(record => record.WithUser(account, "new", Now));
+        Assert.Equal("new", Assert.Single(restored.Read().Record.Users).Name);
+    }
+
+    [Fact]
     public void Frozen_store_takes_only_changes_of_other_servers_and_drops_its_own_when_it_thaws()
     {
         using var store = new IdentityStore(_folder);
