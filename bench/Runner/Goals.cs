@@ -8,6 +8,7 @@ internal static class Goals
 {
     private const string LocalLimit = "local",
         TlsLimit = "tls",
+        Ours = "Strongroom",
         Soft = "SoftHSM2",
         OpenSsl = "openssl speed";
 
@@ -38,24 +39,25 @@ internal static class Goals
 
     public static string Table(Results results)
     {
-        var table = "| work | threads | compared with | goal | measured | limit | with TLS | limit with TLS | |\n|---|---|---|---|---|---|---|---|---|\n";
+        var table =
+            "| work | threads | compared with | goal | measured | range of the rounds | limit | with TLS | limit with TLS | |\n|---|---|---|---|---|---|---|---|---|---|\n";
         foreach (var (work, peer, least) in All)
         {
-            var theirs = peer == Soft ? results.Of(Soft, work)?.PerSecond : results.BesideOpenSsl(work, round => round.OpenSsl);
-            var ratio = results.BesideOpenSsl(work, round => round.PerSecond / round.OpenSsl);
-            if ((peer == Soft ? results.Of("Strongroom", work)?.PerSecond / theirs : ratio) is { } ours)
+            var theirs = peer == Soft ? results.Rounds(Soft, work).Select(round => round.PerSecond) : results.Rounds(Ours, work).Select(round => round.OpenSsl);
+            if (Ratios(Ours) is { Length: > 0 } rounds)
             {
-                var name = work.Size > 0 ? $"{work.Name} {work.Size >> 10} KiB" : work.Name;
-                var others = string.Join(
-                    " | ",
-                    new[] { LocalLimit, Subject.OverTls, TlsLimit }.Select(other => $"{results.Of(other, work)?.PerSecond / theirs:F2}")
-                );
-                table += $"| {name} | {work.Threads} | {peer} | {least:F2} | {ours:F2} | {others} | {(ours >= least ? "met" : "**missed**")} |\n";
+                var (name, ours) = (work.Size > 0 ? $"{work.Name} {work.Size >> 10} KiB" : work.Name, Results.Median(rounds));
+                var others = string.Join(" | ", new[] { LocalLimit, Subject.OverTls, TlsLimit }.Select(other => $"{Results.Median(Ratios(other)):F2}"));
+                table +=
+                    $"| {name} | {work.Threads} | {peer} | {least:F2} | {ours:F2} | {Results.Range(rounds)} | {others} | {(ours >= least ? "met" : "**missed**")} |\n";
             }
+
+            double[] Ratios(string subject) => [.. results.Rounds(subject, work).Zip(theirs, (round, speed) => round.PerSecond / speed)];
         }
 
         return table
-            + "\nClient and HSM use a [local socket](../docs/use/programs.md#hsms-on-the-same-machine), except in the columns for TLS. "
+            + "\nEach ratio is the median of the rounds' ratios. "
+            + "Client and HSM use a [local socket](../docs/use/programs.md#hsms-on-the-same-machine), except in the columns for TLS. "
             + "A limit is the speed of a C program with only the callers' threads, the socket, the cryptography and a write to a log (`bench/load/limit.c`).\n";
     }
 }

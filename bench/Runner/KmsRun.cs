@@ -12,8 +12,9 @@ namespace Strongroom.Bench;
 /// <param name="withMillion">Whether to also measure with a million keys.</param>
 internal sealed class KmsRun(string root, string directory, bool withMillion)
 {
-    private const int Rounds = 5;
-    private const double Seconds = 2;
+    private const int Rounds = 11;
+    private const double Seconds = 1;
+    private const double WarmUpSeconds = 4;
     private const int Makers = 64;
     private const string Vault = "Vault's encrypt";
 
@@ -60,11 +61,15 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
             Progress.Say($"round {round} of {Rounds}");
             foreach (var connections in Connections)
             {
-                Keep(round, measured[("bare", connections)], limit.Measure("Encrypt", works[0].Requests, connections, Seconds));
-                Keep(round, measured[(Vault, connections)], peer.Measure("encrypt", ofVault, connections, Seconds));
+                // The machine's speed changes within seconds, so Encrypt runs between its two peers.
+                Keep(round, measured[("bare", connections)], limit.Measure("Encrypt", works[0].Requests, connections, round == 0 ? WarmUpSeconds : Seconds));
                 foreach (var (name, operation, requests) in works)
                 {
-                    Keep(round, measured[(name, connections)], kms.Measure(operation, requests, connections, round == 0 ? 0.5 : Seconds));
+                    Keep(round, measured[(name, connections)], kms.Measure(operation, requests, connections, Seconds));
+                    if (name == "Encrypt")
+                    {
+                        Keep(round, measured[(Vault, connections)], peer.Measure("encrypt", ofVault, connections, Seconds));
+                    }
                 }
             }
         }
@@ -161,9 +166,10 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
     private static string Goal(Dictionary<(string Name, int Connections), List<KmsMeasurement>> measured, int connections, double least)
     {
         var (ours, vault) = (measured[("Encrypt", connections)], measured[(Vault, connections)]);
-        var (share, speed) = (PerSecond(ours) / PerSecond(measured[("bare", connections)]), PerSecond(ours) / PerSecond(vault));
-        var time = Results.Median(ours.Select(round => round.P99)) / Results.Median(vault.Select(round => round.P99));
-        return $"| {connections} connections | {least:F2} of the limit: {(share >= least ? "met" : "**missed**")} | {speed:F2} | {time:F2} |";
+        var shares = Ratios(ours, measured[("bare", connections)]);
+        var (share, speed) = (Results.Median(shares), Results.Median(Ratios(ours, vault)));
+        var time = Results.Median(ours.Zip(vault, (one, other) => one.P99 / other.P99));
+        return $"| {connections} connections | {least:F2} of the limit: {(share >= least ? "met" : "**missed**")} | {Results.Range(shares)} | {speed:F2} | {time:F2} |";
     }
 
     private static string Page(
@@ -188,10 +194,10 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
             | the limit | {string.Join(" | ", Connections.Select(connections => Text(PerSecond(measured[("bare", connections)]))))} |
             {string.Join('\n', rows)}
 
-            Median of {Rounds} rounds of {Seconds} s, with 10 keys.
+            Median of {Rounds} rounds of {Seconds} s, with 10 keys. Each ratio is the median of the rounds' ratios.
 
-            | Encrypt | goal | requests a second, relative to Vault | p99, relative to Vault |
-            |---|---|---|---|
+            | Encrypt | goal | range of the rounds | requests a second, relative to Vault | p99, relative to Vault |
+            |---|---|---|---|---|
             {Goal(measured, 16, 0.45)}
             {Goal(measured, 64, 0.55)}
 
@@ -210,7 +216,10 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
     }
 
     private static string Cell(List<KmsMeasurement> ours, List<KmsMeasurement> limit) =>
-        string.Create(CultureInfo.InvariantCulture, $"{PerSecond(ours):N0} ({PerSecond(ours) / PerSecond(limit):N2})");
+        string.Create(CultureInfo.InvariantCulture, $"{PerSecond(ours):N0} ({Results.Median(Ratios(ours, limit)):N2})");
+
+    private static double[] Ratios(List<KmsMeasurement> ours, List<KmsMeasurement> theirs) =>
+        [.. ours.Zip(theirs, (one, other) => one.PerSecond / other.PerSecond)];
 
     private static string Times(List<KmsMeasurement> rounds) =>
         $"{Milliseconds(Results.Median(rounds.Select(round => round.P50)))} | {Milliseconds(Results.Median(rounds.Select(round => round.P99)))} | {Milliseconds(rounds.Max(round => round.Max))} | {rounds.Sum(round => round.Failures)}";

@@ -23,9 +23,11 @@ internal sealed class Results(Plan plan)
     public double? BesideOpenSsl(Work work, Func<Measurement, double> compare) =>
         _measurements.Where(m => m.Work == work && m.OpenSsl > 0).Select(compare).ToArray() is { Length: > 0 } rounds ? Median(rounds) : null;
 
+    public IEnumerable<Measurement> Rounds(string subject, Work work) => _measurements.Where(m => m.Subject == subject && m.Work == work);
+
     public Measurement? Of(string subject, Work work)
     {
-        var all = _measurements.Where(m => m.Subject == subject && m.Work == work).ToList();
+        var all = Rounds(subject, work).ToList();
         return all.Count == 0
             ? null
             : new Measurement(
@@ -40,6 +42,8 @@ internal sealed class Results(Plan plan)
                 Median(all.Select(m => m.HsmCpu))
             );
     }
+
+    public static string Range(double[] ratios) => $"{ratios.Min():F2} to {ratios.Max():F2}";
 
     public static double Median(IEnumerable<double> values)
     {
