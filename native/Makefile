@@ -90,5 +90,6 @@ include tests/tests.mk
 clean:
 	rm -rf build
 
+.DELETE_ON_ERROR:
 .PHONY: all clean test
 -include $(wildcard $(OUT)/*.d)
