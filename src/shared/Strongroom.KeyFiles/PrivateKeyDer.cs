@@ -36,6 +36,7 @@ internal static class PrivateKeyDer
     }
 
     // The last field can be the public key. Its tag is 0x81 (RFC 8410 7), or 0xA1 around a BIT STRING (3) in files of the library ring.
+    // Without a public key, the last field is the secret (4) or the attributes (0xA0). 0xA0 around a BIT STRING is a damaged 0xA1.
     private static FileKey Curve25519(string label, bool isEdwards, ReadOnlyMemory<byte> der, ReadOnlySpan<byte> lastField)
     {
         var key = FileKey.Of25519(label, isEdwards, der.Span is [4, ..] ? Reader(der).PeekContentBytes().Span : default);
