@@ -36,7 +36,7 @@ public sealed class KmipServer(KmipFile file, string endpoint, IKmipService kms,
     private async Task<bool> ServeAsync(string listens, CancellationToken stop)
     {
         using var identities = new IdentityStore(endpoint);
-        var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"));
+        var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), log);
         _ = certificate.Current;
         var connections = new KmipConnections(certificate, kms, new KmipMessages(kms, new UserCalls(identities, kms, time), calls, time), calls, log);
         using var listener = new TcpListener(IPEndPoint.Parse(listens));

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
@@ -19,7 +18,7 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
-    // The endpoint's certificate and first account change when the KMS joins other servers.
+    // The endpoint's first account changes when the KMS joins other servers.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
     private readonly EndpointFiles _files = new(layout);
     private readonly ILogger _log = loggers.CreateLogger(ChildReport.EndpointName);
@@ -89,13 +88,12 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
 
     public void Dispose() => _reloaded.Dispose();
 
-    // Returns when the endpoint, its certificate or its first account has changed.
+    // Returns when the endpoint or its first account has changed.
     private async Task ServeAsync(EndpointRecord endpoint, int starts, CancellationToken stop)
     {
         using var identities = new IdentityStore(_files.Folder);
         var owner = identities.Read().Record.Accounts[0];
-        var served = ReadCertificate();
-        using var certificate = endpoint.PlainHttp ? null : X509Certificate2.CreateFromPemFile(_files.Certificate, _files.Key);
+        var certificate = endpoint.PlainHttp ? null : new ServedCertificate(_files.Certificate, _files.Key, _log);
         using var clusters = CloudHsmService.Open(layout, owner, endpoint.Region, time, loggers.CreateLogger("cloudhsm"));
         await WorkAsync(
             clusters,
@@ -112,8 +110,7 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
                     () =>
                         HasChanged(() =>
                             _files.Read() is not { } now
-                            || now with { Origins = endpoint.Origins } != endpoint
-                            || ReadCertificate() != served
+                            || now with { Origins = endpoint.Origins, Names = endpoint.Names } != endpoint
                             || identities.Read().Record.Accounts[0] != owner
                         ),
                     stop
@@ -156,8 +153,6 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
             return [];
         }
     }
-
-    private string ReadCertificate() => File.Exists(_files.Certificate) ? File.ReadAllText(_files.Certificate) : "";
 
     // Does the clusters' background work as long as the action runs.
     private static async Task WorkAsync(CloudHsmService clusters, Func<Task> action, CancellationToken stop)

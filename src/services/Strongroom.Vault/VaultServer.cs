@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
@@ -41,16 +40,19 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
     private async Task<bool> ServeAsync(VaultRecord record, CancellationToken stop)
     {
         using var identities = new IdentityStore(endpoint);
-        var certificateFile = Path.Combine(endpoint, "server.crt");
-        var issued = File.GetLastWriteTimeUtc(certificateFile);
-        using var certificate = X509Certificate2.CreateFromPemFile(certificateFile, Path.Combine(endpoint, "server.key"));
+        var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), _log);
         var health = WatchedServer.Check(FindTroubleAsync, time);
         var api = new VaultApi(file, new UserCalls(identities, kms, time), Versions, health, _log);
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync);
-        await using var application = WebServer.Create(IPEndPoint.Parse(record.Listens), TlsServer.With(certificate), watched.AnswerAsync, loggers);
+        await using var application = WebServer.Create(
+            IPEndPoint.Parse(record.Listens),
+            new TlsServer(() => certificate.Current),
+            watched.AnswerAsync,
+            loggers
+        );
         await LastingServer.ServeAsync(application, $"Vault's clients at https://{record.Listens}", IsSame, _log, stop, State);
         return true;
 
-        bool IsSame() => file.Read()?.Listens == record.Listens && File.GetLastWriteTimeUtc(certificateFile) == issued;
+        bool IsSame() => file.Read()?.Listens == record.Listens;
     }
 }

@@ -32,18 +32,13 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         }
 
         var mark = ConsoleFiles.MarkOf(settings);
-        var certificate = settings.UsesTls ? new ServedCertificate(settings.Certificate ?? _endpoint.Certificate, settings.Key ?? _endpoint.Key) : null;
+        var certificate = settings.UsesTls ? new ServedCertificate(settings.Certificate ?? _endpoint.Certificate, settings.Key ?? _endpoint.Key, _log) : null;
         var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
         using var identities = new IdentityStore(_endpoint.Folder);
         var site = new Site(layout, settings, identities, endpoint.Region, time, _log);
         try
         {
-            await using var server = LazyWebServer.Start(
-                IPEndPoint.Parse(settings.Listen),
-                new Gate(site).AnswerAsync,
-                loggers,
-                tls is null ? null : () => tls
-            );
+            await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), tls, new Gate(site).AnswerAsync, loggers);
             await File.WriteAllTextAsync(_files.ServedFile, ConsoleFiles.MarkOf(settings), stop);
             _log.ConsoleServes(settings.PublicAddress);
             while (!HasChanged(mark))

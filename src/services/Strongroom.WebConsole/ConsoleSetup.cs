@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
@@ -108,11 +108,14 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
     {
         try
         {
-            using var certificate = settings.Certificate is null ? null : X509Certificate2.CreateFromPemFile(settings.Certificate, settings.Key);
+            if (settings.Certificate is { } certificate)
+            {
+                ServedCertificate.Check(certificate, settings.Key ?? certificate);
+            }
         }
-        catch (Exception wrong) when (wrong is CryptographicException or ArgumentException)
+        catch (CryptographicException wrong)
         {
-            throw new RefusalException($"{settings.Certificate} and {settings.Key} are not a certificate and its private key in PEM: {wrong.Message}");
+            throw new RefusalException(wrong.Message);
         }
     }
 }

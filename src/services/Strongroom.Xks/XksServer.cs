@@ -86,7 +86,7 @@ public sealed class XksServer(
             RefusedBefore = refused.Cause,
             NoteWrongPassword = refused.Note,
         };
-        var certificate = new ServedCertificate(record.Certificate, record.CertificateKey);
+        var certificate = new ServedCertificate(record.Certificate, record.CertificateKey, _log);
         _ = certificate.Current;
         var keys = new XksKeys(login, record.User);
 

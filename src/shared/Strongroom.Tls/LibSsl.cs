@@ -113,6 +113,9 @@ internal static unsafe partial class LibSsl
     public static partial nuint ERR_peek_error();
 
     [LibraryImport(Crypto)]
+    public static partial nint ERR_reason_error_string(nuint error);
+
+    [LibraryImport(Crypto)]
     public static partial nint BIO_s_mem();
 
     [LibraryImport(Crypto)]

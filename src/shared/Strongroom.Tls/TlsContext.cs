@@ -73,8 +73,9 @@ public sealed unsafe class TlsContext : SafeHandle
     {
         if (!isDone)
         {
+            var reason = Marshal.PtrToStringUTF8(ERR_reason_error_string(ERR_peek_error())) ?? "no reason given";
             ERR_clear_error();
-            throw new CryptographicException($"libssl refused {what}.");
+            throw new CryptographicException($"libssl refused {what}: {reason}.");
         }
     }
 

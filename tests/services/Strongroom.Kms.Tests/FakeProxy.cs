@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
@@ -24,7 +25,8 @@ internal sealed class FakeProxy : IAsyncDisposable
     private FakeProxy(IPEndPoint endPoint, TestAuthority authority)
     {
         EndPoint = endPoint;
-        _application = WebServer.Create(endPoint, TlsServer.With(authority.IssueServer(endPoint.Address)), AnswerAsync, NullLoggerFactory.Instance);
+        var chain = SslStreamCertificateContext.Create(authority.IssueServer(endPoint.Address), null, offline: true);
+        _application = WebServer.Create(endPoint, new TlsServer(() => chain), AnswerAsync, NullLoggerFactory.Instance);
     }
 
     public IPEndPoint EndPoint { get; }

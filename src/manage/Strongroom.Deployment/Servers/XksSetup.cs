@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Supervision;
@@ -85,7 +86,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
     {
         try
         {
-            using var read = X509Certificate2.CreateFromPemFile(certificate, key);
+            ServedCertificate.Check(certificate, key);
             var authorities = new X509Certificate2Collection();
             authorities.ImportFromPemFile(authority ?? certificate);
             if (authorities.Count == 0)
@@ -95,7 +96,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         }
         catch (CryptographicException wrong)
         {
-            throw new RefusalException($"The certificate can't be used: {wrong.Message}");
+            throw new RefusalException($"The proxy was not changed. {wrong.Message}");
         }
     }
 }

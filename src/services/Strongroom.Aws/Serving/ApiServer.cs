@@ -1,7 +1,7 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Tls;
 
 namespace Strongroom.Aws.Serving;
 
@@ -22,16 +22,17 @@ public sealed class ApiServer : IAsyncDisposable
     public Uri Url { get; }
 
     /// <summary>Starts to accept connections.</summary>
-    /// <param name="certificate">Includes the private key. Null: plain HTTP, which is allowed only on a loopback address.</param>
+    /// <param name="certificate">Null: plain HTTP, which is allowed only on a loopback address.</param>
     /// <param name="identities">The principals that may call the APIs.</param>
     /// <param name="apis">The APIs to serve in addition to STS.</param>
     /// <param name="time">The clock for signatures and sessions.</param>
     /// <param name="calls">Counts the calls. Null if nobody reads the counters.</param>
     /// <param name="origins">Returns the origins of the web pages that may call the APIs, see <see cref="WebOrigins"/>. Null if there are none.</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address is not available.</exception>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">The certificate or its key can't be used.</exception>
     public static ApiServer Start(
         IPEndPoint endPoint,
-        X509Certificate2? certificate,
+        ServedCertificate? certificate,
         IdentityStore identities,
         IReadOnlyList<IAwsApi> apis,
         ILoggerFactory loggers,
@@ -45,8 +46,9 @@ public sealed class ApiServer : IAsyncDisposable
             throw new ArgumentException($"{endPoint} is not a loopback address, so it needs a certificate.", nameof(certificate));
         }
 
+        var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
         var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null);
-        return new ApiServer(LazyWebServer.Start(endPoint, certificate, handler.AnswerAsync, loggers), handler, certificate is null ? "http" : "https");
+        return new ApiServer(LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers), handler, certificate is null ? "http" : "https");
     }
 
     public async ValueTask DisposeAsync()

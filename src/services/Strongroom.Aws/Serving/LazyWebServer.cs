@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -22,14 +21,9 @@ public sealed class LazyWebServer : IAsyncDisposable
     public IPEndPoint EndPoint => _first.EndPoint;
 
     /// <summary>Takes connections from now on.</summary>
-    /// <param name="certificate">with its private key; null: plain HTTP</param>
-    /// <param name="answer">each request</param>
+    /// <param name="tls">Null: plain HTTP.</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
-    public static LazyWebServer Start(IPEndPoint endPoint, X509Certificate2? certificate, RequestDelegate answer, ILoggerFactory loggers) =>
-        Start(endPoint, answer, loggers, certificate is null ? null : () => TlsServer.With(certificate));
-
-    /// <param name="tls">Called at the first connection. Null: plain HTTP.</param>
-    public static LazyWebServer Start(IPEndPoint endPoint, RequestDelegate answer, ILoggerFactory loggers, Func<TlsServer>? tls)
+    public static LazyWebServer Start(IPEndPoint endPoint, TlsServer? tls, RequestDelegate answer, ILoggerFactory loggers)
     {
         var first = new FirstConnection(endPoint);
         return new LazyWebServer(first, ServeAsync(first, tls, answer, loggers));
@@ -47,7 +41,7 @@ public sealed class LazyWebServer : IAsyncDisposable
     }
 
     // Null if the server was stopped before anyone connected, or could not be created.
-    private static async Task<WebApplication?> ServeAsync(FirstConnection first, Func<TlsServer>? tls, RequestDelegate answer, ILoggerFactory loggers)
+    private static async Task<WebApplication?> ServeAsync(FirstConnection first, TlsServer? tls, RequestDelegate answer, ILoggerFactory loggers)
     {
         if (await first.WaitAsync() is not { } socket)
         {
@@ -57,7 +51,7 @@ public sealed class LazyWebServer : IAsyncDisposable
         WebApplication? application = null;
         try
         {
-            application = WebServer.Create(first.EndPoint, tls?.Invoke(), answer, loggers, socket);
+            application = WebServer.Create(first.EndPoint, tls, answer, loggers, socket);
             await application.StartAsync();
         }
 #pragma warning disable CA1031 // Nobody waits for this task but the end of the server.

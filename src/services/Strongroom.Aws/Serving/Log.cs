@@ -17,6 +17,6 @@ internal static partial class Log
     [LoggerMessage(1101, LogLevel.Error, "the web server could not start; AWS clients are refused until the supervisor is restarted")]
     public static partial void StartFailed(this ILogger log, Exception failure);
 
-    [LoggerMessage(1104, LogLevel.Error, "the new certificate can't be used, so the old one is still served: {Cause}")]
+    [LoggerMessage(1104, LogLevel.Warning, "the old certificate is still served. {Cause}")]
     public static partial void RenewalRefused(this ILogger log, string cause);
 }

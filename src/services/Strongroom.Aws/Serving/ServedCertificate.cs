@@ -1,53 +1,86 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Tls;
 
 namespace Strongroom.Aws.Serving;
 
 /// <summary>
 /// The server's certificate. It is read again when its files have changed. Administrators replace the files one after the other, so the old
-/// certificate is used until certificate and key match.
+/// certificate is used until the new files are usable.
 /// </summary>
 /// <param name="certificate">PEM file of the certificate and the intermediate certificates</param>
 /// <param name="key">PEM file of its private key</param>
-public sealed class ServedCertificate(string certificate, string key)
+public sealed class ServedCertificate(string certificate, string key, ILogger log)
 {
-    private readonly Lock _reading = new();
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
-    // Written under _reading.
-    private Served? _served;
+    // Guards the fields below.
+    private readonly Lock _reading = new();
+    private SslStreamCertificateContext? _served;
+    private ((DateTime, long), (DateTime, long)) _servedFiles;
+    private string? _loggedCause;
 
     /// <summary>Returns the certificate for a new connection.</summary>
+    /// <exception cref="CryptographicException">The files are unusable, and no earlier certificate is loaded.</exception>
     public SslStreamCertificateContext Current
     {
         get
         {
             lock (_reading)
             {
-                var files = (StateOf(certificate), StateOf(key));
-                if (_served is null || _served.Files != files)
+                try
                 {
-                    _served = Read(files) ?? _served!;
-                }
+                    var files = (StateOf(certificate), StateOf(key));
+                    if (_served is null || _servedFiles != files)
+                    {
+                        (_served, _servedFiles) = (Read(), files);
+                    }
 
-                return _served.Context;
+                    _loggedCause = null;
+                    return _served;
+                }
+                catch (Exception unusable)
+                    when (unusable is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException or NotSupportedException)
+                {
+                    return KeepOld(unusable);
+                }
             }
         }
     }
 
-    private Served? Read(((DateTime, long), (DateTime, long)) files)
+    /// <exception cref="CryptographicException">A server could not use the files.</exception>
+    public static void Check(string certificate, string key) => _ = new ServedCertificate(certificate, key, NullLogger.Instance).Current;
+
+    private SslStreamCertificateContext KeepOld(Exception unusable)
     {
-        try
+        var cause = $"The certificate {certificate} with the key {key} can't be used: {unusable.Message}";
+        var old = _served ?? throw new CryptographicException(cause, unusable);
+        if (_loggedCause != cause)
         {
-            var chain = new X509Certificate2Collection();
-            chain.ImportFromPemFile(certificate);
-            return new Served(SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(certificate, key), chain, offline: true), files);
+            log.RenewalRefused(_loggedCause = cause);
         }
-        catch (Exception unfinished)
-            when (_served is not null && unfinished is (IOException or UnauthorizedAccessException or CryptographicException or ArgumentException))
+
+        return old;
+    }
+
+    private SslStreamCertificateContext Read()
+    {
+        var own = X509Certificate2.CreateFromPemFile(certificate, key);
+        if (own.Extensions.OfType<X509EnhancedKeyUsageExtension>().Any(usages => usages.EnhancedKeyUsages[ServerAuthentication] is null))
         {
-            return null;
+            throw new CryptographicException("Its extended key usage lacks serverAuth. Use a certificate for TLS servers.");
         }
+
+        var chain = new X509Certificate2Collection();
+        chain.ImportFromPemFile(certificate);
+        var read = SslStreamCertificateContext.Create(own, chain, offline: true);
+
+        // libssl refuses more than .NET does, for example short keys.
+        using var trial = new TlsContext(own, read.IntermediateCertificates, new());
+        return read;
     }
 
     // Kubernetes renews a certificate behind a link that does not change.
@@ -55,6 +88,4 @@ public sealed class ServedCertificate(string certificate, string key)
         new FileInfo(path) is { Exists: true } named && (named.ResolveLinkTarget(returnFinalTarget: true) ?? named) is FileInfo { Exists: true } file
             ? (file.LastWriteTimeUtc, file.Length)
             : default;
-
-    private sealed record Served(SslStreamCertificateContext Context, ((DateTime, long), (DateTime, long)) Files);
 }

@@ -65,8 +65,7 @@ public static class WebServer
 
                     if (tls is not null)
                     {
-                        var log = loggers.CreateLogger("api");
-                        listen.Use(next => connection => tls.ServeAsync(connection, next, log));
+                        listen.Use(next => connection => tls.ServeAsync(connection, next));
                     }
                 });
             });

@@ -2,10 +2,8 @@ using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Tls;
 
@@ -17,21 +15,16 @@ namespace Strongroom.Aws.Tls;
 /// </summary>
 public sealed class TlsServer
 {
-    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
     private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10);
 
     // Time limit for sending the last alert.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
-
-    // A context's ticket key can decrypt recorded sessions of TLS 1.2, so contexts are replaced.
-    private static readonly TimeSpan ContextLifetime = TimeSpan.FromHours(1);
 
     private readonly Func<SslStreamCertificateContext> _certificate;
     private readonly TlsOptions _options;
 
     // Replaced as a whole. The garbage collector frees the old context after its last connection has ended.
     private volatile Served _served;
-    private volatile SslStreamCertificateContext? _refused;
 
     /// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
     /// <param name="acceptsClient">See <see cref="TlsOptions.AcceptsClient"/>. Null: clients need no certificate.</param>
@@ -50,18 +43,14 @@ public sealed class TlsServer
 
     internal Func<bool> ShouldYield { get; init; } = static () => Stages.ShouldYield;
 
-    /// <param name="certificate">Includes the private key.</param>
-    public static TlsServer With(X509Certificate2 certificate)
-    {
-        var chain = SslStreamCertificateContext.Create(certificate, additionalCertificates: null);
-        return new TlsServer(() => chain);
-    }
+    // A context's ticket key can decrypt recorded sessions of TLS 1.2, so contexts are replaced.
+    internal TimeSpan ContextLifetime { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>Does the handshake and serves the connection.</summary>
-    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, ILogger log)
+    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var network = connection.Transport;
-        using var session = new TlsSession(CurrentContext(log));
+        using var session = new TlsSession(CurrentContext());
         try
         {
             if (await AcceptAsync(session, network))
@@ -132,30 +121,19 @@ public sealed class TlsServer
         return network.Output.FlushAsync(cancel);
     }
 
-    private TlsContext CurrentContext(ILogger log)
+    private TlsContext CurrentContext()
     {
         var (current, served) = (_certificate(), _served);
-        current = current == _refused ? served.Certificate : current;
         if (served.Certificate != current || Stopwatch.GetElapsedTime(served.LoadedAt) > ContextLifetime)
         {
-            try
-            {
-                _served = served = Load(current);
-            }
-            catch (CryptographicException refusal)
-            {
-                _refused = current;
-                log.RenewalRefused(refusal.Message);
-            }
+            _served = served = Load(current);
         }
 
         return served.Context;
     }
 
     private Served Load(SslStreamCertificateContext certificate) =>
-        certificate.TargetCertificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Any(usages => usages.EnhancedKeyUsages[ServerAuthentication] is null)
-            ? throw new CryptographicException("The certificate's extended key usage lacks serverAuth. Use a certificate for TLS servers.")
-            : new(certificate, new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, _options), Stopwatch.GetTimestamp());
+        new(certificate, new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, _options), Stopwatch.GetTimestamp());
 
     private sealed record Served(SslStreamCertificateContext Certificate, TlsContext Context, long LoadedAt);
 

@@ -21,25 +21,28 @@ internal sealed class HttpsServer : IAsyncDisposable, ILoggerFactory, ILogger
     private readonly WebApplication _application;
     private int _ended;
 
-    private HttpsServer(bool isBusy, RequestDelegate answer)
+    private HttpsServer(Func<Func<SslStreamCertificateContext>, TlsServer> createTls, RequestDelegate answer)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         _certificate = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
         var chain = SslStreamCertificateContext.Create(_certificate, null, offline: true);
-        var tls = new TlsServer(() => Renewed ?? chain) { ShouldYield = () => isBusy };
+        var tls = createTls(() => chain);
         _application = WebServer.Create(new IPEndPoint(IPAddress.Loopback, 0), tls, answer, this, connections: CountAsync);
     }
 
-    public SslStreamCertificateContext? Renewed { get; set; }
+    public int Port => new Uri(_application.Urls.Single()).Port;
 
     public int EndedConnections => Volatile.Read(ref _ended);
 
     public ConcurrentQueue<string> Errors { get; } = [];
 
     /// <param name="isBusy">Whether the server acts as if other work always waited for a thread.</param>
-    public static async Task<HttpsServer> StartAsync(bool isBusy, RequestDelegate answer)
+    public static Task<HttpsServer> StartAsync(bool isBusy, RequestDelegate answer) =>
+        StartAsync(certificate => new TlsServer(certificate) { ShouldYield = () => isBusy }, answer);
+
+    public static async Task<HttpsServer> StartAsync(Func<Func<SslStreamCertificateContext>, TlsServer> createTls, RequestDelegate answer)
     {
-        var server = new HttpsServer(isBusy, answer);
+        var server = new HttpsServer(createTls, answer);
         await server._application.StartAsync();
         return server;
     }
@@ -47,7 +50,7 @@ internal sealed class HttpsServer : IAsyncDisposable, ILoggerFactory, ILogger
     public async Task<NetworkStream> ConnectWithoutTlsAsync()
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        await socket.ConnectAsync(IPAddress.Loopback, new Uri(_application.Urls.Single()).Port);
+        await socket.ConnectAsync(IPAddress.Loopback, Port);
         return new NetworkStream(socket, ownsSocket: true);
     }
 

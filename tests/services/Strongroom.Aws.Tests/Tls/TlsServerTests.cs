@@ -2,12 +2,9 @@ using System.Buffers;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Serving;
-using Strongroom.Aws.Tls;
 
 namespace Strongroom.Aws.Tests.Tls;
 
@@ -147,21 +144,6 @@ public sealed class TlsServerTests
 
         using var reader = new StreamReader(client);
         Assert.Equal("HTTP/1.1 400 Bad Request", await reader.ReadLineAsync(Cancel));
-    }
-
-    [Fact]
-    public async Task Certificate_that_is_only_for_clients_is_refused_and_replaces_no_other()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.2")], critical: false));
-        using var certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
-        Assert.Contains("serverAuth", Assert.Throws<CryptographicException>(() => TlsServer.With(certificate)).Message, StringComparison.Ordinal);
-
-        await using var server = await HttpsServer.StartAsync(false, EchoAsync);
-        server.Renewed = SslStreamCertificateContext.Create(certificate, null, offline: true);
-        Assert.Equal(("a", "b"), (await AskAsync(server, "a"), await AskAsync(server, "b")));
-        Assert.Contains("serverAuth", Assert.Single(server.Errors), StringComparison.Ordinal);
     }
 
     [Fact]
