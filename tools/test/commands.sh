@@ -40,7 +40,7 @@ check_format() {
 
 lint_scripts() {
     shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/runbooks/{run,stories/*.sh} tests/Strongroom.Simulation/run \
-        packaging/windows* tests/windows/{wine,*.sh}
+        bench/hot-methods packaging/windows* tests/windows/{wine,*.sh}
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.
