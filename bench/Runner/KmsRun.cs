@@ -120,7 +120,9 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
             more = size - there;
             var speed = more / clock.Elapsed.TotalSeconds;
             there = size;
-            rows.Add((size, speed, kms.Measure("Encrypt", kms.Write(Requests(keys, "Plaintext", Data)), 16, Seconds)));
+
+            // One long measurement, because each one starts with the first key.
+            rows.Add((size, speed, kms.Measure("Encrypt", kms.Write(Requests(keys, "Plaintext", Data)), 16, Rounds * Seconds)));
         }
 
         return rows;
