@@ -30,6 +30,7 @@ deb() {
 # Automatic requirements are off. They would demand OpenSSL 3 for the engine, although the PKCS#11 library beside it works without.
 rpm_package() {
     local glibc
+    [ -n "$rpm" ] || return 0
     glibc=$(needed_glibc)
     cat >"$work/spec" <<END
 Name: $1

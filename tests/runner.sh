@@ -51,6 +51,14 @@ check "an unknown need is refused" ends_with 1 'one needs "nothing"'
 suites "one fast 1 - true"
 check "an unknown tier is refused" ends_with 1 "the row one is invalid"
 
+suites "one quick 1 - true" "two system 1 - echo 2 passed, 0 failed" "tool build 1 - echo 4 passed, 0 failed" \
+    "three platforms 1 tool echo 8 passed, 0 failed" "four soak 1 - echo 16 passed, 0 failed"
+check "system neither runs the suites for other platforms nor builds for them" ends_with 0 "2 passed, 0 failed" system
+check "platforms runs only its own suites" ends_with 0 "12 passed, 0 failed" platforms
+check "two tiers can be named" ends_with 0 "14 passed, 0 failed" system platforms
+check "a name finds a suite for another platform" ends_with 0 "12 passed, 0 failed" three
+check "--soak runs all tiers" ends_with 0 "31 passed, 0 failed" platforms --soak system
+
 suites "tool build 1 - PATH=$clone/few install_from_conda_forge tool=1 tool" "one quick 1 tool true"
 mkdir few && ln -s "$(command -v mkdir)" few
 check "a program from conda-forge names the missing micromamba" eval 'ends_with 1 "0 passed, 1 failed" && grep -q "micromamba is not on PATH" output'
@@ -75,6 +83,9 @@ END
 
 suites "one system 1 root touch /usr/probe-$$ /etc/probe-$$ /var/probe-$$ /run/probe-$$ && ! /usr/sbin/policy-rc.d sshd start"
 check "system tests change only their layer, and can't start services" eval 'ends_with 0 "1 passed, 0 failed" system && ! compgen -G "/*/probe-$$"'
+
+sed -i 's/ system / platforms /' tests/suites.txt
+check "the tests for other platforms use the layer too" eval 'ends_with 0 "1 passed, 0 failed" platforms && ! compgen -G "/*/probe-$$"'
 
 suites "one system 1 root mkdir -p artifacts/bin artifacts/trixie/root"
 chown nobody .

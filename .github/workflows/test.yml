@@ -16,6 +16,10 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [.ci/run, ./test platforms]
     # The system tests use Debian's packages, and make namespaces and mounts.
     container:
       image: debian:12
@@ -37,11 +41,11 @@ jobs:
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/run
+      - run: ${{ matrix.command }}
       - uses: actions/upload-artifact@v4
         if: failure() || cancelled()
         with:
-          name: logs
+          name: logs-${{ strategy.job-index }}
           path: |
             artifacts/*.log
             artifacts/test/*.log

@@ -11,6 +11,15 @@ build_installed_programs() {
     compiled=ahead with_solution=true build_if_needed
 }
 
+# Makes the packages for other systems only if a chosen suite tests them.
+build_packages() {
+    local suites=" ${chosen[*]} " options=()
+    [[ $suites == *" packages-rpm "* ]] || options+=(--no-rpm)
+    [[ " ${groups[*]} " != *" cross "* ]] || options+=(--arm64-libraries)
+    [[ $suites != *" packages-arm64-programs "* ]] || options+=(--arm64)
+    tests/debian/make-packages.sh "${options[@]}"
+}
+
 # tests/windows/installer.sh makes these packages again, and compares them. Most suites wait for the Linux programs, so those get the cores first.
 build_for_windows() {
     renice -n 5 -p "$BASHPID" >/dev/null

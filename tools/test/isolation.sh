@@ -66,7 +66,7 @@ end_run() {
 needs_layer() {
     local name missing
     for name in "${chosen[@]}"; do
-        [[ ${tier_of[$name]} == system || ${tier_of[$name]} == soak ]] || continue
+        [[ ${tier_of[$name]} != quick && ${tier_of[$name]} != build ]] || continue
         [ "$(id -u)" -ne 0 ] || return 0
         missing=$(missing_packages "${groups[@]}" | paste -sd ' ')
         [ ${#need_root[@]} -eq 0 ] || fail "these suites need root: ${need_root[*]}. Run the command again as root"

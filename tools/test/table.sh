@@ -11,7 +11,7 @@ read_table() {
     local name tier seconds needs command project
     while read -r name tier seconds needs command; do
         [[ -n $name && $name != "#"* ]] || continue
-        [[ $tier =~ ^(quick|system|soak|build)$ && $seconds =~ ^[0-9]+$ && -n $command && -z ${tier_of[$name]:-} ]] ||
+        [[ $tier =~ ^(quick|system|platforms|soak|build)$ && $seconds =~ ^[0-9]+$ && -n $command && -z ${tier_of[$name]:-} ]] ||
             fail "tests/suites.txt: the row $name is invalid, or its name is used twice. Expected: NAME TIER SECONDS NEEDS COMMAND"
         [ "$needs" != - ] || needs=
         if [[ $command == "xunit "* ]]; then
@@ -32,12 +32,12 @@ matching_suites() { # TIERS WORD
     done
 }
 
-# A word that matches no suite of the chosen tier is looked up in the quick and system tiers.
+# A word that matches no suite of the chosen tier is looked up in the other tiers, except soak.
 choose_suites() { # WORD…
     local word name found
     for word in "${@:-}"; do
         found=$(matching_suites "$tiers" "$word")
-        [ -n "$found" ] || found=$(matching_suites "quick system" "$word")
+        [ -n "$found" ] || found=$(matching_suites "quick system platforms" "$word")
         [ -n "$found" ] || fail "no suite has \"$word\" in its name; see ./test --list"
         for name in $found; do choose "$name"; done
     done
@@ -72,10 +72,10 @@ choose() { # NAME
 
 list_suites() {
     local name missing
-    printf '%-26s%-8s%7s  %s\n' suite tier seconds needs
+    printf '%-26s%-10s%7s  %s\n' suite tier seconds needs
     for name in "${names[@]}"; do
         [ -n "${waits_for[$name]+chosen}" ] || continue
-        printf '%-26s%-8s%7s  %s\n' "$name" "${tier_of[$name]}" "${seconds_of[$name]}" "$(sed -E 's|\w+/(Strongroom\.)?||g; s/^ //' <<<"${needs_of[$name]}")"
+        printf '%-26s%-10s%7s  %s\n' "$name" "${tier_of[$name]}" "${seconds_of[$name]}" "$(sed -E 's|\w+/(Strongroom\.)?||g; s/^ //' <<<"${needs_of[$name]}")"
     done
     missing=$(missing_packages "${groups[@]}" | paste -sd ' ')
     printf '\nDebian packages that these suites need and this machine lacks: %s\n' "${missing:-none}" | fold -s -w 120

@@ -3,7 +3,8 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.CloudHsmProvider;
 
 /// <summary>
-/// The OpenSSL provider <c>cloudhsm</c> with the openssl program of this system. <c>./test system</c> runs the same script with those of other releases of Debian.
+/// The OpenSSL provider <c>cloudhsm</c> with the openssl program of this system. <c>./test platforms</c> runs the same script with those of other
+/// releases of Debian.
 /// </summary>
 [Collection(typeof(SharedDeployment))]
 public sealed class ProviderTests(QuickstartDeployment deployment) : IDisposable
