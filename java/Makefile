@@ -4,7 +4,7 @@
 CC ?= gcc
 OUT ?= build
 LIBRARY ?= ../native/build/libstrongroom_pkcs11.so
-VERSION ?= $(shell sed -n 's:.*<Version>\(.*\)</Version>.*:\1:p' ../Directory.Build.props)
+VERSION ?= $(shell cat ../VERSION)
 JDK ?= $(patsubst %/bin/javac,%,$(realpath $(shell command -v javac)))
 SOURCE_DATE_EPOCH ?= 946684800
 CFLAGS ?= -O2
@@ -24,7 +24,7 @@ JAVAC := $(JDK)/bin/javac $(QUICK) --release 8 -encoding UTF-8 -Xlint:all,-optio
 
 all: $(JAR) $(MAVEN).jar
 
-../native/build/libstrongroom_pkcs11.so: $(wildcard ../native/pkcs11/* ../native/system/* ../native/include/*)
+../native/build/libstrongroom_pkcs11.so: ../VERSION $(wildcard ../native/pkcs11/* ../native/system/* ../native/include/*)
 	$(MAKE) -C ../native build/libstrongroom_pkcs11.so
 
 $(CONSTANTS): $(wildcard ../native/include/*.h)
@@ -49,11 +49,12 @@ $(NATIVE)/pkcs11.so: $(LIBRARY)
 	@mkdir -p $(@D)
 	cp $< $@
 
-# Sorted names and a fixed date make two builds equal.
+# Sorted names and a fixed date make two builds equal. Jars of other versions are removed, because class paths name the whole folder.
 $(JAR): $(OUT)/compiled $(NATIVE)/bridge.so $(NATIVE)/pkcs11.so
 	printf 'Manifest-Version: 1.0\nCreated-By: Strongroom\nImplementation-Version: $(VERSION)\nAutomatic-Module-Name: com.amazonaws.cloudhsm.jce\n' >$(OUT)/manifest
 	for part in classes native; do find $(OUT)/$$part -type f -printf '-C %H %P\n' | LC_ALL=C sort; done >$(OUT)/contents
 	$(JDK)/bin/jar $(QUICK) --create --file $@.new --manifest $(OUT)/manifest --date $$(date -u -d @$(SOURCE_DATE_EPOCH) +%FT%TZ) @$(OUT)/contents
+	rm -f $(OUT)/cloudhsm-jce-*.jar
 	mv $@.new $@
 
 $(MAVEN).jar: $(JAR) pom.template.xml

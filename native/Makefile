@@ -18,8 +18,9 @@ OPENSSL_FOLDER := $(if $(OPENSSL_ROOT),$(OPENSSL_ROOT)/usr/lib/$(MACHINE)/,$(dir
 STRICT := -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror -Wshadow -Wstrict-prototypes -fvisibility=hidden -fPIC \
   -fsigned-char -fstack-protector-strong -fno-plt -MMD -MP
 SANITIZE := $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer -O1)
+include version.mk
 # The library is the same whatever folder it is built in.
-ALL_CFLAGS := $(STRICT) -ffile-prefix-map="$(CURDIR)"=/strongroom/native $(CFLAGS) $(SANITIZE) -Iinclude -Ipkcs11 $(OPENSSL_HEADERS)
+ALL_CFLAGS := $(STRICT) -ffile-prefix-map="$(CURDIR)"=/strongroom/native $(CFLAGS) $(SANITIZE) -Iinclude -Ipkcs11 $(OPENSSL_HEADERS) $(VERSION_FLAGS)
 
 SOURCES := $(wildcard pkcs11/*.c)
 OBJECTS := $(SOURCES:pkcs11/%.c=$(OUT)/%.o) $(OUT)/linux.o
@@ -50,6 +51,8 @@ PROVIDER := $(OUT)/provider/cloudhsm.so
 PROVIDER_OBJECTS := $(patsubst openssl-provider/%.c,$(OUT)/provider_%.o,$(wildcard openssl-provider/*.c)) $(KEYS_OBJECTS)
 
 all: $(LIBRARY) $(ENGINE) $(PROVIDER)
+
+$(OBJECTS) $(ENGINE_OBJECTS) $(PROVIDER_OBJECTS): ../VERSION
 
 include glibc/glibc.mk
 

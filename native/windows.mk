@@ -5,8 +5,9 @@ CC := x86_64-w64-mingw32-gcc-posix
 OUT := build/windows
 OPENSSL := ../artifacts/windows/openssl
 CFLAGS ?= -O2
+include version.mk
 ALL_CFLAGS := -std=c11 -D_GNU_SOURCE -D_POSIX_THREAD_SAFE_FUNCTIONS=200112L -D_WIN32_WINNT=0x0A00 -Wall -Wextra -Werror -Wshadow \
-  -Wstrict-prototypes -fstack-protector-strong -MMD -MP $(CFLAGS) -Iinclude -Ipkcs11 -isystem $(OPENSSL)/include
+  -Wstrict-prototypes -fstack-protector-strong -MMD -MP $(CFLAGS) -Iinclude -Ipkcs11 -isystem $(OPENSSL)/include $(VERSION_FLAGS)
 CORE := $(patsubst pkcs11/%.c,$(OUT)/%.o,$(filter-out pkcs11/default_config.c,$(sort $(wildcard pkcs11/*.c)))) $(OUT)/windows.o
 
 # The results need only Windows's own DLLs, and contain no time.
@@ -16,6 +17,8 @@ LIBRARIES := -static -Wl,--no-insert-timestamp,--dynamicbase,--nxcompat,--high-e
 
 all: $(OUT)/cloudhsm_pkcs11.dll
 tests: all
+
+$(CORE): ../VERSION
 
 $(OUT)/cloudhsm_pkcs11.dll: $(CORE) $(OUT)/default_config.o $(OUT)/pkcs11.def
 	$(CC) $(DLL) -o $@ $^ $(LIBRARIES)

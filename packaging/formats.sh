@@ -34,8 +34,8 @@ rpm_package() {
     glibc=$(needed_glibc)
     cat >"$work/spec" <<END
 Name: $1
-Version: ${version%+*}
-Release: ${version#*+}
+Version: $version
+Release: 1
 Summary: $2
 License: See /usr/share/doc/$1/copyright
 AutoReqProv: no

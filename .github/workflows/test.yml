@@ -29,7 +29,6 @@ jobs:
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the version of the packages counts the commits
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:

@@ -2,8 +2,6 @@
 
 #include <sddl.h>
 
-#include "version.h"
-
 #define DESCRIPTOR_PARTS                                                                                             \
   (OWNER_SECURITY_INFORMATION | GROUP_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION | SACL_SECURITY_INFORMATION | \
    LABEL_SECURITY_INFORMATION)

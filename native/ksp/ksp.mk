@@ -5,6 +5,8 @@ KSP_TESTS := $(patsubst %.c,$(OUT)/%.o,$(wildcard ksp/tests/*_test.c) ksp/tests/
 
 all: $(OUT)/cloudhsm_ksp.dll $(KSP_TOOLS)
 
+$(KSP): ../VERSION
+
 $(OUT)/cloudhsm_ksp.dll: $(CORE) $(KSP) ksp/exports.def
 	$(CC) $(DLL) -o $@ $^ $(LIBRARIES)
 

@@ -8,7 +8,6 @@
 #include "fips.h"
 #include "hsm.h"
 #include "rejection.h"
-#include "version.h"
 
 enum { FIRST_WITH_ML_DSA = 0x30500000, FIRST_WITH_FREE_GROUPS = 0x30500000 };  // OpenSSL_version_num()
 

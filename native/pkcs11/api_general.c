@@ -8,7 +8,6 @@
 #include "log.h"
 #include "return_values.h"
 #include "system.h"
-#include "version.h"
 
 // Text fields are padded with spaces and have no terminating zero.
 static void put_text(CK_UTF8CHAR *field, size_t room, const void *text, size_t size) {

@@ -8,7 +8,6 @@
 #include "log.h"
 #include "protocol.g.h"
 #include "system.h"
-#include "version.h"
 
 enum { CONNECT_TIMEOUT = 5000 };  // milliseconds
 

@@ -15,7 +15,7 @@ hsm_process() { grep -lsx strongroom-hsm /proc/[0-9]*/comm; }
 upgrade() { # a later version of each package, with the same files
     local package tree=/tmp/later
     for package in strongroom-pkcs11 strongroom-client strongroom; do
-        rm -rf "$tree" && dpkg-deb -R "$made/$package"_*.deb "$tree" && sed -i -E 's/\+([0-9]+)/+\1.1/g' "$tree/DEBIAN/control" &&
+        rm -rf "$tree" && dpkg-deb -R "$made/$package"_*.deb "$tree" && sed -i -E 's/^Version: .*/&.1/; s/\(= ([^)]+)\)/(= \1.1)/g' "$tree/DEBIAN/control" &&
             dpkg-deb --root-owner-group -Znone --build "$tree" "/tmp/$package.deb" >/dev/null || return 1
     done
     local hsm supervisor

@@ -80,7 +80,7 @@ upgrade() {
     until_true typing "$other" "strongroom unseal --dir $dir" && until_true says "$second is active" state || return
     mkdir -p "$scratch/packages"
     for package in strongroom-pkcs11 strongroom-client strongroom; do # a later version of each package, with the same files
-        rm -rf "$tree" && dpkg-deb -R "$made/$package"_*.deb "$tree" && sed -i -E 's/\+([0-9]+)/+\1.1/g' "$tree/DEBIAN/control" &&
+        rm -rf "$tree" && dpkg-deb -R "$made/$package"_*.deb "$tree" && sed -i -E 's/^Version: .*/&.1/; s/\(= ([^)]+)\)/(= \1.1)/g' "$tree/DEBIAN/control" &&
             dpkg-deb --root-owner-group -Znone --build "$tree" "$scratch/packages/$package.deb" >/dev/null || return
     done
     put "$scratch/packages" || return

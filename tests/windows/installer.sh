@@ -7,9 +7,10 @@ packages=$root/artifacts/windows/packages
 if [ "${2:-}" != --in-wine ]; then
     # shellcheck source=/dev/null
     . "$1/env"
-    SOURCE_DATE_EPOCH=1700000000 "$root/packaging/windows" "$1/again" 0.1.0+1
+    SOURCE_DATE_EPOCH=1700000000 "$root/packaging/windows" "$1/again"
     diff -r "$packages" "$1/again"
-    (cd "$root/artifacts/windows/package" && "$root/packaging/msi" "$1/next.msi" 0.1.0+2 next)
+    IFS=. read -r major minor _ <"$root/VERSION"
+    (cd "$root/artifacts/windows/package" && "$root/packaging/msi" "$1/next.msi" "$major.$((minor + 1)).0" next)
     order=$(msiinfo export "$1/next.msi" InstallExecuteSequence | sort -n -t $'\t' -k 3 | cut -f 1 | paste -sd ' ')
     [[ $order == *"InstallInitialize RemoveExistingProducts "*" RemoveProvider RemoveFiles "*" InstallFiles AddProvider "* ]]
     exec "$root/tests/windows/wine" "$root/tests/windows/installer.sh" "$1" --in-wine

@@ -23,7 +23,7 @@ build_packages() {
 # tests/windows/installer.sh makes these packages again, and compares them. Most suites wait for the Linux programs, so those get the cores first.
 build_for_windows() {
     renice -n 5 -p "$BASHPID" >/dev/null
-    SOURCE_DATE_EPOCH=1700000000 packaging/windows artifacts/windows/packages 0.1.0+1 && make -s -j2 -C native -f windows.mk tests
+    SOURCE_DATE_EPOCH=1700000000 packaging/windows artifacts/windows/packages && make -s -j2 -C native -f windows.mk tests
 }
 
 # Without this, another suite's new namespace could copy the mount of a volume, and keep the volume in use.

@@ -5,6 +5,9 @@ public static class InstalledPrograms
 {
     private static readonly string Folder = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
 
+    /// <summary>The version of the program that runs now: major.minor.patch.</summary>
+    public static string Version { get; } = typeof(InstalledPrograms).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
+
     public static string Strongroom => Find("strongroom");
 
     public static string Hsm => Find("strongroom-hsm");

@@ -25,6 +25,7 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
     /// <summary>Returns the metrics that <c>strongroom status</c> shows.</summary>
     public IEnumerable<Counter> Counters(HsmState state, OpenCluster? cluster) =>
         [
+            new($"strongroom_info{{version=\"{Product.Version}\"}}", 1, IsGauge: true),
             IsUp(state),
             LastBackup(),
             .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, null, cluster?.Module), clock.GetUtcNow()),

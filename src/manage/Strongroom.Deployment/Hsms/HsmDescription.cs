@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Hsms;
@@ -9,4 +10,8 @@ public sealed record HsmDescription(string Hsm, CloudHsmState State, string Caus
 {
     /// <summary>The cause for an HSM on another machine that waits for its passphrase.</summary>
     public const string Sealed = "it is sealed: on its machine, run `strongroom unseal`";
+
+    /// <summary>The version that an HSM on another machine runs. Null if it does not answer, and for an HSM of this machine.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Version { get; init; }
 }

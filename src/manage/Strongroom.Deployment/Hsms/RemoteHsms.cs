@@ -43,9 +43,10 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     private async Task<HsmDescription> DescribeAsync(HsmPlace place, CancellationToken cancel)
     {
         var only = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false };
-        var trouble = await AskAsync(only, (client, within) => client.GetClusterInfoAsync(within), AnswerWithin, cancel);
+        string? version = null;
+        var trouble = await AskAsync(only, async (client, within) => version = (await client.GetClusterInfoAsync(within)).Version, AnswerWithin, cancel);
         return trouble.Length == 0
-            ? new HsmDescription(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone)
+            ? new HsmDescription(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone) { Version = version }
             : new HsmDescription(
                 place.Hsm,
                 CloudHsmState.Degraded,

@@ -23,6 +23,9 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// </summary>
     public ServerStatus[] Servers { get; init; } = [];
 
+    /// <summary>The version of this machine's process for the servers. Null if it reports no server.</summary>
+    public string? ServersVersion { get; init; }
+
     /// <summary>The members of the etcds that contain the clusters' records. Empty if the records are in SQLite.</summary>
     public EtcdStatus[] Etcd { get; init; } = [];
 

@@ -3,10 +3,17 @@ namespace Strongroom.Deployment.Status;
 /// <summary>The metrics of an HSM that the status table shows.</summary>
 public static class HsmMetrics
 {
+    private const string Info = "strongroom_info{version=\"";
     private const string OperationsTotal = "strongroom_operations_total{";
     private const string StoreMember = "strongroom_store_member_up{member=";
     private const string FullDisk = "strongroom_disk_full{disk=\"";
     private const string AnchorEnd = "strongroom_certificate_expiry_timestamp_seconds{certificate=\"client-ca-";
+
+    /// <summary>The version that the HSM runs. Null if the HSM did not answer.</summary>
+    public static string? Version(IReadOnlyDictionary<string, ulong> counters) =>
+        counters.Count == 0
+            ? null
+            : counters.Keys.FirstOrDefault(name => name.StartsWith(Info, StringComparison.Ordinal))?[Info.Length..^2] ?? OlderPrograms.UnreportedVersion;
 
     public static ulong? Users(IReadOnlyDictionary<string, ulong> counters) => Get(counters, "strongroom_users");
 

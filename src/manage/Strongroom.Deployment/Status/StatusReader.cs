@@ -76,6 +76,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         {
             Endpoint = endpoint,
             Kms = kms,
+            ServersVersion = reports.Values.Select(report => report.SenderVersion ?? OlderPrograms.UnreportedVersion).FirstOrDefault(),
             Backups = BackupCheck.Run(layout, _time.GetUtcNow()),
             Servers = [.. others, .. isTold ? Array.Empty<ServerStatus>() : [new ServerStatus(ServersProgram.Name, false, trouble!)]],
         };

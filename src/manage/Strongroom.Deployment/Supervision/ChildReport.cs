@@ -11,4 +11,7 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
     public const string KmsName = "kms";
 
     public const string KmipName = "KMIP clients";
+
+    /// <summary>The version of the process that has sent this report. Null if that version is 0.1.0.</summary>
+    public string? SenderVersion { get; init; }
 }

@@ -49,7 +49,12 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
         var verb = new byte[1];
         if (await connection.ReceiveAsync(verb, deadline.Token) == 1)
         {
-            var reports = await answer((SupervisorVerb)verb[0], deadline.Token);
+            var reports = Array.ConvertAll(await answer((SupervisorVerb)verb[0], deadline.Token), report =>
+                report with
+                {
+                    SenderVersion = InstalledPrograms.Version,
+                }
+            );
             await connection.SendAsync(JsonSerializer.SerializeToUtf8Bytes(reports, DeploymentJson.Default.ChildReportArray), deadline.Token);
         }
     }

@@ -24,6 +24,9 @@ internal sealed record PrintedHsm(
     bool IsServing
 )
 {
+    /// <summary>The version that it runs. Null if it does not answer.</summary>
+    public string? Version => HsmMetrics.Version(Counters);
+
     public static PrintedHsm Of(DeploymentStatus status, HsmStatus hsm) =>
         new(
             hsm.Hsm,

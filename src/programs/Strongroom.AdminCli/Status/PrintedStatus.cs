@@ -31,6 +31,12 @@ internal sealed record PrintedStatus(
     /// <summary>The certificates that have expired or expire within 90 days. <c>certificate list</c> shows all.</summary>
     public string[] CertificateWarnings { get; init; } = [];
 
+    /// <summary>The version of this machine's process for the servers. Null if it reports no server.</summary>
+    public string? ServersVersion { get; init; }
+
+    /// <summary>The HSMs and servers that run an older version than the installed programs or than other parts.</summary>
+    public string[] VersionWarnings { get; init; } = [];
+
     public static PrintedStatus Of(DeploymentStatus status) =>
         new(
             status.Directory,
@@ -44,5 +50,9 @@ internal sealed record PrintedStatus(
             status.Elsewhere,
             status.Backups,
             status.IsDevelopment
-        );
+        )
+        {
+            ServersVersion = status.ServersVersion,
+            VersionWarnings = [.. OlderPrograms.Find(status, InstalledPrograms.Version).Select(finding => finding.Text)],
+        };
 }

@@ -1,0 +1,53 @@
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Status;
+
+/// <summary>Finds HSMs and servers that run an older version than the installed programs, or than another part of the deployment.</summary>
+public static class OlderPrograms
+{
+    /// <summary>The version of a process that answers without naming its version. All later versions name it.</summary>
+    public const string UnreportedVersion = "0.1.0";
+
+    /// <param name="installed">The version of the programs on this machine.</param>
+    public static IEnumerable<DoctorFinding> Find(DeploymentStatus status, string installed)
+    {
+        var (parts, here) = (PartsOf(status).ToArray(), Version.Parse(installed));
+        var newest = parts.Select(part => part.Version).Append(here).Max()!;
+        return from part in parts
+            where part.Version < newest
+            select new DoctorFinding($"{part.Name} runs version {part.Version}, which is older than {newest}", Remedy(part));
+
+        string Remedy(Part part) =>
+            part.Restart is null ? $"Install {newest} on its machine, and restart it there."
+            : here < newest ? $"Install {newest} on this machine. Then run:\n    {part.Restart}"
+            : $"To use the installed version, run:\n    {part.Restart}";
+    }
+
+    // Leaves out the parts that did not answer.
+    private static IEnumerable<Part> PartsOf(DeploymentStatus status)
+    {
+        if (Version.TryParse(status.ServersVersion, out var version))
+        {
+            yield return new("the process of the servers", version, OwnCommand.Of("up", "--dir", status.Directory));
+        }
+
+        foreach (var hsm in status.Hsms)
+        {
+            if (Version.TryParse(HsmMetrics.Version(hsm.Counters), out version))
+            {
+                yield return new(hsm.Hsm, version, OwnCommand.Of("hsm restart", "--dir", status.Directory, "--cluster", hsm.Cluster, "--hsm", hsm.Hsm));
+            }
+        }
+
+        foreach (var hsm in status.Elsewhere)
+        {
+            if (Version.TryParse(hsm.Version, out version))
+            {
+                yield return new($"{hsm.Hsm} ({hsm.Address})", version, null);
+            }
+        }
+    }
+
+    /// <param name="Restart">The command that starts it with the installed programs. Null if it runs on another machine.</param>
+    private sealed record Part(string Name, Version Version, string? Restart);
+}

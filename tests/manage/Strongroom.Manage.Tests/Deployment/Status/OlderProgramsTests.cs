@@ -1,0 +1,50 @@
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.Manage.Tests.Deployment.Status;
+
+public sealed class OlderProgramsTests
+{
+    [Fact]
+    public void Find_reports_nothing_when_all_parts_run_the_installed_version() => Assert.Empty(Find("0.2.0", hsm: "0.2.0", servers: "0.2.0", remote: "0.2.0"));
+
+    [Fact]
+    public void Find_ignores_parts_that_do_not_answer() => Assert.Empty(Find("0.2.0", hsm: null, servers: null, remote: null));
+
+    [Fact]
+    public void Find_names_each_part_that_is_older_than_the_installed_programs() =>
+        Assert.Collection(
+            Find("0.10.0", hsm: "0.9.0", servers: "0.9.0", remote: "0.9.0"),
+            servers => Assert.EndsWith(" up --dir /srv", servers.Remedy, StringComparison.Ordinal),
+            hsm => Assert.EndsWith(" hsm restart --dir /srv --cluster cluster-a --hsm hsm-a", hsm.Remedy, StringComparison.Ordinal),
+            remote => Assert.Equal("hsm-b (10.0.0.2) runs version 0.9.0, which is older than 0.10.0", remote.Text)
+        );
+
+    [Fact]
+    public void Find_asks_for_an_installation_when_another_machine_is_newer()
+    {
+        var finding = Assert.Single(Find("0.2.0", hsm: "0.2.0", servers: null, remote: "0.3.0"));
+
+        Assert.Equal("hsm-a runs version 0.2.0, which is older than 0.3.0", finding.Text);
+        Assert.StartsWith("Install 0.3.0 on this machine.", finding.Remedy, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void HSM_that_answers_without_a_version_runs_the_first_version() =>
+        Assert.Equal("0.1.0", HsmMetrics.Version(new Dictionary<string, ulong> { ["strongroom_up"] = 1 }));
+
+    private static IEnumerable<DoctorFinding> Find(string installed, string? hsm, string? servers, string? remote)
+    {
+        Dictionary<string, ulong> counters = hsm is null ? [] : new() { [$"strongroom_info{{version=\"{hsm}\"}}"] = 1 };
+        var status = new DeploymentStatus(
+            "/srv",
+            1,
+            [new("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]
+        )
+        {
+            ServersVersion = servers,
+            Elsewhere = [new HsmDescription("hsm-b", CloudHsmState.Active, "", "10.0.0.2", "b") { Version = remote }],
+        };
+        return OlderPrograms.Find(status, installed);
+    }
+}
