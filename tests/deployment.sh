@@ -43,6 +43,14 @@ signs_while_each_hsm_is_stopped() {
     return $code
 }
 
+has_the_version() {
+    local version
+    version=$(<"$root/VERSION")
+    "$strongroom" status --dir "$dir" --json >status.json
+    grep -F "\"version\": \"$version\"" status.json && grep -F "\"servers_version\": \"$version\"" status.json && grep -F '"version_warnings": []' status.json &&
+        pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --show-info | grep -F "(ver ${version%.*})"
+}
+
 back_up() { "$strongroom" backup --dir "$dir" --out cluster.backup && cp "$dir"/hsms/*/root.key root.key; }
 
 restore() {
@@ -62,6 +70,7 @@ password=$dir/customer/admin.password
 
 # These tests count themselves.
 STRONGROOM_ADMIN_PIN="admin:$(<"$password")" make -s -C "$root/native" live || check "the library's tests against the HSM" false
+check "the HSM, the servers and the library have the version in VERSION" has_the_version
 check "a key pair is generated" make_key
 check "it signs" signs
 check "it decrypts" decrypts

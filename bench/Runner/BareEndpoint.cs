@@ -13,7 +13,7 @@ namespace Strongroom.Bench;
 
 /// <summary>
 /// A web server that does the minimum that a KMS must do: TLS, a check of the request's signature, and a response of the same size. Its
-/// speed is the reference for the KMS's goals, so it keeps .NET's own TLS.
+/// speed is the reference for the KMS's figures, so it keeps .NET's own TLS.
 /// </summary>
 internal static class BareEndpoint
 {

@@ -165,13 +165,13 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
         return process;
     }
 
-    private static string Goal(Dictionary<(string Name, int Connections), List<KmsMeasurement>> measured, int connections, double least)
+    private static string Comparison(Dictionary<(string Name, int Connections), List<KmsMeasurement>> measured, int connections)
     {
         var (ours, vault) = (measured[("Encrypt", connections)], measured[(Vault, connections)]);
         var shares = Ratios(ours, measured[("bare", connections)]);
         var (share, speed) = (Results.Median(shares), Results.Median(Ratios(ours, vault)));
         var time = Results.Median(ours.Zip(vault, (one, other) => one.P99 / other.P99));
-        return $"| {connections} connections | {least:F2} of the limit: {(share >= least ? "met" : "**missed**")} | {Results.Range(shares)} | {speed:F2} | {time:F2} |";
+        return $"| {connections} connections | {share:F2} | {Results.Range(shares)} | {speed:F2} | {time:F2} |";
     }
 
     private static string Page(
@@ -198,10 +198,10 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
 
             Median of {Rounds} rounds of {Seconds} s, with 10 keys. Each ratio is the median of the rounds' ratios.
 
-            | Encrypt | goal | range of the rounds | requests a second, relative to Vault | p99, relative to Vault |
+            | Encrypt | relative to the limit | range of the rounds | requests a second, relative to Vault | p99, relative to Vault |
             |---|---|---|---|---|
-            {Goal(measured, 16, 0.45)}
-            {Goal(measured, 64, 0.55)}
+            {Comparison(measured, 16)}
+            {Comparison(measured, 64)}
 
             | | connections | median | 99 % within | longest | failed |
             |---|---|---|---|---|---|

@@ -72,10 +72,10 @@ try
                 results.Add(load.Measure(softHsm.Subject, work, plan));
             }
 
-            if (Goals.Include(work))
+            if (Comparisons.Include(work))
             {
                 results.Add(load.Measure(overTls, work, plan));
-                Goals.MeasureLimits(root, work, results);
+                Comparisons.MeasureLimits(root, work, results);
             }
         }
     }

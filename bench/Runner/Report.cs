@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace Strongroom.Bench;
 
-/// <summary>Writes the table for the terminal, the page for the repository, and the comparison with the project's targets.</summary>
+/// <summary>Writes the table for the terminal and the page for the repository.</summary>
 internal static class Report
 {
     // With fewer keys, their memory is too small compared with the rest of the process.
@@ -43,14 +43,14 @@ internal static class Report
         }
 
         AnsiConsole.Write(table);
-        var promises = new Table().Border(TableBorder.Simple).AddColumns("promise", "at least", "measured", "");
-        foreach (var p in Promises(results))
+        var derived = new Table().Border(TableBorder.Simple).AddColumns("figure", "measured");
+        foreach (var (name, measured) in DerivedFigures(results))
         {
-            promises.AddRow(Markup.Escape(p.Name), p.Target, p.Measured, p.Met ? "[green]met[/]" : "[red]missed[/]");
+            derived.AddRow(Markup.Escape(name), measured);
         }
 
-        AnsiConsole.Write(promises);
-        Console.WriteLine(Goals.Table(results));
+        AnsiConsole.Write(derived);
+        Console.WriteLine(Comparisons.Table(results));
         if (results.AuditCost is { } cost)
         {
             AnsiConsole.MarkupLineInterpolated($"{DurableLine(cost)}");
@@ -71,12 +71,12 @@ internal static class Report
             $"`openssl speed -multi 2` made {results.OpenSslOf("p256-sign"):N0} P-256 and {results.OpenSslOf("rsa2048-sign"):N0} RSA-2048 signatures a second. Other programs share the machine, so it ran before each measurement of signatures. Each comparison with it is the median of these pairs. [NOTES.md](NOTES.md) explains where the time is spent."
         );
         Line("");
-        Line(Goals.Table(results));
-        Line("| promise | at least | measured | |");
-        Line("|---|---|---|---|");
-        foreach (var p in Promises(results))
+        Line(Comparisons.Table(results));
+        Line("| figure | measured |");
+        Line("|---|---|");
+        foreach (var (name, measured) in DerivedFigures(results))
         {
-            Line($"| {p.Name} | {p.Target} | {p.Measured} | {(p.Met ? "met" : "**missed**")} |");
+            Line($"| {name} | {measured} |");
         }
 
         if (results.AuditCost is { } cost)
@@ -143,25 +143,24 @@ internal static class Report
         }
     }
 
-    // The targets in the design that a single HSM can show.
-    private static IEnumerable<(string Name, string Target, string Measured, bool Met)> Promises(Results results)
+    private static IEnumerable<(string Name, string Measured)> DerivedFigures(Results results)
     {
         if (results.BesideOpenSsl(new Work("rsa2048-sign", 16), ShareOfOpenSsl) is { } share)
         {
-            yield return ("rsa2048-sign, 16 threads", "0.85 of openssl speed", Ratio(share), share >= 0.85);
+            yield return ("rsa2048-sign, 16 threads: speed relative to openssl speed", Ratio(share));
         }
 
         foreach (var threads in (int[])[16, 64])
         {
             if (results.BesideOpenSsl(new Work("p256-sign", threads), m => m.HsmCpu / MicrosecondsOfOpenSsl(m)) is { } ratio)
             {
-                yield return ($"p256-sign, {threads} threads: the HSM's CPU", "under 1.25 of libcrypto's own", Ratio(ratio), ratio <= 1.25);
+                yield return ($"p256-sign, {threads} threads: the HSM's CPU time relative to libcrypto's own", Ratio(ratio));
             }
         }
 
         if (results.BesideOpenSsl(new Work("p256-sign", 1), m => m.P50 - MicrosecondsOfOpenSsl(m)) is { } overhead)
         {
-            yield return ("p256-sign, 1 thread: on top of the signature", "under 60 µs", $"{overhead:F0} µs", overhead < 60);
+            yield return ("p256-sign, 1 thread: time on top of the signature", $"{overhead:F0} µs");
         }
 
         if (
@@ -169,64 +168,13 @@ internal static class Report
             && results.Of("Strongroom", new Work("aes-gcm", 16, 16384)) is { } gcm
         )
         {
-            var ratio = gcm.PerSecond / echo.PerSecond;
-            yield return ("aes-gcm 16 KiB", "0.50 of an echo of the same frames", Ratio(ratio), ratio >= 0.5);
-        }
-
-        if (results.Of("Strongroom", new Work("create-key", 64, OnSoftHsm: false)) is { } create)
-        {
-            yield return (
-                "keys created a second, durable",
-                "2,000, none over 200 ms",
-                $"{Text(create.PerSecond)}, slowest {create.Max / 1000:F0} ms",
-                create.PerSecond >= 2000 && create.Max <= 200_000
-            );
-        }
-
-        foreach (var promise in results.Populations.SelectMany(PopulationPromises))
-        {
-            yield return promise;
+            yield return ("aes-gcm 16 KiB: speed relative to an echo of the same frames", Ratio(gcm.PerSecond / echo.PerSecond));
         }
 
         if (results.AuditCost is { } cost)
         {
-            yield return AuditPromise(cost);
+            yield return ("p256-sign, 16 threads: speed relative to the same without the audit log", Ratio(cost.With / cost.Without));
         }
-    }
-
-    private static IEnumerable<(string Name, string Target, string Measured, bool Met)> PopulationPromises(Population population)
-    {
-        if (population.Keys >= EnoughForMemory)
-        {
-            yield return (
-                $"find by label at {Text(population.Keys)} keys, of which the user sees 1 %",
-                "p99 under 50 µs in the HSM",
-                $"{population.Within50:P2} within 50 µs",
-                population.Within50 >= 0.99
-            );
-        }
-
-        if (population.Keys >= 1_000_000)
-        {
-            yield return (
-                $"{Text(population.Keys)} keys: ready after a start",
-                "30 s",
-                $"{population.Ready.ToString("F1", CultureInfo.InvariantCulture)} s",
-                population.Ready <= 30
-            );
-            yield return (
-                $"{Text(population.Keys)} keys: memory a key",
-                "under 2,048 bytes",
-                $"{Text(population.BytesAKey)} bytes",
-                population.BytesAKey < 2048
-            );
-        }
-    }
-
-    private static (string Name, string Target, string Measured, bool Met) AuditPromise(AuditCost cost)
-    {
-        var ratio = cost.With / cost.Without;
-        return ("audit log: p256-sign, 16 threads", "0.90 of the same without the log", Ratio(ratio), ratio >= 0.9);
     }
 
     private static string DurableLine(AuditCost cost) =>

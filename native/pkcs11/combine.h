@@ -4,8 +4,8 @@
 // their frames with one system call, reads until each of them has its reply, and passes the lead to
 // the next thread. The HSM sends the replies to all frames that it has read in one write. So under load, one send, one
 // recv and one wake-up on each side serve many calls. Each link has at most one batch in flight, so calls gather for
-// the next one. Measured with 64 threads: one connection for each thread reaches 31,000 signatures per second with
-// waits of up to 0.9 s. Two links reach 60,000 with waits of 10 ms.
+// the next one. With many threads, one connection for each thread would make fewer signatures, and some calls would
+// wait much longer. bench/RESULTS.md has the speed.
 //
 // Why no wake-up is lost:
 //  1. `busy` and the queue change only under the link's lock. A thread adds its call and reads `busy` in one

@@ -34,7 +34,7 @@ internal static class TrailCommand
                 ),
                 CommandLineOptions.Command(
                     "verify",
-                    "Check that no line was changed, added or removed.",
+                    "Check the hash chain of the log, which is not signed.",
                     "strongroom trail verify",
                     Verify,
                     CommandLineOptions.Directory,
@@ -96,7 +96,7 @@ internal static class TrailCommand
             throw new RefusalException($"The log of calls is not intact: {broken}. The {events} calls before that are intact.");
         }
 
-        Screen.Done($"{events} calls in {folder} are as they were written");
+        Screen.Done($"{events} calls in {folder} are as they were written, according to the hash chain. The log is not signed");
         return Task.FromResult(0);
     }
 }

@@ -3,8 +3,8 @@ using System.Globalization;
 
 namespace Strongroom.Bench;
 
-/// <summary>The goals beside SoftHSM2 and `openssl speed`, each with the limit that bench/load/limit measures.</summary>
-internal static class Goals
+/// <summary>The comparisons with SoftHSM2 and `openssl speed`, each with the limit that bench/load/limit measures.</summary>
+internal static class Comparisons
 {
     private const string LocalLimit = "local",
         TlsLimit = "tls",
@@ -12,17 +12,17 @@ internal static class Goals
         Soft = "SoftHSM2",
         OpenSsl = "openssl speed";
 
-    private static readonly (Work Work, string Peer, double Least)[] All =
+    private static readonly (Work Work, string Peer)[] All =
     [
-        (new("p256-sign", 1), Soft, 1.0),
-        (new("p256-sign", 4), Soft, 1.4),
-        (new("p256-sign", 16), OpenSsl, 0.58),
-        (new("p256-sign", 64), OpenSsl, 0.66),
-        (new("aes-gcm", 16, 1024), Soft, 1.2),
-        (new("aes-gcm", 16, 16384), Soft, 1.0),
+        (new("p256-sign", 1), Soft),
+        (new("p256-sign", 4), Soft),
+        (new("p256-sign", 16), OpenSsl),
+        (new("p256-sign", 64), OpenSsl),
+        (new("aes-gcm", 16, 1024), Soft),
+        (new("aes-gcm", 16, 16384), Soft),
     ];
 
-    public static bool Include(Work work) => All.Any(goal => goal.Work == work);
+    public static bool Include(Work work) => All.Any(comparison => comparison.Work == work);
 
     public static void MeasureLimits(string root, Work work, Results results)
     {
@@ -40,24 +40,25 @@ internal static class Goals
     public static string Table(Results results)
     {
         var table =
-            "| work | threads | compared with | goal | measured | range of the rounds | limit | with TLS | limit with TLS | |\n|---|---|---|---|---|---|---|---|---|---|\n";
-        foreach (var (work, peer, least) in All)
+            "| work | threads | compared with | with TLS | limit with TLS | local socket | range of its rounds | limit with a local socket |\n|---|---|---|---|---|---|---|---|\n";
+        foreach (var (work, peer) in All)
         {
             var theirs = peer == Soft ? results.Rounds(Soft, work).Select(round => round.PerSecond) : results.Rounds(Ours, work).Select(round => round.OpenSsl);
             if (Ratios(Ours) is { Length: > 0 } rounds)
             {
-                var (name, ours) = (work.Size > 0 ? $"{work.Name} {work.Size >> 10} KiB" : work.Name, Results.Median(rounds));
-                var others = string.Join(" | ", new[] { LocalLimit, Subject.OverTls, TlsLimit }.Select(other => $"{Results.Median(Ratios(other)):F2}"));
+                var name = work.Size > 0 ? $"{work.Name} {work.Size >> 10} KiB" : work.Name;
                 table +=
-                    $"| {name} | {work.Threads} | {peer} | {least:F2} | {ours:F2} | {Results.Range(rounds)} | {others} | {(ours >= least ? "met" : "**missed**")} |\n";
+                    $"| {name} | {work.Threads} | {peer} | {Median(Subject.OverTls)} | {Median(TlsLimit)} | {Median(Ours)} | {Results.Range(rounds)} | {Median(LocalLimit)} |\n";
             }
+
+            string Median(string subject) => $"{Results.Median(Ratios(subject)):F2}";
 
             double[] Ratios(string subject) => [.. results.Rounds(subject, work).Zip(theirs, (round, speed) => round.PerSecond / speed)];
         }
 
         return table
             + "\nEach ratio is the median of the rounds' ratios. "
-            + "Client and HSM use a [local socket](../docs/use/programs.md#hsms-on-the-same-machine), except in the columns for TLS. "
+            + "All figures on this page are for a [local socket](../docs/use/programs.md#hsms-on-the-same-machine), except in the columns for TLS. "
             + "A limit is the speed of a C program with only the callers' threads, the socket, the cryptography and a write to a log (`bench/load/limit.c`).\n";
     }
 }
