@@ -8,12 +8,16 @@ namespace Strongroom.Deployment.Regions;
 /// <summary>
 /// The stores that a region had before its present one. DIR remembers each until this deployment's backups have been moved out of it, so an interrupted move can
 /// be repeated. Backups of other deployments stay, because these deployments still use that store.
+/// The originals are deleted only after all copies were read back and compared.
 /// </summary>
 internal sealed class FormerStores(Layout layout, string region)
 {
     private const string Prefix = "former-";
 
     private readonly string _folder = Path.Combine(layout.Regions, region);
+
+    /// <summary>Tests replace this to get a store that fails.</summary>
+    public Func<RegionRecord, IRegionStore> Open { get; init; } = RegionFiles.Open;
 
     public void Add(RegionRecord former)
     {
@@ -61,14 +65,14 @@ internal sealed class FormerStores(Layout layout, string region)
             return;
         }
 
-        using var to = RegionFiles.Open(present);
+        using var to = new VerifiedRegionStore(Open(present));
         var arrived = (await to.ListAsync(cancel)).ToHashSet();
         if (former.Bucket is null && !Directory.Exists(former.Store) && own.All(backup => RegionUpload.IsListed(arrived, backup)))
         {
             return; // The folder was renamed, or is mounted elsewhere now.
         }
 
-        using var from = RegionFiles.Open(former);
+        using var from = Open(former);
         var left = (await from.ListAsync(cancel)).ToHashSet();
         own = [.. own.Where(backup => left.Contains(backup.Backup + RegionUpload.Ending))];
         if (own.Length == 0 || await AreOnePlaceAsync(from, to, cancel))
@@ -87,14 +91,18 @@ internal sealed class FormerStores(Layout layout, string region)
             finally
             {
                 File.Delete(copy);
+                File.Delete(copy + ".card");
             }
+        }
 
+        foreach (var backup in own)
+        {
             await RegionUpload.DeleteAsync(from, backup.Backup, cancel);
         }
     }
 
     // Two names can lead to one place, for example through a link. A move would then delete the only copy.
-    private async Task<bool> AreOnePlaceAsync(IRegionStore from, IRegionStore to, CancellationToken cancel)
+    private async Task<bool> AreOnePlaceAsync(IRegionStore from, VerifiedRegionStore to, CancellationToken cancel)
     {
         var name = $"probe-{ResourceName.Draw()}";
         var file = Path.Combine(_folder, name);
