@@ -9,15 +9,22 @@ namespace Strongroom.Kmip;
 /// <summary>Serves connections. The handshake fails for a certificate that no client has, so strangers never reach the parser.</summary>
 internal sealed class KmipConnections(ServedCertificate certificate, IKmipService service, KmipMessages messages, CallCounters calls, ILogger log)
 {
-    public const int MaxConnections = 4096;
+    /// <summary>Leaves room for handshakes when the maximum number of clients is connected.</summary>
+    public const int MaxSockets = MaxConnections + 1024;
+
+    private const int MaxConnections = 4096;
     private const int MaxFromOneAddress = 1024;
+    private const int MaxSocketsOfOneAddress = MaxFromOneAddress + 256;
     private const long MillisecondsBetweenLogs = 1000;
 
     private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10),
         TransferWithin = TimeSpan.FromSeconds(30),
         Linger = TimeSpan.FromSeconds(1);
 
-    // The open connections of each address. Guarded by itself.
+    // A connection is added only after its handshake, so strangers can't make the server close the connections of clients.
+    private readonly OpenConnections _authenticated = new(MaxConnections, MaxFromOneAddress);
+
+    // The open sockets of each address. Guarded by itself.
     private readonly Dictionary<string, int> _open = [];
     private long _nextLog;
 
@@ -28,9 +35,9 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         var address = ((IPEndPoint)socket.RemoteEndPoint!).Address.ToString();
         try
         {
-            if (Count(address, +1) > MaxFromOneAddress)
+            if (Count(address, +1) > MaxSocketsOfOneAddress)
             {
-                Refuse(address, $"it has {MaxFromOneAddress} connections already");
+                Refuse(address, $"it has {MaxSocketsOfOneAddress} connections already");
                 return;
             }
 
@@ -71,7 +78,13 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         {
             deadline.CancelAfter(HandshakeWithin);
             peer = new KmipPeer(KmipPeer.FingerprintOf(await connection.AcceptAsync(deadline.Token)), address);
-            while (await AnswerAsync(connection, peer, deadline) && !peer.IsRefused) { }
+            using var admitted = _authenticated.Admit(() => EndReading(socket), address);
+            if (admitted is null)
+            {
+                Refuse(address, "the limit of connections is reached, and none is idle");
+            }
+
+            while (admitted is not null && await AnswerAsync(connection, admitted, peer, deadline) && !peer.IsRefused) { }
         }
         catch (IOException) when (connection.HasReceived)
         {
@@ -89,12 +102,30 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         await connection.CloseAsync(deadline.Token);
     }
 
-    // Returns false if the end of the message is unknown. No further message can be read then.
-    private async Task<bool> AnswerAsync(TlsConnection connection, KmipPeer peer, CancellationTokenSource deadline)
+    // The connection's pending read returns, and it then closes as if the client had left.
+    private static void EndReading(Socket socket)
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Receive);
+        }
+        catch (Exception ended) when (ended is SocketException or ObjectDisposedException)
+        {
+            // The connection has already ended.
+        }
+    }
+
+    // Returns false if the connection was replaced, or if the end of the message is unknown. No further message can be read then.
+    private async Task<bool> AnswerAsync(TlsConnection connection, OpenConnections.Connection admitted, KmipPeer peer, CancellationTokenSource deadline)
     {
         var head = new byte[TtlvCodec.HeadSize];
         deadline.CancelAfter(Timeout.Infinite);
         await connection.FillAsync(head.AsMemory(0, 1), deadline.Token);
+        if (!admitted.BeginRequest())
+        {
+            return false;
+        }
+
         deadline.CancelAfter(TransferWithin);
         await connection.FillAsync(head.AsMemory(1), deadline.Token);
         var size = SizeOf(head);
@@ -106,6 +137,7 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         var response = buffers.Own(await messages.AnswerAsync(request, peer, deadline.Token));
         deadline.CancelAfter(TransferWithin);
         await connection.WriteAsync(response, deadline.Token);
+        admitted.EndRequest();
         return size is not null;
     }
 

@@ -42,7 +42,7 @@ public sealed class KmipServer(KmipFile file, string endpoint, IKmipService kms,
         using var listener = new TcpListener(IPEndPoint.Parse(listens));
         listener.Start();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var serving = AcceptLoop.ServeAsync(listener.AcceptSocketAsync, connections.ServeAsync, KmipConnections.MaxConnections, log.Failed, ending.Token);
+        var serving = AcceptLoop.ServeAsync(listener.AcceptSocketAsync, connections.ServeAsync, KmipConnections.MaxSockets, log.Failed, ending.Token);
         try
         {
             await LastingServer.WatchAsync($"KMIP clients at {listens}", () => file.Read()?.Listens == listens, log, State, stop);

@@ -21,8 +21,11 @@ internal static class RequestLimits
     /// <summary>Maximum number of values in a JSON or CBOR document. Even the shortest value takes about 100 bytes of memory.</summary>
     public const int Values = 10_000;
 
-    /// <summary>Maximum number of simultaneous connections.</summary>
-    public const int Connections = 1024;
+    /// <summary>Maximum number of simultaneous connections. At this limit, a new connection replaces the oldest idle one.</summary>
+    public const int Connections = 4096;
+
+    /// <summary>Maximum number of further connections that were replaced, but have not ended yet.</summary>
+    public const int ClosingConnections = 1024;
 
     /// <summary>Maximum size of all headers of a request together, in bytes. A session token can have 2,000.</summary>
     public const int Headers = 16 * 1024;

@@ -14,6 +14,9 @@ internal static partial class Log
     [LoggerMessage(1103, LogLevel.Warning, "cannot serve {What}: {Cause}; the next attempt is in {Seconds} s")]
     public static partial void CannotServe(this ILogger log, string what, string cause, double seconds);
 
+    [LoggerMessage(1110, LogLevel.Warning, "a connection was refused, because all {Limit} connections have a request in progress")]
+    public static partial void ConnectionRefused(this ILogger log, int limit);
+
     [LoggerMessage(1101, LogLevel.Error, "the web server could not start; AWS clients are refused until the supervisor is restarted")]
     public static partial void StartFailed(this ILogger log, Exception failure);
 

@@ -26,8 +26,19 @@ public static class WebServer
         ILoggerFactory loggers,
         Socket? socket = null,
         Func<ConnectionContext, ConnectionDelegate, Task>? connections = null
+    ) => Create(endPoint, tls, answer, loggers, socket, connections, RequestLimits.Connections);
+
+    internal static WebApplication Create(
+        IPEndPoint endPoint,
+        TlsServer? tls,
+        RequestDelegate answer,
+        ILoggerFactory loggers,
+        Socket? socket,
+        Func<ConnectionContext, ConnectionDelegate, Task>? connections,
+        int maxConnections
     )
     {
+        var open = new WebConnections(maxConnections, loggers.CreateLogger("api"));
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
         builder.Services.Configure<SocketTransportOptions>(options =>
@@ -52,7 +63,7 @@ public static class WebServer
                 options.AddServerHeader = false;
                 options.Limits.MaxRequestBodySize = RequestLimits.ReadBody;
                 options.Limits.MaxRequestBufferSize = RequestLimits.Unread;
-                options.Limits.MaxConcurrentConnections = RequestLimits.Connections;
+                options.Limits.MaxConcurrentConnections = maxConnections + RequestLimits.ClosingConnections;
                 options.Limits.MaxRequestHeadersTotalSize = RequestLimits.Headers;
                 options.Limits.RequestHeadersTimeout = RequestLimits.HeadersWithin;
                 options.Listen(endPoint, listen =>
@@ -63,6 +74,7 @@ public static class WebServer
                         listen.Use(next => connection => connections(connection, next));
                     }
 
+                    listen.Use(next => connection => open.ServeAsync(connection, next));
                     if (tls is not null)
                     {
                         listen.Use(next => connection => tls.ServeAsync(connection, next));
@@ -70,7 +82,7 @@ public static class WebServer
                 });
             });
         var application = builder.Build();
-        application.Run(answer);
+        application.Run(http => WebConnections.AnswerAsync(http, answer));
         return application;
     }
 }

@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Requests;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
 
@@ -21,13 +22,13 @@ internal sealed class HttpsServer : IAsyncDisposable, ILoggerFactory, ILogger
     private readonly WebApplication _application;
     private int _ended;
 
-    private HttpsServer(Func<Func<SslStreamCertificateContext>, TlsServer> createTls, RequestDelegate answer)
+    private HttpsServer(Func<Func<SslStreamCertificateContext>, TlsServer> createTls, RequestDelegate answer, int maxConnections)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         _certificate = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
         var chain = SslStreamCertificateContext.Create(_certificate, null, offline: true);
         var tls = createTls(() => chain);
-        _application = WebServer.Create(new IPEndPoint(IPAddress.Loopback, 0), tls, answer, this, connections: CountAsync);
+        _application = WebServer.Create(new IPEndPoint(IPAddress.Loopback, 0), tls, answer, this, null, CountAsync, maxConnections);
     }
 
     public int Port => new Uri(_application.Urls.Single()).Port;
@@ -40,9 +41,13 @@ internal sealed class HttpsServer : IAsyncDisposable, ILoggerFactory, ILogger
     public static Task<HttpsServer> StartAsync(bool isBusy, RequestDelegate answer) =>
         StartAsync(certificate => new TlsServer(certificate) { ShouldYield = () => isBusy }, answer);
 
-    public static async Task<HttpsServer> StartAsync(Func<Func<SslStreamCertificateContext>, TlsServer> createTls, RequestDelegate answer)
+    public static async Task<HttpsServer> StartAsync(
+        Func<Func<SslStreamCertificateContext>, TlsServer> createTls,
+        RequestDelegate answer,
+        int maxConnections = RequestLimits.Connections
+    )
     {
-        var server = new HttpsServer(createTls, answer);
+        var server = new HttpsServer(createTls, answer, maxConnections);
         await server._application.StartAsync();
         return server;
     }

@@ -1,0 +1,102 @@
+namespace Strongroom.Aws.Serving;
+
+/// <summary>
+/// Limits the connections of one listener. At the limit, the connection that has been idle for the longest time is closed to make room
+/// (RFC 9112 9.5). So the connection pools of some clients can't lock out other clients.
+/// </summary>
+public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValue)
+{
+    // Guards all fields, including those of the connections. Not held while a connection is closed.
+    private readonly Lock _gate = new();
+
+    // The connection that has been idle for the longest time is the first.
+    private readonly LinkedList<Connection> _idle = [];
+    private readonly Dictionary<string, int> _ofAddress = [];
+    private int _count;
+
+    /// <summary>Adds an idle connection. Returns null if it exceeds a limit and no connection within that limit is idle.</summary>
+    /// <param name="close">Closes this connection. Called at most once, possibly after the connection has ended. Must not throw.</param>
+    public Connection? Admit(Action close, string address = "")
+    {
+        Connection? oldest = null;
+        var added = new Connection(this, address, close);
+        lock (_gate)
+        {
+            var isAddressFull = _ofAddress.GetValueOrDefault(address) >= maxFromOneAddress;
+            if (isAddressFull || _count >= max)
+            {
+                oldest = _idle.FirstOrDefault(idle => !isAddressFull || idle.Address == address);
+                if (oldest is null)
+                {
+                    return null;
+                }
+
+                oldest.Dispose();
+            }
+
+            Count(address, +1);
+            added.EndRequest();
+        }
+
+        oldest?.Close();
+        return added;
+    }
+
+    private void Count(string address, int change)
+    {
+        _count += change;
+        _ofAddress.Remove(address, out var before);
+        if (before + change > 0)
+        {
+            _ofAddress[address] = before + change;
+        }
+    }
+
+    /// <summary>One admitted connection. Dispose it when the connection has ended.</summary>
+    public sealed class Connection : IDisposable
+    {
+        private readonly OpenConnections _all;
+        private readonly LinkedListNode<Connection> _place;
+        private bool _isRemoved;
+
+        internal Connection(OpenConnections all, string address, Action close) => (_all, _place, Address, Close) = (all, new(this), address, close);
+
+        internal string Address { get; }
+
+        internal Action Close { get; }
+
+        /// <summary>Protects the connection until <see cref="EndRequest"/>. Returns false if it was already chosen to be closed.</summary>
+        public bool BeginRequest()
+        {
+            lock (_all._gate)
+            {
+                _place.List?.Remove(_place);
+                return !_isRemoved;
+            }
+        }
+
+        public void EndRequest()
+        {
+            lock (_all._gate)
+            {
+                if (!_isRemoved)
+                {
+                    _all._idle.AddLast(_place);
+                }
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (_all._gate)
+            {
+                if (!_isRemoved)
+                {
+                    _isRemoved = true;
+                    _place.List?.Remove(_place);
+                    _all.Count(Address, -1);
+                }
+            }
+        }
+    }
+}

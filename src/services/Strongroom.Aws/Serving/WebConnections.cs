@@ -1,0 +1,73 @@
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+
+namespace Strongroom.Aws.Serving;
+
+/// <summary>Applies <see cref="OpenConnections"/> to a web server. A connection is idle unless a request is being answered.</summary>
+internal sealed class WebConnections(int max, ILogger log)
+{
+    private readonly OpenConnections _open = new(max);
+
+    public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        var served = new Served(connection);
+        using var admitted = _open.Admit(served.Close);
+        if (admitted is null)
+        {
+            log.ConnectionRefused(max);
+            return;
+        }
+
+        served.Admitted = admitted;
+        connection.Features.Set(served);
+        await next(connection);
+    }
+
+    public static async Task AnswerAsync(HttpContext http, RequestDelegate answer)
+    {
+        var served = http.Features.GetRequiredFeature<Served>();
+
+        // This connection is being aborted, so the client would not get the answer.
+        if (!served.Admitted.BeginRequest() && !served.HasAnswered)
+        {
+            http.Abort();
+            return;
+        }
+
+        try
+        {
+            await answer(http);
+        }
+        finally
+        {
+            served.HasAnswered = true;
+            served.Admitted.EndRequest();
+        }
+    }
+
+    private sealed class Served(ConnectionContext connection)
+    {
+        private readonly IConnectionLifetimeNotificationFeature _lifetime = connection.Features.GetRequiredFeature<IConnectionLifetimeNotificationFeature>();
+
+        public OpenConnections.Connection Admitted { get; set; } = null!;
+
+        // Written before EndRequest, whose lock publishes it to the thread that closes the connection.
+        public bool HasAnswered { get; set; }
+
+        // RequestClose lets the last response arrive, but it does not interrupt a TLS handshake.
+        public void Close()
+        {
+            if (HasAnswered)
+            {
+                _lifetime.RequestClose();
+            }
+            else
+            {
+                connection.Abort();
+            }
+        }
+    }
+}
