@@ -40,7 +40,7 @@ internal sealed class ModuleParts : IDisposable
         Instances = new Instances(options.BootClock, Sessions, Budget, live.Forget);
         Tokens = new QuorumTokens(options.Cluster, options.Hsm, Logins, options.BootClock);
         Gate = new QuorumGate(state, Logins, Tokens);
-        Ring = new KeyRing(state.Objects, Logins, Gate, new TrustedWrapping(() => state.Settings), SealedKeys, live);
+        Ring = new KeyRing(state.Objects, Logins, Gate, new TrustedWrapping(() => state.Settings, state.Objects, SealedKeys), SealedKeys, live);
         Quorum = new QuorumKeeper(state, committer);
         Mtls = new MtlsKeeper(state, committer);
         Accounts = new Accounts(state, committer, Mode, options.Passwords, clock);

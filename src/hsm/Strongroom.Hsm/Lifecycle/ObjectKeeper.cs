@@ -230,7 +230,7 @@ internal sealed class ObjectKeeper(
             return Refusals.SessionReadOnly;
         }
 
-        return item.Value.Has(ObjectFlags.Destroyable) ? item : Refusals.NotDestroyable;
+        return item.Value.Has(ObjectFlags.Destroyable) ? ring.Destroyed(item.Value) : Refusals.NotDestroyable;
     }
 
     private Outcome<HsmObject> JudgeChange(CallingInstance caller, SessionId session, ObjectHandle handle, Template template)
@@ -247,7 +247,7 @@ internal sealed class ObjectKeeper(
             return Refusals.SessionReadOnly;
         }
 
-        return admin ? Alteration.SetByAdmin(item.Value, template) : Alteration.Set(item.Value, template);
+        return admin ? Alteration.SetByAdmin(item.Value, template) : Alteration.Set(item.Value, template).Then(changed => ring.Changed(item.Value, changed));
     }
 
     private ObjectHandle FreeHandle(CreationId creationId, int part)

@@ -11,9 +11,11 @@ internal static class Alteration
         : item.Has(ObjectFlags.Trusted) && RefuseChangeOfTrusted(item, template) is { } refusal ? refusal
         : Apply(item, template, change => change is not (Mutability.Never or Mutability.InCopy));
 
-    /// <summary>C_SetAttributeValue by an admin, who may only set CKA_TRUSTED.</summary>
+    /// <summary>C_SetAttributeValue by an admin, who may only change CKA_TRUSTED. The owner can't prevent that an admin clears it.</summary>
     public static Outcome<HsmObject> SetByAdmin(HsmObject item, Template template) =>
-        item.Has(ObjectFlags.Modifiable) ? Apply(item, template, change => change == Mutability.ByAdmin, isAdmin: true) : Refusals.NotModifiable;
+        item.Has(ObjectFlags.Modifiable | ObjectFlags.Trusted)
+            ? Apply(item, template, change => change == Mutability.ByAdmin, isAdmin: true)
+            : Refusals.NotModifiable;
 
     /// <summary>Copies an object. The copy is never trusted, because the admin trusted only the original.</summary>
     public static Outcome<HsmObject> Copy(HsmObject item, Template template)
@@ -29,7 +31,7 @@ internal static class Alteration
     }
 
     // A trusted certificate can't be modified (PKCS#11 3.2, 4.6.2). A trusted key keeps the templates that the admin has seen, because they protect the keys
-    // that it wraps. To change either, the owner must first clear CKA_TRUSTED.
+    // that it wraps. To change either, CKA_TRUSTED must be cleared first.
     private static Cause? RefuseChangeOfTrusted(HsmObject item, Template template)
     {
         if ((template.Given & ~template.Set & ObjectFlags.Trusted) != 0)

@@ -14,12 +14,18 @@ internal sealed class TokenObjects
     private readonly ConcurrentDictionary<UserId, int> _owned = new();
     private long _count;
 
+    // Replaced as a whole by the thread that applies commits.
+    private volatile HsmObject[] _trustedAesKeys = [];
+
     public KeysInUse InUse { get; } = new();
 
     public KeyUseTimes LastUses { get; } = new();
 
     /// <summary>Number of token objects in the cluster.</summary>
     public long Count => Interlocked.Read(ref _count);
+
+    /// <summary>The AES keys that an admin has marked as trusted.</summary>
+    public HsmObject[] TrustedAesKeys => _trustedAesKeys;
 
     public bool TryGet(ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) => _byHandle.TryGetValue(handle, out item);
 
@@ -39,6 +45,7 @@ internal sealed class TokenObjects
     public void Put(HsmObject item)
     {
         HsmObject? old = _byHandle.GetValueOrDefault(item.Handle);
+        ReplaceTrusted(old, item);
         _byHandle[item.Handle] = item;
         if (old?.Owner != item.Owner)
         {
@@ -68,12 +75,24 @@ internal sealed class TokenObjects
         {
             InUse.Destroying(item);
             _byHandle.TryRemove(handle, out _);
+            ReplaceTrusted(item, null);
             foreach (Viewer viewer in Viewer.Of(item))
             {
                 _indexes.GetValueOrDefault(viewer)?.Remove(item);
             }
 
             Account(item.Owner, -1);
+        }
+    }
+
+    private static bool IsTrustedAes([NotNullWhen(true)] HsmObject? item) => item is { KeyType: KeyType.Aes } && item.Has(ObjectFlags.Trusted);
+
+    private void ReplaceTrusted(HsmObject? old, HsmObject? item)
+    {
+        if (IsTrustedAes(old) || IsTrustedAes(item))
+        {
+            IEnumerable<HsmObject> others = _trustedAesKeys.Where(key => key.Handle != old?.Handle);
+            _trustedAesKeys = IsTrustedAes(item) ? [.. others, item] : [.. others];
         }
     }
 

@@ -103,6 +103,12 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <summary>Checks whether an unwrapped key may have these flags.</summary>
     public Outcome Unwrapped(ObjectFlags flags) => trusted.RefuseUnwrapped(flags) is { } refusal ? refusal : Outcome.Ok;
 
+    /// <summary>Checks whether the owner may change an object in this way.</summary>
+    public Outcome<HsmObject> Changed(HsmObject item, HsmObject changed) => trusted.RefuseChange(item, changed) is { } refusal ? refusal : changed;
+
+    /// <summary>Checks whether the owner may destroy an object.</summary>
+    public Outcome<HsmObject> Destroyed(HsmObject item) => trusted.RefuseDestruction(item) is { } refusal ? refusal : item;
+
     /// <summary>Returns an object for copying.</summary>
     public Outcome<KeyLease> Copy(ObjectHandle handle, CallingInstance caller)
     {
@@ -127,7 +133,8 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             && Standings.Of(login, item) == Standing.Owner
             && !item.Has(ObjectFlags.Sensitive)
             && item.Has(ObjectFlags.Extractable)
-            && !item.TakesApprovals;
+            && !item.TakesApprovals
+            && trusted.RefuseCopy(item) is null;
         return readable ? Lease(item, caller, null) : Refusals.Secret;
     }
 

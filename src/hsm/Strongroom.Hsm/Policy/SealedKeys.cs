@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using Strongroom.Hsm.Keys;
 using Strongroom.Store.Sealing;
 
@@ -16,6 +18,9 @@ internal sealed class SealedKeys : IDisposable
     // Session objects can outlive a cluster key, and never leave this process. So they have a key of their own.
     private readonly ClusterKeys _processKey;
     private readonly Sealer _sessionObjects;
+
+    // An HMAC of each secret key that was compared. Its key never leaves this process, so it does not help to guess a value.
+    private readonly ConditionalWeakTable<HsmObject, byte[]> _fingerprints = [];
 
     public SealedKeys(ClusterKeys keys)
     {
@@ -39,6 +44,9 @@ internal sealed class SealedKeys : IDisposable
         return KeyEncoding.Open(components.Span);
     }
 
+    /// <summary>Whether two secret keys have the same value. Their key types can differ.</summary>
+    public bool HaveSameValue(HsmObject one, HsmObject other) => CryptographicOperations.FixedTimeEquals(FingerprintOf(one), FingerprintOf(other));
+
     /// <summary>Returns a token object with its key encrypted under the current epoch.</summary>
     public HsmObject Reseal(HsmObject item) => item with { Sealed = _tokenObjects.Reseal(PathOf(item.Handle), item.Sealed) };
 
@@ -47,6 +55,20 @@ internal sealed class SealedKeys : IDisposable
         _tokenObjects.Dispose();
         _sessionObjects.Dispose();
         _processKey.Dispose();
+    }
+
+    private byte[] FingerprintOf(HsmObject item)
+    {
+        if (!_fingerprints.TryGetValue(item, out byte[]? fingerprint))
+        {
+            using var secret = (SecretKey)Open(item);
+            using SecretBuffer key = _processKey.Derive("fingerprint", 1);
+            fingerprint = new byte[DigestAlgorithm.Sha256.Size];
+            HmacSha256.Compute(key.Span, secret.Value, fingerprint);
+            _fingerprints.TryAdd(item, fingerprint);
+        }
+
+        return fingerprint;
     }
 
     private Sealer SealerOf(ObjectHandle handle) => handle.IsSession ? _sessionObjects : _tokenObjects;

@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Policy;
@@ -5,15 +6,16 @@ namespace Strongroom.Hsm.Policy;
 /// <summary>
 /// Implements the cluster's setting wrap-with-trusted: sensitive keys can only be wrapped with keys that an admin has marked as trusted
 /// (CKA_TRUSTED). To protect them, nobody must be able to get a wrapped key in plaintext. So a trusted secret key can only wrap and unwrap.
-/// It can't be copied or wrapped itself, and every unwrapped key must be sensitive. Derivation needs no rule, because no mechanism of this
+/// It can't be read, copied or wrapped itself, and every unwrapped key must be sensitive. The same applies to each key with the value of a
+/// trusted AES key, such as an earlier copy. Only an admin can end this protection. Derivation needs no rule, because no mechanism of this
 /// HSM returns bytes of the base key.
 /// </summary>
-internal sealed class TrustedWrapping(Func<ClusterSettings> settings)
+internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjects tokenObjects, SealedKeys sealedKeys)
 {
     /// <summary>Returns why a key can't be wrapped with this wrapping key, or null if it can.</summary>
     public Cause? RefuseExport(HsmObject item, HsmObject wrapping) =>
         !settings().WrapWithTrusted ? null
-        : IsTrustedSecret(item) ? Refusals.TrustedKeyOnlyWraps
+        : RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps) is { } refusal ? refusal
         : item.Has(ObjectFlags.Sensitive) && !wrapping.Has(ObjectFlags.Trusted) ? Refusals.ClusterWrapsUnderTrustedOnly
         : null;
 
@@ -25,19 +27,48 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings)
         : mechanism is not { } number
             ? item.Has(ObjectFlags.Sensitive) ? Refusals.SensitiveNotDigested
                 : null
-        : use is Use.Wrap or Use.Unwrap
-            ? item.Has(ObjectFlags.Trusted) && MechanismCatalog.Find(number, use) is not { HidesWrappedKeys: true } ? Refusals.TrustedKeyWrapsSafely
-                : null
-        : IsTrustedSecret(item) ? Refusals.TrustedKeyOnlyWraps
-        : null;
+        : use is not (Use.Wrap or Use.Unwrap) ? RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps)
+        : MechanismCatalog.Find(number, use) is { HidesWrappedKeys: true } ? null
+        : item.Has(ObjectFlags.Trusted) ? Refusals.TrustedKeyWrapsSafely
+        : RefuseTrustedValue(item, Refusals.TrustedKeyWrapsSafely);
 
-    /// <summary>Returns why a key can't be copied, or null if it can.</summary>
-    public Cause? RefuseCopy(HsmObject item) => settings().WrapWithTrusted && IsTrustedSecret(item) ? Refusals.TrustedKeyOnlyWraps : null;
+    /// <summary>Returns why a key can't be copied or read, or null if it can.</summary>
+    public Cause? RefuseCopy(HsmObject item) => settings().WrapWithTrusted ? RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps) : null;
 
     /// <summary>Returns why a key can't be unwrapped with these flags, or null if it can.</summary>
     public Cause? RefuseUnwrapped(ObjectFlags flags) =>
         settings().WrapWithTrusted && (flags & ObjectFlags.Sensitive) == 0 ? Refusals.UnwrappedIsSensitive : null;
 
+    /// <summary>Returns why the owner can't change an object in this way, or null if the owner can.</summary>
+    public Cause? RefuseChange(HsmObject item, HsmObject changed) =>
+        settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) && !changed.Has(ObjectFlags.Trusted) ? Refusals.AdminClearsTrusted : null;
+
+    /// <summary>Returns why the owner can't destroy an object, or null if the owner can. Without the trusted key, its copies could decrypt.</summary>
+    public Cause? RefuseDestruction(HsmObject item) =>
+        settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) && item.KeyType == KeyType.Aes ? Refusals.TrustedKeyNotDestroyed : null;
+
     // Only secret keys: other uses of a public key reveal nothing about the keys that it wraps.
-    private static bool IsTrustedSecret(HsmObject item) => item.Has(ObjectFlags.Trusted) && item.Class == ObjectClass.SecretKey;
+    // Values are compared, because a copy has no link to its original. It can also be a session object, or an unwrapped or imported key.
+    private Cause? RefuseTrustedValue(HsmObject item, Cause refusal)
+    {
+        if (item.Class != ObjectClass.SecretKey)
+        {
+            return null;
+        }
+
+        try
+        {
+            bool isTrusted = item.Has(ObjectFlags.Trusted);
+            foreach (HsmObject trusted in tokenObjects.TrustedAesKeys)
+            {
+                isTrusted |= sealedKeys.HaveSameValue(item, trusted);
+            }
+
+            return isTrusted ? refusal : null;
+        }
+        catch (SecretArenaFullException)
+        {
+            return KeyRefusals.ArenaFull;
+        }
+    }
 }

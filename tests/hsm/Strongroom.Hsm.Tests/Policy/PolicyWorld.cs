@@ -38,7 +38,7 @@ internal sealed class PolicyWorld : IDisposable
         Logins = new Logins(_state, new Clock(TimeProvider.System, BootClock), _live.Forget, _ => { });
         Tokens = new QuorumTokens(TestHsm.ClusterName, TestHsm.HsmName, Logins, BootClock);
         Gate = new QuorumGate(_state, Logins, Tokens);
-        Ring = new KeyRing(_objects, Logins, Gate, new TrustedWrapping(() => Settings), _sealed, _live);
+        Ring = new KeyRing(_objects, Logins, Gate, new TrustedWrapping(() => Settings, _objects, _sealed), _sealed, _live);
         _callers["nobody"] = new CallingInstance(default, new Budget());
         AddUser("admin", 1, Role.Admin);
         AddUser("appliance", 2, Role.ApplianceUser);
@@ -84,6 +84,15 @@ internal sealed class PolicyWorld : IDisposable
         };
         _objects.Put(item);
         return item;
+    }
+
+    /// <summary>A key with the value of another secret key, and no other link to it.</summary>
+    public HsmObject AddSameValue(HsmObject original, KeyType type, ObjectFlags flags)
+    {
+        using var opened = (SecretKey)_sealed.Open(original);
+        using var material = new SecretKey(type, SecretBuffer.CopyOf(opened.Value));
+        var handle = new ObjectHandle(++_handles);
+        return Put(original with { Handle = handle, KeyType = type, Flags = flags, Sealed = _sealed.Seal(handle, material) });
     }
 
     public HsmObject AddCertificate(ObjectFlags flags)

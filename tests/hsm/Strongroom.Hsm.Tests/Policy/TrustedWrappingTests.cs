@@ -115,6 +115,78 @@ public sealed class TrustedWrappingTests
         }
     }
 
+    [Theory]
+    [InlineData(KeyType.Aes)]
+    [InlineData(KeyType.GenericSecret)]
+    public void Key_with_the_value_of_a_trusted_key_has_its_limits_while_that_key_is_trusted(KeyType type)
+    {
+        using var world = new PolicyWorld();
+        HsmObject trusted = world.AddKey(ObjectClass.SecretKey, Everything);
+        HsmObject another = world.AddKey(ObjectClass.SecretKey, Everything);
+        HsmObject copy = world.AddSameValue(trusted, type, Untrusted & ~ObjectFlags.Sensitive);
+        (Func<Outcome<KeyLease>> Ask, Cause? On)[] table =
+        [
+            .. from row in Uses
+            where row is { Class: ObjectClass.SecretKey, Flags: Everything }
+            select ((Func<Outcome<KeyLease>>)(() => world.Ring.Use(copy.Handle, row.Use, world["owner"], row.Mechanism)), row.On),
+            (() => world.Ring.Export(copy.Handle, another, world["owner"]), Refusals.TrustedKeyOnlyWraps),
+            (() => world.Ring.Copy(copy.Handle, world["owner"]), Refusals.TrustedKeyOnlyWraps),
+            (() => world.Ring.Reveal(copy, world["owner"]), Refusals.Secret),
+        ];
+        Assert.All(table, row => Assert.Equal([null, row.On], OffAndOn(world, () => Release(row.Ask()))));
+
+        world.Put(trusted with { Flags = Untrusted });
+        Assert.All(table, row => Assert.Equal([null, null], OffAndOn(world, () => Release(row.Ask()))));
+        world.Destroy(world.Put(trusted));
+        Assert.All(table, row => Assert.Equal([null, null], OffAndOn(world, () => Release(row.Ask()))));
+    }
+
+    [Fact]
+    public void Owner_cannot_clear_the_mark_or_destroy_a_trusted_AES_key()
+    {
+        using var world = new PolicyWorld();
+        (ObjectClass Class, ObjectFlags Flags, Cause? Clearing, Cause? Destroying)[] table =
+        [
+            (ObjectClass.SecretKey, Everything, Refusals.AdminClearsTrusted, Refusals.TrustedKeyNotDestroyed),
+            (ObjectClass.PublicKey, Everything, Refusals.AdminClearsTrusted, null),
+            (ObjectClass.SecretKey, Untrusted, null, null),
+        ];
+        foreach ((ObjectClass objectClass, ObjectFlags flags, Cause? clearing, Cause? destroying) in table)
+        {
+            HsmObject key = world.AddKey(objectClass, flags);
+            Assert.Equal([null, null], OffAndOn(world, () => world.Ring.Changed(key, key with { Flags = flags & ~ObjectFlags.Sign }).Cause));
+            Assert.Equal([null, clearing], OffAndOn(world, () => world.Ring.Changed(key, key with { Flags = Untrusted }).Cause));
+            Assert.Equal([null, destroying], OffAndOn(world, () => world.Ring.Destroyed(key).Cause));
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Earlier_copy_of_a_trusted_key_decrypts_only_after_an_admin_has_cleared_the_mark(bool isToken)
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        (TestInstance admin, TestInstance alice) = (await hsm.AdminAsync(), await hsm.UserAsync("alice"));
+        ObjectHandle secret = await hsm.AesAsync(alice);
+        ObjectHandle escrow = await hsm.AesAsync(alice, AttributeType.Token.Is(true), AttributeType.Wrap.Is(true), AttributeType.Extractable.Is(false));
+        RawAttribute[] decrypting = [AttributeType.Token.Is(isToken), AttributeType.Decrypt.Is(true)];
+        ObjectHandle copy = (await hsm.Module.Objects.CopyAsync(alice.Caller, alice.ReadWrite, alice.NextCreation(), escrow, decrypting, TestHsm.Cancel)).Value;
+        Assert.Equal(Outcome.Ok, await hsm.SetAsync(admin, escrow, AttributeType.Trusted.Is(true)));
+        Assert.Equal(Outcome.Ok, await hsm.Module.Cluster.ChangeSettingsAsync(admin.Caller, [("wrap-with-trusted", "on")], TestHsm.Cancel));
+        byte[] wrapped = hsm.Module.Keys.Wrap(alice.Caller, alice.ReadWrite, TestCalls.AesKeyWrap, escrow, secret).Value.Bytes.ToArray();
+
+        Assert.Equal(Refusals.AdminClearsTrusted, (await hsm.SetAsync(alice, escrow, AttributeType.Trusted.Is(false))).Cause);
+        Assert.Equal(Refusals.TrustedKeyNotDestroyed, (await hsm.DestroyAsync(alice, escrow)).Cause);
+        Assert.Equal(Outcome.Ok, await hsm.SetAsync(alice, escrow, AttributeType.Decrypt.Is(true), AttributeType.Modifiable.Is(false)));
+        Assert.All([escrow, copy], key =>
+            Assert.Equal(Refusals.TrustedKeyOnlyWraps, hsm.Perform(alice, Use.Decrypt, TestCalls.AesKeyWrap, key, wrapped).Cause)
+        );
+
+        Assert.Equal(Outcome.Ok, await hsm.SetAsync(admin, escrow, AttributeType.Trusted.Is(false)));
+        Assert.Equal(Outcome.Ok, await hsm.DestroyAsync(alice, escrow));
+        Assert.True(hsm.Perform(alice, Use.Decrypt, TestCalls.AesKeyWrap, copy, wrapped).IsOk);
+    }
+
     // A compromised application could wrap a key that it may use under its own key, and then decrypt it.
     [Fact]
     public async Task Sensitive_key_can_be_extracted_only_when_the_setting_is_off()
