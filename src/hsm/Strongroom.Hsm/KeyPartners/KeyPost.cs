@@ -144,8 +144,8 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
                 return opened.Cause;
             }
 
+            using KeyMaterial key = opened.Value.Key;
             using SecretBuffer encoded = opened.Value.Encode();
-            opened.Value.Release();
             if (length + LengthSize + encoded.Length > MaxSecretLength)
             {
                 return Refusals.TooLong;

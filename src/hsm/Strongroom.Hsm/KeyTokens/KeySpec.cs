@@ -58,9 +58,9 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
 
     private static PostQuantumKey Generated(PostQuantumParameterSet set)
     {
-        SecretBuffer seed = SecretBuffer.Random(set.SeedSize);
+        using SecretBuffer seed = SecretBuffer.Random(set.SeedSize);
         byte[] publicKey = set.PublicKeyOf(seed.Span)!;
         PairwiseConsistency.Test(set, seed.Span, publicKey);
-        return new PostQuantumKey(ObjectClass.PrivateKey, set, publicKey, seed);
+        return new PostQuantumKey(ObjectClass.PrivateKey, set, publicKey, seed.Move());
     }
 }

@@ -34,10 +34,10 @@ internal sealed record KeyToken(KmsKeyId Id, KeySpec Spec, string Usage, ReadOnl
             .. Encoding.ASCII.GetBytes(Usage),
             .. MaterialId.Span,
         ];
-        SecretBuffer encoded = SecretBuffer.Allocate(head.Length + key.Length);
+        using SecretBuffer encoded = SecretBuffer.Allocate(head.Length + key.Length);
         head.CopyTo(encoded.Span);
         key.Span.CopyTo(encoded.Span[head.Length..]);
-        return encoded;
+        return encoded.Move();
     }
 
     /// <exception cref="FormatException">This version does not know the format.</exception>

@@ -46,13 +46,12 @@ internal static class KmsCiphertext
         }
 
         using SecretBuffer key = KeyOf(token, sealedData);
-        SecretBuffer data = SecretBuffer.Allocate(sealedData.Length - Overhead);
+        using SecretBuffer data = SecretBuffer.Allocate(sealedData.Length - Overhead);
         if (Aead.TryOpen(key.Span, sealedData.Slice(IvAt, Aead.NonceSize), Associated(sealedData, context), sealedData[DataAt..], data.Span))
         {
-            return data;
+            return data.Move();
         }
 
-        data.Dispose();
         return null;
     }
 

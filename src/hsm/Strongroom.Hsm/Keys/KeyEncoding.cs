@@ -72,7 +72,7 @@ public static class KeyEncoding
             size += part.Length;
         }
 
-        var buffer = SecretBuffer.Allocate(size);
+        using var buffer = SecretBuffer.Allocate(size);
         var output = buffer.Span;
         output[0] = Format;
         output[1] = (byte)objectClass;
@@ -87,7 +87,7 @@ public static class KeyEncoding
             at += parts[index].Length;
         }
 
-        return buffer;
+        return buffer.Move();
     }
 
     private static RawCurve Raw(KeyType type, byte number)

@@ -19,10 +19,10 @@ internal static class PostQuantumPkcs8
         byte[] key = [.. Header(OctetString, inner.Length + secret.Length), .. inner];
         byte[] algorithm = [.. Header(Sequence, set.Oid.Length), .. set.Oid];
         byte[] front = [.. Header(Sequence, Version.Length + algorithm.Length + key.Length + secret.Length), .. Version, .. algorithm, .. key];
-        var encoded = SecretBuffer.Allocate(front.Length + secret.Length);
+        using var encoded = SecretBuffer.Allocate(front.Length + secret.Length);
         front.CopyTo(encoded.Span);
         secret.CopyTo(encoded.Span[front.Length..]);
-        return encoded;
+        return encoded.Move();
     }
 
     public static byte[] SubjectPublicKeyInfo(PostQuantumParameterSet set, ReadOnlySpan<byte> publicKey)

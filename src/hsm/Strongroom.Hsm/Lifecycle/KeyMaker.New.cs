@@ -84,32 +84,35 @@ internal sealed partial class KeyMaker
                     CheckedTemplate.From(given.Private, Origin.Generate, (ObjectClass.PrivateKey, keyType))
                 )
             )
-            .Then(templates =>
-                mechanism
-                    .GenerateKeyPair(call, rawPublic, mode)
-                    .Then(pair =>
-                        PairOf(NewObject.Generated(templates.Public, pair.Public, mechanism), NewObject.Generated(templates.Private, pair.Private, mechanism))
-                    )
-            );
+            .Then(templates => mechanism.GenerateKeyPair(call, rawPublic, mode).Then(pair => PairOf(pair, templates.Public, templates.Private, mechanism)));
     }
 
-    private static Outcome<NewObject[]> PairOf(Outcome<NewObject> publicKey, Outcome<NewObject> privateKey)
+    private static Outcome<NewObject[]> PairOf(KeyPair pair, CheckedTemplate publicTemplate, CheckedTemplate privateTemplate, Mechanism mechanism)
     {
-        Outcome<(NewObject Public, NewObject Private)> both = Both(publicKey, privateKey);
-        if (both.IsOk)
+        // The key that must be released if the other half is refused or throws.
+        IDisposable? other = pair.Private;
+        try
         {
-            return new[] { both.Value.Public, both.Value.Private };
-        }
-
-        foreach (Outcome<NewObject> half in (Outcome<NewObject>[])[publicKey, privateKey])
-        {
-            if (half.IsOk)
+            Outcome<NewObject> publicKey = NewObject.Generated(publicTemplate, pair.Public, mechanism);
+            if (!publicKey.IsOk)
             {
-                half.Value.Dispose();
+                return publicKey.Cause;
             }
-        }
 
-        return both.Cause;
+            other = publicKey.Value;
+            Outcome<NewObject> privateKey = NewObject.Generated(privateTemplate, pair.Private, mechanism);
+            if (!privateKey.IsOk)
+            {
+                return privateKey.Cause;
+            }
+
+            other = null;
+            return new[] { publicKey.Value, privateKey.Value };
+        }
+        finally
+        {
+            other?.Dispose();
+        }
     }
 
     private static Outcome<(T Public, T Private)> Both<T>(Outcome<T> publicHalf, Outcome<T> privateHalf) =>

@@ -93,13 +93,11 @@ internal sealed class NewObject : IDisposable
 
     private static Outcome<NewObject> Complete(CheckedTemplate template, KeyMaterial material)
     {
-        if (AddKeyAttributes(template, material) is { } refusal)
+        // The new object gets a reference of its own, so that an exception releases the key too.
+        using (material)
         {
-            material.Dispose();
-            return refusal;
+            return AddKeyAttributes(template, material) is { } refusal ? refusal : new NewObject(Shape(template), material.TryRetain() ? material : null);
         }
-
-        return new NewObject(Shape(template), material);
     }
 
     // Adds the attributes that are computed from the key. If the template contains one of them, it must have the same value.

@@ -54,7 +54,7 @@ public static class KeyEnvelope
         using (drawn)
         {
             using SecretBuffer key = Agree(wrappingKey, drawn, envelope.Slice(1, EcCurve.P384.PointSize), wrappingKey.ReadPoint(), purpose);
-            SecretBuffer secret = SecretBuffer.Allocate(envelope.Length - Header - Aead.TagSize);
+            using SecretBuffer secret = SecretBuffer.Allocate(envelope.Length - Header - Aead.TagSize);
             if (
                 Aead.TryOpen(
                     key.Span,
@@ -65,10 +65,9 @@ public static class KeyEnvelope
                 )
             )
             {
-                return secret;
+                return secret.Move();
             }
 
-            secret.Dispose();
             return null;
         }
     }

@@ -181,14 +181,13 @@ public sealed class ReplicaRequests
             return null;
         }
 
-        SecretBuffer content = SecretBuffer.Allocate(all.Length - Aead.NonceSize - Aead.TagSize);
+        using SecretBuffer content = SecretBuffer.Allocate(all.Length - Aead.NonceSize - Aead.TagSize);
         using SecretBuffer key = _keys.Open(LastingKeys.Replica);
         if (Aead.TryOpen(key.Span, all[..Aead.NonceSize], Encoding.UTF8.GetBytes(path), all[Aead.NonceSize..], content.Span))
         {
-            return content;
+            return content.Move();
         }
 
-        content.Dispose();
         return null;
     }
 }

@@ -39,9 +39,9 @@ internal sealed class FileRootOfTrust(string directory, string hsm) : RootOfTrus
                 throw new StateException($"{path} has {size} bytes, not {Aead.KeySize}");
             }
 
-            var key = SecretBuffer.Allocate(Aead.KeySize);
+            using var key = SecretBuffer.Allocate(Aead.KeySize);
             _ = RandomAccess.Read(file, key.Span, 0);
-            return new RootKey(key, hsm);
+            return new RootKey(key.Move(), hsm);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -49,13 +49,12 @@ internal sealed class RootKey(SecretBuffer key, string hsm) : IDisposable
         }
 
         using var itemKey = KeyOf(item, sealedItem.Slice(1, SaltSize));
-        var plaintext = SecretBuffer.Allocate(sealedItem.Length - HeaderSize - Aead.TagSize);
+        using var plaintext = SecretBuffer.Allocate(sealedItem.Length - HeaderSize - Aead.TagSize);
         if (Aead.TryOpen(itemKey.Span, sealedItem.Slice(1 + SaltSize, Aead.NonceSize), Associated(item), sealedItem[HeaderSize..], plaintext.Span))
         {
-            return plaintext;
+            return plaintext.Move();
         }
 
-        plaintext.Dispose();
         return null;
     }
 

@@ -67,8 +67,8 @@ public static unsafe class Hkdf
     /// <param name="length">Length of the derived key, in bytes.</param>
     public static SecretBuffer DeriveKey(ReadOnlySpan<byte> key, ReadOnlySpan<byte> salt, ReadOnlySpan<byte> info, int length)
     {
-        var output = SecretBuffer.Allocate(length);
+        using var output = SecretBuffer.Allocate(length);
         Derive(key, salt, info, output.Span);
-        return output;
+        return output.Move();
     }
 }

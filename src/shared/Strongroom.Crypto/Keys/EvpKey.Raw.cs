@@ -97,7 +97,7 @@ public sealed unsafe partial class EvpKey
     public SecretBuffer ReadRawPrivate()
     {
         using var use = new Lease(this);
-        var seed = SecretBuffer.Allocate(RawCurve.KeySize);
+        using var seed = SecretBuffer.Allocate(RawCurve.KeySize);
         nuint length = 0;
 
         // EVP_PKEY_get_raw_private_key frees a copy of the key without clearing it, and malloc does not overwrite the last 8 bytes of a freed block.
@@ -105,7 +105,7 @@ public sealed unsafe partial class EvpKey
             LibCrypto.EVP_PKEY_get_octet_string_param(handle, "priv", seed.Pointer, RawCurve.KeySize, &length),
             "EVP_PKEY_get_octet_string_param(priv)"
         );
-        return seed;
+        return seed.Move();
     }
 
     /// <summary>Signs with Ed25519 (RFC 8032 5.1.6). The input is the data itself, not its hash.</summary>

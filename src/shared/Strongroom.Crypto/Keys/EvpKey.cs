@@ -37,14 +37,13 @@ public sealed unsafe partial class EvpKey : SafeHandle
         LibCrypto.Must(LibCrypto.EVP_PKEY_get_bn_param(handle, name, &number), $"EVP_PKEY_get_bn_param({name})");
         try
         {
-            var buffer = SecretBuffer.Allocate(length > 0 ? length : (LibCrypto.BN_num_bits(number) + 7) / 8);
+            using var buffer = SecretBuffer.Allocate(length > 0 ? length : (LibCrypto.BN_num_bits(number) + 7) / 8);
             if (LibCrypto.BN_bn2lebinpad(number, buffer.Pointer, buffer.Length) < 0)
             {
-                buffer.Dispose();
                 throw new CryptoException($"The key's {name} is longer than {length} bytes.");
             }
 
-            return buffer;
+            return buffer.Move();
         }
         finally
         {
@@ -111,10 +110,10 @@ public sealed unsafe partial class EvpKey : SafeHandle
         {
             var length = LibCrypto.i2d_PKCS8_PRIV_KEY_INFO(info, null);
             LibCrypto.Must(length, "i2d_PKCS8_PRIV_KEY_INFO");
-            var buffer = SecretBuffer.Allocate(length);
+            using var buffer = SecretBuffer.Allocate(length);
             var output = buffer.Pointer;
             LibCrypto.Must(LibCrypto.i2d_PKCS8_PRIV_KEY_INFO(info, &output), "i2d_PKCS8_PRIV_KEY_INFO");
-            return buffer;
+            return buffer.Move();
         }
         finally
         {

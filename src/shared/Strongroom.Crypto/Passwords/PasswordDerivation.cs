@@ -5,25 +5,17 @@ internal static unsafe class PasswordDerivation
 {
     public static SecretBuffer Derive(ReadOnlySpan<byte> password, PasswordParameters parameters, int length)
     {
-        var output = SecretBuffer.Allocate(length);
-        try
+        using var output = SecretBuffer.Allocate(length);
+        if (parameters.IsScrypt)
         {
-            if (parameters.IsScrypt)
-            {
-                Scrypt(password, parameters.Salt, parameters.Cost, parameters.R, parameters.P, output.Span);
-            }
-            else
-            {
-                Pbkdf2(DigestAlgorithm.Sha512, password, parameters.Salt, parameters.Cost, output.Span);
-            }
+            Scrypt(password, parameters.Salt, parameters.Cost, parameters.R, parameters.P, output.Span);
+        }
+        else
+        {
+            Pbkdf2(DigestAlgorithm.Sha512, password, parameters.Salt, parameters.Cost, output.Span);
+        }
 
-            return output;
-        }
-        catch
-        {
-            output.Dispose();
-            throw;
-        }
+        return output.Move();
     }
 
     public static void Scrypt(ReadOnlySpan<byte> password, ReadOnlySpan<byte> salt, ulong n, uint r, uint p, Span<byte> output)

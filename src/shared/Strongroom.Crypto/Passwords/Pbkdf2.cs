@@ -14,8 +14,8 @@ public static class Pbkdf2
     /// <param name="length">Length of the key in bytes, at least 1.</param>
     public static SecretBuffer DeriveKey(DigestAlgorithm hash, ReadOnlySpan<byte> password, ReadOnlySpan<byte> salt, ulong iterations, int length)
     {
-        var output = SecretBuffer.Allocate(length);
+        using var output = SecretBuffer.Allocate(length);
         PasswordDerivation.Pbkdf2(hash, password, salt, iterations, output.Span);
-        return output;
+        return output.Move();
     }
 }

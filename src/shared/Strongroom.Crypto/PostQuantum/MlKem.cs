@@ -17,9 +17,9 @@ public static class MlKem
         using var native = NativePostQuantumKey.TryOpenPublic(set, publicKey);
         if (native is not null)
         {
-            var generated = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
+            using var generated = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
             native.Encapsulate(ciphertext, generated.Span);
-            return generated;
+            return generated.Move();
         }
 
         if (set.OpenPublic(publicKey) is not { } key)
@@ -29,9 +29,9 @@ public static class MlKem
 
         var encapsulator = new MLKemEncapsulator(set.Parameters);
         encapsulator.Init(new ParametersWithRandom(key, DrawnRandom.Instance));
-        var secret = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
+        using var secret = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
         encapsulator.Encapsulate(ciphertext, secret.Span);
-        return secret;
+        return secret.Move();
     }
 
     /// <summary>
@@ -48,15 +48,15 @@ public static class MlKem
         using var native = NativePostQuantumKey.TryOpen(set, secretKey);
         if (native is not null)
         {
-            var recovered = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
+            using var recovered = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
             native.Decapsulate(ciphertext, recovered.Span);
-            return recovered;
+            return recovered.Move();
         }
 
         var decapsulator = new MLKemDecapsulator(set.Parameters);
         decapsulator.Init(set.Open(secretKey) ?? throw PostQuantumParameterSet.Malformed());
-        var secret = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
+        using var secret = SecretBuffer.Allocate(MlKemParameterSet.SecretSize);
         decapsulator.Decapsulate(ciphertext, secret.Span);
-        return secret;
+        return secret.Move();
     }
 }

@@ -5,6 +5,7 @@ namespace Strongroom.Crypto;
 /// the bytes to an array.
 /// There is no finalizer on purpose. A span does not keep its buffer alive, so a finalizer could free memory that a cipher is still
 /// reading. That would be worse than a leak. So every owner must dispose the buffer, and owners of shared buffers must count references.
+/// Declare every new buffer with <c>using</c>, and pass it on with <see cref="Move"/>. Then no refusal or exception can leak it.
 /// </summary>
 public sealed unsafe class SecretBuffer : IDisposable
 {
@@ -14,6 +15,12 @@ public sealed unsafe class SecretBuffer : IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
         _block = SecretArena.Take(length);
+        Length = length;
+    }
+
+    private SecretBuffer(byte* block, int length)
+    {
+        _block = block;
         Length = length;
     }
 
@@ -34,18 +41,27 @@ public sealed unsafe class SecretBuffer : IDisposable
     /// <summary>Copies the bytes into a new buffer. The caller must clear the source.</summary>
     public static SecretBuffer CopyOf(ReadOnlySpan<byte> source)
     {
-        var copy = new SecretBuffer(source.Length);
+        using var copy = new SecretBuffer(source.Length);
         source.CopyTo(copy.Span);
-        return copy;
+        return copy.Move();
     }
 
     /// <summary>Allocates a buffer of random bytes.</summary>
     /// <param name="length">Length in bytes.</param>
     public static SecretBuffer Random(int length)
     {
-        var buffer = new SecretBuffer(length);
+        using var buffer = new SecretBuffer(length);
         RandomSource.FillSecret(buffer.Span);
-        return buffer;
+        return buffer.Move();
+    }
+
+    /// <summary>Returns a buffer that owns these bytes from now on, without copying them. This buffer then counts as disposed.</summary>
+    /// <exception cref="ObjectDisposedException">The buffer was disposed.</exception>
+    public SecretBuffer Move()
+    {
+        var moved = new SecretBuffer(Pointer, Length);
+        _block = null;
+        return moved;
     }
 
     public void Dispose()

@@ -72,7 +72,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
     {
         using var held = _dropping.EnterScope();
         ulong[] epochs = [.. _epochs.Keys.Where(epoch => epoch >= from).Order()];
-        var all = SecretBuffer.Allocate(epochs.Length * (sizeof(ulong) + KeyLength));
+        using var all = SecretBuffer.Allocate(epochs.Length * (sizeof(ulong) + KeyLength));
         var rest = all.Span;
         foreach (var epoch in epochs)
         {
@@ -80,7 +80,7 @@ public sealed class ClusterKeys(StoreClusterId cluster) : IDisposable
             _epochs[epoch].Span.CopyTo(rest[sizeof(ulong)..]);
             rest = rest[(sizeof(ulong) + KeyLength)..];
         }
-        return all;
+        return all.Move();
     }
 
     /// <summary>Derives a subkey. The caller must dispose it.</summary>

@@ -84,17 +84,9 @@ public sealed class Sealer : IDisposable
     public SecretBuffer OpenSecret(string path, ReadOnlyMemory<byte> encoded)
     {
         var record = SealedRecord.Parse(encoded);
-        var content = SecretBuffer.Allocate(record.Ciphertext.Length - Aead.TagSize);
-        try
-        {
-            OpenInto(path, record, content.Span);
-            return content;
-        }
-        catch
-        {
-            content.Dispose();
-            throw;
-        }
+        using var content = SecretBuffer.Allocate(record.Ciphertext.Length - Aead.TagSize);
+        OpenInto(path, record, content.Span);
+        return content.Move();
     }
 
     /// <summary>Encrypts a key again, under the current epoch. It is decrypted only into locked memory.</summary>

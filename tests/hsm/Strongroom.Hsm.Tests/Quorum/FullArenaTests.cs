@@ -25,7 +25,7 @@ public sealed class FullArenaTests
         Assert.Equal(Refusals.QuorumNeeded, (await world.UnwrapAsync(world.Wrapped)).Cause);
     }
 
-    private static List<SecretBuffer> Fill()
+    internal static List<SecretBuffer> Fill()
     {
         var taken = new List<SecretBuffer>();
         for (int size = SecretArena.Size; size >= 1; size /= 2)

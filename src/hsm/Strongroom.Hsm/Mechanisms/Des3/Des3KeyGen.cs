@@ -23,12 +23,12 @@ public sealed class Des3KeyGen : Mechanism
 
     protected override Outcome<KeyMaterial> GenerateKeyChecked(in MechanismCall call, ReadOnlySpan<RawAttribute> template, ClusterMode mode)
     {
-        var value = SecretBuffer.Random(Size);
+        using var value = SecretBuffer.Random(Size);
         foreach (ref var octet in value.Span)
         {
             octet ^= (byte)(~BitOperations.PopCount(octet) & 1);
         }
 
-        return new SecretKey(KeyType.Des3, value);
+        return new SecretKey(KeyType.Des3, value.Move());
     }
 }

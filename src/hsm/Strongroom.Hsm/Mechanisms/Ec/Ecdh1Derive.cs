@@ -49,9 +49,9 @@ public class Ecdh1Derive : Mechanism
 
         if (HashOf(call.Hash) is { } hash)
         {
-            var output = SecretBuffer.Allocate(length);
+            using var output = SecretBuffer.Allocate(length);
             X963Kdf.Derive(hash, secret.Span, call.Aad.GetValueOrDefault().Span, output.Span);
-            return output;
+            return output.Move();
         }
 
         // 6.3.17: to truncate the secret, remove its first bytes.

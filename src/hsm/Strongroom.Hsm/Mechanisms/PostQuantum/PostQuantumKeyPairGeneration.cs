@@ -16,9 +16,12 @@ public abstract class PostQuantumKeyPairGeneration : Mechanism
         }
 
         var set = named.Value;
-        var seed = SecretBuffer.Random(set.SeedSize);
+        using var seed = SecretBuffer.Random(set.SeedSize);
         var publicKey = set.PublicKeyOf(seed.Span)!;
         PairwiseConsistency.Test(set, seed.Span, publicKey);
-        return new KeyPair(new PostQuantumKey(ObjectClass.PublicKey, set, publicKey, null), new PostQuantumKey(ObjectClass.PrivateKey, set, publicKey, seed));
+        return new KeyPair(
+            new PostQuantumKey(ObjectClass.PublicKey, set, publicKey, null),
+            new PostQuantumKey(ObjectClass.PrivateKey, set, publicKey, seed.Move())
+        );
     }
 }

@@ -49,9 +49,9 @@ internal static unsafe partial class Shamir
                 gfshare_ctx_dec_giveshare(context, (byte)index, shares[index].Value.Span);
             }
 
-            var secret = SecretBuffer.Allocate(Share.Size);
+            using var secret = SecretBuffer.Allocate(Share.Size);
             gfshare_ctx_dec_extract(context, secret.Span);
-            return secret;
+            return secret.Move();
         }
         finally
         {

@@ -83,7 +83,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
     {
         using var bytes = Bytes();
         var groups = Groups;
-        var text = SecretBuffer.Allocate(Prefix.Length + groups.Length + (2 * bytes.Length) + 1);
+        using var text = SecretBuffer.Allocate(Prefix.Length + groups.Length + (2 * bytes.Length) + 1);
         Prefix.CopyTo(text.Span);
         var (from, to) = (0, Prefix.Length);
         foreach (var length in groups)
@@ -94,7 +94,7 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
         }
 
         text.Span[to] = (byte)'\n';
-        return text;
+        return text.Move();
     }
 
     public void Dispose() => value.Dispose();
@@ -163,11 +163,11 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
 
     private SecretBuffer Bytes()
     {
-        var bytes = SecretBuffer.Allocate(Checked + ChecksumSize);
+        using var bytes = SecretBuffer.Allocate(Checked + ChecksumSize);
         Convert.FromHexString(set).CopyTo(bytes.Span);
         bytes.Span[SetSize] = (byte)((number / 10 << 4) | (number % 10));
         value.Span.CopyTo(bytes.Span[(SetSize + 1)..]);
         Hash(bytes.Span).AsSpan(0, ChecksumSize).CopyTo(bytes.Span[Checked..]);
-        return bytes;
+        return bytes.Move();
     }
 }

@@ -84,18 +84,18 @@ internal static unsafe class TpmStructures
         BinaryPrimitives.WriteUInt16BigEndian(wire.Span, (ushort)(4 + secret.Length));
         BinaryPrimitives.WriteUInt16BigEndian(wire.Span[4..], (ushort)secret.Length);
         secret.CopyTo(wire.Span[6..]);
-        var structure = SecretBuffer.Allocate(Room);
+        using var structure = SecretBuffer.Allocate(Room);
         Must(Tss.Tss2_MU_TPM2B_SENSITIVE_CREATE_Unmarshal(wire.Span, (nuint)wire.Length, 0, structure.Span));
-        return structure;
+        return structure.Move();
     }
 
     /// <summary>A TPM2B_AUTH, or another TPM2B of plain bytes.</summary>
     public static SecretBuffer Auth(ReadOnlySpan<byte> password)
     {
-        var structure = SecretBuffer.Allocate(Room);
+        using var structure = SecretBuffer.Allocate(Room);
         _ = BitConverter.TryWriteBytes(structure.Span, (ushort)password.Length);
         password.CopyTo(structure.Span[sizeof(ushort)..]);
-        return structure;
+        return structure.Move();
     }
 
     /// <summary>Copies the content of a TPM2B that tpm2-tss returned, and frees it.</summary>
@@ -109,10 +109,10 @@ internal static unsafe class TpmStructures
     public static SecretBuffer TakeSecret(byte* result)
     {
         var content = new Span<byte>(result + sizeof(ushort), *(ushort*)result);
-        var copy = SecretBuffer.CopyOf(content);
+        using var copy = SecretBuffer.CopyOf(content);
         CryptographicOperations.ZeroMemory(content);
         Tss.Esys_Free(result);
-        return copy;
+        return copy.Move();
     }
 
     /// <summary>Copies the first digest of a TPML_DIGEST, and frees the list. Returns null if it is empty.</summary>
