@@ -4,10 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Security.Cryptography.Xml;
 using System.Text;
 using System.Xml;
-using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection;
-using Microsoft.AspNetCore.DataProtection.KeyManagement;
-using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Microsoft.Extensions.DependencyInjection;
 using Strongroom.Client;
 using Strongroom.Client.Keys;
@@ -121,38 +118,21 @@ public sealed partial class KeyTypesTests(TestHsm hsm) : IClassFixture<TestHsm>,
     [Fact]
     public async Task Data_protection_keeps_its_keys_encrypted_by_the_HSM()
     {
-        var aes = await _keys.CreateAesGcmAsync("cookies", Cancel);
+        await _keys.CreateAesGcmAsync("cookies", Cancel);
         using var folder = new TestFolder();
-        var cookie = Protector().Protect("for our eyes only");
-        Assert.Equal("for our eyes only", Protector().Unprotect(cookie)); // by another process, as it were
+        var cookie = (await StartAsync()).Protect("for our eyes only");
+        Assert.Equal("for our eyes only", (await StartAsync()).Unprotect(cookie)); // by another process, as it were
         var stored = File.ReadAllText(Assert.Single(Directory.EnumerateFiles(folder.Path, "key-*.xml")));
         Assert.Contains("<hsm ", stored, StringComparison.Ordinal);
         Assert.DoesNotContain("<masterKey", stored, StringComparison.Ordinal);
 
-        IDataProtector Protector()
+        // The project file compiles ManualRecipe from docs/use/dotnet.md.
+        async Task<IDataProtector> StartAsync()
         {
             var services = new ServiceCollection();
-            services.AddSingleton(aes);
-            services
-                .AddDataProtection()
-                .SetApplicationName("shop")
-                .PersistKeysToFileSystem(new DirectoryInfo(folder.Path))
-                .Services.Configure<KeyManagementOptions>(options => options.XmlEncryptor = new HsmXml(aes));
+            await ManualRecipe.RunAsync(services, _keys, folder.Path);
             return services.BuildServiceProvider().GetDataProtector("cookies");
         }
-    }
-
-    // As described in docs/use/dotnet.md.
-    private sealed class HsmXml(HsmAesGcm key) : IXmlEncryptor, IXmlDecryptor
-    {
-        public HsmXml(IServiceProvider services)
-            : this(services.GetRequiredService<HsmAesGcm>()) { }
-
-        public EncryptedXmlInfo Encrypt(XElement plaintextElement) =>
-            new(new XElement("hsm", Convert.ToBase64String(key.Encrypt(Encoding.UTF8.GetBytes(plaintextElement.ToString())))), typeof(HsmXml));
-
-        public XElement Decrypt(XElement encryptedElement) =>
-            XElement.Parse(Encoding.UTF8.GetString(key.Decrypt(Convert.FromBase64String(encryptedElement.Value))));
     }
 
     [Fact]
