@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Runtime.InteropServices;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Connections;
 
@@ -21,9 +22,10 @@ internal sealed class Connection : IAsyncDisposable
     private readonly CancellationTokenSource _closed = new();
     private readonly Task _reading;
 
-    // Guards the writer, both buffers and _isSending. Never held during a write.
+    // Guards the writer, the checker, both buffers and _isSending. Never held during a write.
     private readonly Lock _sending = new();
     private readonly FrameWriter _writer = new();
+    private readonly FrameReader _checker = new();
     private FrameBuffer _next = new();
     private FrameBuffer _underWay = new();
     private bool _isSending;
@@ -74,7 +76,7 @@ internal sealed class Connection : IAsyncDisposable
     /// it.</param>
     /// <param name="request">The request.</param>
     /// <param name="within">How long to wait for the reply.</param>
-    /// <exception cref="HsmRefusedException">The HSM refused the request.</exception>
+    /// <exception cref="HsmRefusedException">The HSM refused the request, or it is too long to be sent.</exception>
     /// <exception cref="HsmBehindException">The HSM must first read newer changes of the cluster.</exception>
     /// <exception cref="HsmUnreachableException">No reply arrived in time, or the connection broke.</exception>
     public async Task<TReply> CallAsync<TRequest, TReply>(ulong id, TRequest request, TimeSpan within, CancellationToken cancel)
@@ -143,7 +145,7 @@ internal sealed class Connection : IAsyncDisposable
         var (epoch, sequence) = _seen.Newest;
         lock (_sending)
         {
-            _writer.Request<TRequest, TReply>(_next, id, epoch, sequence, request);
+            Append<TRequest, TReply>(id, epoch, sequence, request);
             if (_isSending)
             {
                 // Another thread is writing. It sends this frame in its next write.
@@ -162,6 +164,27 @@ internal sealed class Connection : IAsyncDisposable
         // Queued behind the work that already waits for a thread. On a busy machine that work adds more frames, and all leave in the same
         // write.
         ThreadPool.UnsafeQueueUserWorkItem(static connection => _ = connection.SendAllAsync(), this, preferLocal: false);
+    }
+
+    // An HSM closes the connection if a request exceeds a limit, and all other calls on it would fail too. So each frame is first read as
+    // the HSM will read it.
+    private void Append<TRequest, TReply>(ulong id, ulong epoch, ulong sequence, in TRequest request)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        var start = _next.Written.Length;
+        try
+        {
+            _writer.Request<TRequest, TReply>(_next, id, epoch, sequence, request);
+            _checker.Request(_next.Written[(start + Frames.PrefixSize)..]);
+            _checker.Fields<TRequest>();
+        }
+        catch (WireFormatException tooLong)
+        {
+            CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(_next.Written[start..]).Span);
+            _next.Advance(start - _next.Written.Length);
+            throw new HsmRefusedException(TRequest.Function.ToString(), Ckr.ArgumentsBad, $"the request is too long and was not sent ({tooLong.Message})");
+        }
     }
 
     // Writes until no frame is left. Frames that are added during a write are sent together in the next one.

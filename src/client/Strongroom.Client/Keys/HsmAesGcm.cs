@@ -10,6 +10,10 @@ namespace Strongroom.Client.Keys;
 public sealed class HsmAesGcm
 {
     private const ulong TagBits = 128;
+
+    // Nonce, the longest plaintext, and tag.
+    private const int MaxCiphertextLength = 12 + ProtocolLimits.Data + 16;
+
     private readonly HsmKey _key;
 
     internal HsmAesGcm(HsmKey key) => _key = key;
@@ -17,9 +21,9 @@ public sealed class HsmAesGcm
     /// <summary>Encrypts data.</summary>
     /// <param name="plaintext">Up to 1 MiB.</param>
     /// <param name="associatedData">Data that the ciphertext is bound to. The ciphertext does not contain it, and decryption needs the same
-    /// value.</param>
+    /// value. Together with the plaintext, up to 1 MiB and 63 KiB.</param>
     /// <returns>Nonce (12 bytes), ciphertext and tag (16 bytes).</returns>
-    /// <exception cref="CryptographicException">The HSM refuses, or no HSM answers.</exception>
+    /// <exception cref="CryptographicException">The input is too long, the HSM refuses, or no HSM answers.</exception>
     public Task<byte[]> EncryptAsync(ReadOnlyMemory<byte> plaintext, ReadOnlyMemory<byte> associatedData = default, CancellationToken cancel = default) =>
         _key.PerformAsync(Use.Encrypt, With(associatedData), plaintext, cancel);
 
@@ -27,7 +31,10 @@ public sealed class HsmAesGcm
     /// <exception cref="CryptographicException">The ciphertext was changed, or belongs to another key or to other associated data; or the
     /// HSM refuses, or no HSM answers.</exception>
     public Task<byte[]> DecryptAsync(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData = default, CancellationToken cancel = default) =>
-        _key.PerformAsync(Use.Decrypt, With(associatedData), ciphertext, cancel);
+        ciphertext.Length > MaxCiphertextLength
+            ? Task.FromException<byte[]>(new CryptographicException($"The ciphertext is too long: {ciphertext.Length} bytes, at most {MaxCiphertextLength}."))
+        : associatedData.Length > ProtocolLimits.Data - ciphertext.Length ? _key.DecryptInPartsAsync(With(associatedData), ciphertext, cancel)
+        : _key.PerformAsync(Use.Decrypt, With(associatedData), ciphertext, cancel);
 
     /// <summary>See <see cref="EncryptAsync"/>.</summary>
     public byte[] Encrypt(ReadOnlyMemory<byte> plaintext, ReadOnlyMemory<byte> associatedData = default) =>
