@@ -1,6 +1,7 @@
 """Crashes, backups and an operator's commands, as a KMIP client sees them."""
 import contextlib
 import os
+import resource
 import signal
 import ssl
 from pathlib import Path
@@ -94,3 +95,14 @@ def test_restored_backup_has_clients_and_objects(deployment, client):
         client.get(destroyed)
     deployment.run("kmip restore --id", destroyed)
     assert client.get(destroyed) == secret[::-1]
+
+
+def test_new_connection_replaces_the_oldest_idle_one_of_its_address(client):
+    resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    with contextlib.ExitStack() as stack:
+        pool = []
+        for _ in range(1024 + 10):
+            pool.append(stack.enter_context(client.connected()))
+            assert pool[-1].locate(name("absent")) == []
+        assert pool[0].stream.read(1) == b""
+        assert pool[20].locate(name("absent")) == []
