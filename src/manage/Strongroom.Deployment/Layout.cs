@@ -45,6 +45,9 @@ public sealed class Layout
 
     public string ServersSocket => Path.Combine(Root, "servers.sock");
 
+    /// <summary>Where <c>strongroom serve</c> takes changes of the deployment's records.</summary>
+    public string RecordsSocket => Path.Combine(Root, "records.sock");
+
     public string Programs => Path.Combine(Root, "bin");
 
     public string Ceremony => Path.Combine(Root, "ceremony");

@@ -5,5 +5,8 @@ namespace Strongroom.Aws;
 /// <param name="message">The cause, in AWS's words if they are known.</param>
 public sealed class AwsException(string code, string message) : Exception(message)
 {
+    /// <summary>The code with which STS and the CloudHSM API ask a client to retry. Its HTTP status is 503.</summary>
+    public const string Unavailable = "ServiceUnavailable";
+
     public string Code { get; } = code;
 }

@@ -2,15 +2,16 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Files;
 
 namespace Strongroom.Kmip;
 
 /// <summary>Listens for KMIP clients. It is off until an admin turns it on.</summary>
-/// <param name="file">The settings, which may not exist yet.</param>
-/// <param name="endpoint">The folder with the server's certificate and the IAM users.</param>
-public sealed class KmipServer(KmipFile file, string endpoint, IKmipService kms, CallCounters calls, ILogger log, TimeProvider time)
+/// <param name="records">The IAM users. Their folder has the server's certificate.</param>
+/// <param name="address">Returns where to listen; null while the server is off.</param>
+public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> address, IKmipService kms, CallCounters calls, ILogger log, TimeProvider time)
 {
     public ServingState State { get; } = new();
 
@@ -25,27 +26,21 @@ public sealed class KmipServer(KmipFile file, string endpoint, IKmipService kms,
 
     /// <summary>Serves until it is told to stop. Its own failures don't end it.</summary>
     public Task RunAsync(CancellationToken stop) =>
-        LastingServer.RunAsync(
-            "KMIP clients",
-            cancel => file.Read() is { } settings ? ServeAsync(settings.Listens, cancel) : Task.FromResult(false),
-            log,
-            stop,
-            State
-        );
+        LastingServer.RunAsync("KMIP clients", cancel => address() is { } listens ? ServeAsync(listens, cancel) : Task.FromResult(false), log, stop, State);
 
-    private async Task<bool> ServeAsync(string listens, CancellationToken stop)
+    private async Task<bool> ServeAsync(IPEndPoint listens, CancellationToken stop)
     {
-        using var identities = new IdentityStore(endpoint);
+        var (identities, endpoint) = (new IdentityStore(records), records.Folder);
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), log);
         _ = certificate.Current;
         var connections = new KmipConnections(certificate, kms, new KmipMessages(kms, new UserCalls(identities, kms, time), calls, time), calls, log);
-        using var listener = new TcpListener(IPEndPoint.Parse(listens));
+        using var listener = new TcpListener(listens);
         listener.Start();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var serving = AcceptLoop.ServeAsync(listener.AcceptSocketAsync, connections.ServeAsync, KmipConnections.MaxSockets, log.Failed, ending.Token);
         try
         {
-            await LastingServer.WatchAsync($"KMIP clients at {listens}", () => file.Read()?.Listens == listens, log, State, stop);
+            await LastingServer.WatchAsync($"KMIP clients at {listens}", () => listens.Equals(address()), log, State, stop);
             return true;
         }
         finally

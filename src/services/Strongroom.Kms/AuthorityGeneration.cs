@@ -12,13 +12,16 @@ public static class AuthorityGeneration
     /// <summary>Returns the name of the CA that replaces this one, which is in PEM.</summary>
     public static string NameAfter(string authority) => string.Create(CultureInfo.InvariantCulture, $"{FirstName} {Of(authority) + 1}");
 
-    internal static BigInteger Of(string? authority)
+    /// <summary>Whether a CA replaces another one: it has a higher number, or it has the same key and expires later. Both are in PEM.</summary>
+    internal static bool Replaces(string own, string shared)
     {
-        if (authority?.StartsWith("-----BEGIN CERTIFICATE", StringComparison.Ordinal) != true)
-        {
-            return 1;
-        }
+        using var renewed = X509Certificate2.CreateFromPem(own);
+        using var earlier = X509Certificate2.CreateFromPem(shared);
+        return Of(own) > Of(shared) || (renewed.GetPublicKey().AsSpan().SequenceEqual(earlier.GetPublicKey()) && renewed.NotAfter > earlier.NotAfter);
+    }
 
+    private static BigInteger Of(string authority)
+    {
         using var certificate = X509Certificate2.CreateFromPem(authority);
         return
             certificate.Subject.Split(FirstName + " ") is ["", var rest]

@@ -5,6 +5,8 @@ internal static class KmsErrors
 {
     public const string UnavailableCode = "KeyUnavailableException";
 
+    private const string Retry = ". You can retry the request.";
+
     public static AwsException DryRun => new("DryRunOperationException", "The request would have succeeded, but the DryRun option is set.");
 
     public static AwsException InvalidCiphertext => new("InvalidCiphertextException", "");
@@ -13,11 +15,16 @@ internal static class KmsErrors
         new("IncorrectKeyException", "The key ID in the request does not identify a CMK that can perform this operation.");
 
     /// <summary>The HSMs do not answer. Clients retry by themselves.</summary>
-    public static AwsException Unavailable(string cause) =>
-        new(UnavailableCode, $"The request was rejected because the key was not available: {cause}. You can retry the request.");
+    public static AwsException Unavailable(string cause) => new(UnavailableCode, $"The request was rejected because the key was not available: {cause}{Retry}");
 
     public static AwsException Internal(string cause) =>
-        new("KMSInternalException", $"The request was rejected because an internal exception occurred: {cause}. You can retry the request.");
+        new("KMSInternalException", $"The request was rejected because an internal exception occurred: {cause}{Retry}");
+
+    /// <summary>Returns only the cause of <see cref="Unavailable"/> and <see cref="Internal"/>, for messages that are not answers of the KMS API.</summary>
+    public static string CauseOf(Exception failed) =>
+        failed is AwsException && failed.Message.EndsWith(Retry, StringComparison.Ordinal)
+            ? failed.Message[..^Retry.Length].Split(": ", 2)[^1]
+            : failed.Message;
 
     public static AwsException Invalid(string message) => new("ValidationException", message);
 

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
@@ -10,6 +11,7 @@ using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Kmip;
+using Strongroom.Kms.Machines;
 using Strongroom.Kms.Materials;
 using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
@@ -54,6 +56,22 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     // True if the deployment has no KMS, as far as is known.
     private volatile bool _isAbsent;
 
+    // Null unless the KMS serves and keeps the deployment's records.
+    private volatile RecordSync? _sync;
+    private readonly WatchedLoops _loops = new(log, TimeProvider.System);
+    private readonly RecordKeeper? _keeper;
+
+    /// <summary>This machine's copy of the deployment's records, which this server then keeps. Null if they stay in their file.</summary>
+    public DeploymentRecords? Records
+    {
+        get;
+        init => (field = value)?.Keeper = _keeper = new RecordKeeper(this, value!);
+    }
+
+    internal RecordSync? Sync => _sync;
+
+    internal bool IsAbsent => _isAbsent;
+
     public ServiceModel Model => ServiceModel.Kms;
 
     /// <summary>The versions of keys, for Vault's clients.</summary>
@@ -64,7 +82,11 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         _serving.Task is { IsCompletedSuccessfully: true, Result: var (api, work, _) }
             ? api.Trouble is { } trouble
                 ? (false, trouble)
-                : (true, (work.Keys == 1 ? "1 key" : $"{work.Keys} keys") + (api.Advice is { } advice ? $"; {advice}" : ""))
+                : (
+                    true,
+                    (work.Keys == 1 ? "1 key" : $"{work.Keys} keys")
+                        + string.Concat(new[] { api.Advice, _sync?.Advice }.OfType<string>().Select(advice => $"; {advice}"))
+                )
             : (false, _trouble);
 
     /// <summary>Like Status, but also checks whether calls would succeed now, for every key.</summary>
@@ -72,13 +94,15 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         !Status.IsServing ? Status
         : await FindTroubleAsync(cancel) is { } trouble ? (false, trouble.Text)
         : _serving.Task is { IsCompletedSuccessfully: true, Result.Work.Trouble: { } unusable } ? (false, unusable)
+        : _loops.Trouble is { } failure ? (false, failure)
         : Status;
 
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
     {
         try
         {
-            return _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health } ? await health.FindTroubleAsync(cancel)
+            return _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health }
+                    ? await health.FindTroubleAsync(cancel) ?? (_keeper is null ? null : await _keeper.FindTroubleAsync(cancel))
                 : _isAbsent ? Trouble.Absent
                 : new Trouble("the KMS does not serve", _trouble);
         }
@@ -119,6 +143,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     public async Task<Ttlv> AnswerAsync(KmipRequest request, UserCalls users, CancellationToken cancel)
     {
+        await users.FollowAsync(cancel);
         var api = await WaitAsync(cancel);
         return await api.Kmip.AnswerAsync(api, request, users, cancel);
     }
@@ -188,6 +213,12 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     /// <summary>Does all work now that is due by the clock.</summary>
     public async Task DoDueAsync(CancellationToken cancel) => await (await _serving.Task.WaitAsync(cancel)).Work.DoDueAsync(cancel);
 
+    internal async Task<RecordSync> AwaitSyncAsync(CancellationToken cancel)
+    {
+        await WaitAsync(cancel);
+        return _sync ?? throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}");
+    }
+
     private async Task<JsonObject> WaitAndAnswerAsync(AwsCall call, CancellationToken cancel) => await (await WaitAsync(cancel)).AnswerAsync(call, cancel);
 
     private async Task<KmsApi> WaitAsync(CancellationToken cancel)
@@ -204,7 +235,6 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     private async Task ServeAsync(KmsSetup known, CancellationToken stop)
     {
-        using var identities = known.Shared?.Identities;
         await using var fleet = new KeyFleet(
             new HsmClient(known.Hsms),
             areOthers: async () => await ListedHsmsAsync(stop) is { } now && !now.SetEquals(known.Hsms.Hsms),
@@ -213,7 +243,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         using var trail = new TrailLog(known.Trail, known.TrailPart, time);
         if (await fleet.GetMetadataKeyAsync(stop) is not { } metadataKey)
         {
-            identities?.Freeze();
+            _keeper?.Withdraw();
             throw new StoreException(NotEnrolled);
         }
 
@@ -224,7 +254,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         using var rotation = new RotationWork(known, fleet, keys, records, log);
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
-        identities?.Thaw();
+        using var sync = Records is null ? null : new RecordSync(records, Records, known.Machine, time, log);
+        await (sync?.StartAsync(stop) ?? Task.CompletedTask);
         await using var connections = new KeyStoreConnections(records, fleet, known.Clusters, known.Proxies);
         using var connector = new KeyStoreConnector(records, connections, known.Clusters, log);
         var uses = new LastUses(time);
@@ -258,12 +289,19 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             log
         );
         var working = Task.WhenAll(
-            work.RunAsync(ending.Token),
-            enrolment.RunAsync(ending.Token),
-            rotation.RunAsync(ending.Token),
-            connector.RunAsync(ending.Token),
-            known.Seed is null ? Task.CompletedTask : new Seeding(records, state, fleet, time, known.Seed, log).RunAsync(ending.Token),
-            known.Shared is null ? Task.CompletedTask : new IdentityExchange(records, known.Shared, log).RunAsync(ending.Token)
+            _loops.RunAsync(
+                ending.Token,
+                ("scheduled work", work.RunAsync),
+                ("checking keys on request", work.AnswerRequestsAsync),
+                ("checking the enrolment", enrolment.RunAsync),
+                ("rotating the metadata key", rotation.RunAsync),
+                ("connecting key stores", connector.RunAsync)
+            ),
+            _loops.RunAsync(
+                ending.Token,
+                known.Seed is null ? [] : [("creating test keys", new Seeding(records, state, fleet, time, known.Seed, log).RunAsync)]
+            ),
+            _loops.RunAsync(ending.Token, sync?.Loops ?? [])
         );
         Versions.Follow(state);
         log.Serves(known.Hsms.ClusterId!, state.Keys.Count());
@@ -277,6 +315,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, connections), uses),
             new ObjectWrites(records, passed)
         );
+        _sync = sync;
+        _keeper?.Enrol();
         _serving.TrySetResult(
             (
                 new KmsApi(
@@ -306,7 +346,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             if (enrolment.Withdrawn.IsCompleted)
             {
                 _trouble = NotEnrolled;
-                identities?.Freeze();
+                _keeper?.Withdraw();
                 return;
             }
 
@@ -315,6 +355,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         }
         finally
         {
+            _sync = null;
             _serving = new TaskCompletionSource<(KmsApi, KmsWork, KmsHealth)>(TaskCreationOptions.RunContinuationsAsynchronously);
             await ending.CancelAsync();
             await working;
@@ -353,10 +394,5 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     }
 
     // The HSMs that the deployment lists now. Null if it has no KMS any more.
-    private async Task<HashSet<IPEndPoint>?> ListedHsmsAsync(CancellationToken stop)
-    {
-        var now = await setup(stop);
-        using var identities = now?.Shared?.Identities;
-        return now?.Hsms.Hsms.ToHashSet();
-    }
+    private async Task<HashSet<IPEndPoint>?> ListedHsmsAsync(CancellationToken stop) => (await setup(stop))?.Hsms.Hsms.ToHashSet();
 }

@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Files;
+using Strongroom.Kms.Machines;
 using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
 
@@ -24,6 +25,9 @@ public sealed record KmsSetup(string Folder, HsmClientOptions Hsms)
 
     /// <summary>Stores the server's identity. Null if the identity can't be rotated.</summary>
     public IServerIdentity? Identity { get; init; }
+
+    /// <summary>Null for a server that knows of no other machines, and has no files of an earlier release.</summary>
+    public IMachine? Machine { get; init; }
 
     /// <summary>How to reach external key store proxies.</summary>
     public ProxyNetwork Proxies { get; init; } = ProxyNetwork.Default;

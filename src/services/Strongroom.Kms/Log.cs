@@ -40,8 +40,20 @@ internal static partial class Log
     )]
     public static partial void NotRenewed(this ILogger log, string key, string cause);
 
-    [LoggerMessage(1207, LogLevel.Warning, "accounts and users are not exchanged with other KMS servers now: {Cause}")]
-    public static partial void IdentitiesNotShared(this ILogger log, string cause);
+    [LoggerMessage(1207, LogLevel.Warning, "this machine's copy of users, tokens and settings is not up to date: {Cause}")]
+    public static partial void CopyNotUpdated(this ILogger log, string cause);
+
+    [LoggerMessage(1230, LogLevel.Information, "imported the users, tokens and settings of this machine, {Machine}: {Count} records")]
+    public static partial void Imported(this ILogger log, string machine, int count);
+
+    [LoggerMessage(1231, LogLevel.Information, "applied a queued change of {Paths}")]
+    public static partial void QueuedChangeApplied(this ILogger log, string paths);
+
+    [LoggerMessage(1232, LogLevel.Error, "refused a queued change of {Paths}: these records have changed since the command read them. Repeat the command")]
+    public static partial void QueuedChangeRefused(this ILogger log, string paths);
+
+    [LoggerMessage(1233, LogLevel.Warning, "the records were an older copy, and got {Count} newer users, tokens and settings from this machine")]
+    public static partial void BroughtForward(this ILogger log, int count);
 
     [LoggerMessage(1210, LogLevel.Warning, "the KMS serves, but {Advice}")]
     public static partial void MustAct(this ILogger log, string advice);

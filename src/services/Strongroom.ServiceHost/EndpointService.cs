@@ -91,7 +91,7 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
     // Returns when the endpoint or its first account has changed.
     private async Task ServeAsync(EndpointRecord endpoint, int starts, CancellationToken stop)
     {
-        using var identities = new IdentityStore(_files.Folder);
+        var identities = _files.Identities;
         var owner = identities.Read().Record.Accounts[0];
         var certificate = endpoint.PlainHttp ? null : new ServedCertificate(_files.Certificate, _files.Key, _log);
         using var clusters = CloudHsmService.Open(layout, owner, endpoint.Region, time, loggers.CreateLogger("cloudhsm"));
@@ -110,7 +110,7 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
                     () =>
                         HasChanged(() =>
                             _files.Read() is not { } now
-                            || now with { Origins = endpoint.Origins, Names = endpoint.Names } != endpoint
+                            || now with { Origins = endpoint.Origins, Names = endpoint.Names, AwaitsCertificate = endpoint.AwaitsCertificate } != endpoint
                             || identities.Read().Record.Accounts[0] != owner
                         ),
                     stop

@@ -14,6 +14,12 @@ internal static partial class Log
     [LoggerMessage(1013, LogLevel.Error, "no automatic backups are made: {Cause}; trying again in {Seconds} s")]
     public static partial void NoAutomaticBackups(this ILogger log, string cause, double seconds);
 
+    [LoggerMessage(1020, LogLevel.Warning, "this machine's files are not up to date with the deployment's records: {Cause}; trying again in {Seconds} s")]
+    public static partial void RecordsNotFollowed(this ILogger log, string cause, double seconds);
+
+    [LoggerMessage(1021, LogLevel.Warning, "a change of the deployment's records was not answered: {Cause}")]
+    public static partial void CommitNotAnswered(this ILogger log, string cause);
+
     [LoggerMessage(4, LogLevel.Error, "the console's call {Api}:{Operation} failed")]
     public static partial void CallFailed(this ILogger log, Exception failure, string api, string operation);
 }

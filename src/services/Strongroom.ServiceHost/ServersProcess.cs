@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
@@ -10,6 +11,7 @@ using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Usage;
+using Strongroom.Files;
 using Strongroom.Kmip;
 using Strongroom.Kms;
 using Strongroom.ServiceHost.ConsoleApis;
@@ -28,9 +30,15 @@ namespace Strongroom.ServiceHost;
 /// </summary>
 public static class ServersProcess
 {
+    // How many commands can change the deployment's records at the same time. Further ones wait.
+    private const int MaxChanges = 256;
+
     public static async Task RunAsync(Layout layout, ILoggerFactory loggers, TimeProvider time, CancellationToken stop)
     {
-        using var kms = new KmsServer(new KmsConfiguration(layout, time).ReadAsync, loggers.CreateLogger("kms"), time);
+        using var kms = new KmsServer(new KmsConfiguration(layout).ReadAsync, loggers.CreateLogger("kms"), time)
+        {
+            Records = new EndpointFiles(layout).Records,
+        };
         await RunAsync(layout, kms, null, loggers, time, stop);
     }
 
@@ -43,38 +51,58 @@ public static class ServersProcess
         CancellationToken stop
     )
     {
-        var (clusters, calls) = (new ClusterControl(layout), new CallCounters());
+        var (clusters, calls, files, log) = (new ClusterControl(layout), new CallCounters(), new EndpointFiles(layout), loggers.CreateLogger("servers"));
+        var (records, loops) = (files.Records, new WatchedLoops(log, TimeProvider.System));
         using var endpoint = new EndpointService(layout, [kms], loggers, time, calls) { Development = development };
         var xks = new XksServer(
             XksSetup.FileOf(layout),
+            records,
             (cluster, cancel) => clusters.ClientOptionsAsync(clusters.Find(cluster), cancel),
             loggers,
             time,
             calls
         );
-        var vault = new VaultServer(VaultSetup.FileOf(layout), new EndpointFiles(layout).Folder, kms, loggers, time, calls) { Versions = kms.Versions };
-        var kmip = new KmipServer(KmipSetup.FileOf(layout), new EndpointFiles(layout).Folder, kms, calls, loggers.CreateLogger("kmip"), time);
-        var health = new ServersHealth(kms, xks, vault, kmip, time);
+        var vault = new VaultServer(records, () => files.Read() is { PlainHttp: false } own ? own.Listens.Address : null, kms, loggers, time, calls)
+        {
+            Versions = kms.Versions,
+        };
+        var kmip = new KmipServer(records, () => files.AddressOf(ServiceSettings.Kmip), kms, calls, loggers.CreateLogger("kmip"), time);
+        var health = new ServersHealth(kms, xks, vault, kmip, loops, time);
         var certificates = new CertificateTable(layout, new ConsoleFiles(layout).Certificates);
         var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, () => BackupCheck.Run(layout, time.GetUtcNow()), loggers, time)
         {
             Certificates = new(cancel => MetricsServer.ReadCertificatesAsync(certificates, cancel), TimeSpan.FromMinutes(1), [], time),
         };
 
-        // Open the socket before the servers read any file. A command that changes a file and finds no listener then knows that the change will be read.
-        using var socket = new SupervisorSocket(layout.ServersSocket, AnswerAsync, loggers.CreateLogger("servers"));
-        await Task.WhenAll(
-            socket.ServeAsync(stop),
-            endpoint.RunAsync(stop),
-            kms.RunAsync(stop),
-            xks.RunAsync(stop),
-            vault.RunAsync(stop),
-            kmip.RunAsync(stop),
-            new KmipCertificateDates(layout).RunAsync(() => kms.KmipClients, loggers.CreateLogger("kmip"), time, stop),
-            new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync(stop),
-            development is null ? metrics.RunAsync(stop) : Task.CompletedTask, // its port is fixed
-            new ConsoleCalls(layout, () => endpoint.Apis, calls, loggers.CreateLogger("console"), time).RunAsync(stop),
-            new HsmAddresses(layout).RunAsync(loggers.CreateLogger("addresses"), stop)
+        // Open the sockets before the servers read any file. A command that changes a file and finds no listener then knows that the change will be read.
+        // Servers that have only the second socket are of an earlier release.
+        using var changes = new UnixSocketServer(layout.RecordsSocket, backlog: MaxChanges);
+        using var socket = new SupervisorSocket(layout.ServersSocket, AnswerAsync, log);
+        var keeper = records.Keeper!;
+        await loops.RunAsync(
+            stop,
+            ("answering commands", socket.ServeAsync),
+            ("taking changes", ending =>
+                changes.ServeAsync(
+                    (connection, cancel) => RecordSocket.AnswerAsync(keeper, connection, cancel),
+                    MaxChanges,
+                    failed => log.CommitNotAnswered(failed.Message),
+                    ending
+                )
+            ),
+            ("following the records", new RecordFollower(layout, time, log).RunAsync),
+            ("the endpoint", endpoint.RunAsync),
+            ("the KMS", kms.RunAsync),
+            ("the external key store proxy", xks.RunAsync),
+            ("the server for Vault's clients", vault.RunAsync),
+            ("the KMIP server", kmip.RunAsync),
+            ("noting the KMIP clients' dates", ending =>
+                new KmipCertificateDates(layout).RunAsync(() => kms.KmipClients, loggers.CreateLogger("kmip"), time, ending)
+            ),
+            ("measuring use", new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync),
+            ("serving metrics", ending => development is null ? metrics.RunAsync(ending) : Task.CompletedTask), // its port is fixed
+            ("answering the console", new ConsoleCalls(layout, () => endpoint.Apis, calls, loggers.CreateLogger("console"), time).RunAsync),
+            ("following the HSMs' addresses", ending => new HsmAddresses(layout).RunAsync(loggers.CreateLogger("addresses"), ending))
         );
 
         async Task<ChildReport[]> AnswerAsync(SupervisorVerb verb, CancellationToken cancel)

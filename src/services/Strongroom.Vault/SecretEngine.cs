@@ -1,5 +1,7 @@
 using System.Globalization;
+using Microsoft.AspNetCore.Http;
 using Strongroom.Aws;
+using Strongroom.Aws.Records;
 
 namespace Strongroom.Vault;
 
@@ -7,9 +9,10 @@ namespace Strongroom.Vault;
 /// Vault's KV engine, version 2, with the functions that programs need to read their data keys. A secret is a data key that is encrypted
 /// with a KMS key. So if that key is disabled, nobody can read the secret.
 /// </summary>
-/// <param name="file">stores the secrets</param>
+/// <param name="records">stores the secrets</param>
+/// <param name="token">the client's token</param>
 /// <param name="ask">calls the KMS as the client's user</param>
-internal sealed class SecretEngine(VaultFile file, Func<string, JsonObject, Task<JsonObject>> ask)
+internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, Func<string, JsonObject, Task<JsonObject>> ask)
 {
     private const string SizeOfKey = "AES_256";
 
@@ -25,8 +28,7 @@ internal sealed class SecretEngine(VaultFile file, Func<string, JsonObject, Task
 
     public async Task<JsonObject> ReadAsync(string mount, string id)
     {
-        var secret = Find(file.Read(), mount, id) ?? throw VaultRefusal.NotFound;
-        var context = new JsonObject { ["vault:secret"] = $"{mount}/{id}" };
+        var secret = Find(records.Read(), $"{mount}/{id}");
         if (secret.Ciphertext is null)
         {
             var made = (
@@ -36,26 +38,22 @@ internal sealed class SecretEngine(VaultFile file, Func<string, JsonObject, Task
                     {
                         ["KeyId"] = secret.Key,
                         ["KeySpec"] = SizeOfKey,
-                        ["EncryptionContext"] = context.DeepClone(),
+                        ["EncryptionContext"] = ContextOf(secret),
                     }
                 )
             )["CiphertextBlob"]!.GetValue<string>();
 
-            // If another request has created the secret meanwhile, that one is used.
+            // If a request to any server has generated the secret meanwhile, that one is used.
             var unread = secret;
             secret = Find(
-                file.Change(record =>
-                    record! with
-                    {
-                        Secrets = [.. record.Secrets.Select(other => other == unread ? other with { Ciphertext = made } : other)],
-                    }
-                ),
-                mount,
-                id
-            ) ?? throw VaultRefusal.NotFound;
+                records.Change(all => Find(all, unread.Path) == unread ? all.With(VaultSecret.Kind, unread with { Ciphertext = made }) : all),
+                unread.Path
+            );
         }
 
-        var key = (await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = context })).Blob("Plaintext")!;
+        var key = (await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = ContextOf(secret) })).Blob(
+            "Plaintext"
+        )!;
         return new JsonObject
         {
             ["data"] = new JsonObject { ["data"] = Convert.ToHexString(key) },
@@ -69,6 +67,15 @@ internal sealed class SecretEngine(VaultFile file, Func<string, JsonObject, Task
         };
     }
 
-    private static VaultSecret? Find(VaultRecord? record, string mount, string id) =>
-        Array.Find(record?.Secrets ?? [], secret => secret.Mount == mount && secret.Id == id);
+    private static JsonObject ContextOf(VaultSecret secret) => new() { ["vault:secret"] = secret.FirstPath ?? secret.Path };
+
+    // A wrong data key would destroy a database. So among several, a token gets only the one of its own machine, at whichever server it asks.
+    private VaultSecret Find(RecordSet all, string path) =>
+        VaultSecret.At(all, path) switch
+        {
+            [] => throw VaultRefusal.NotFound,
+            var found when !VaultSecret.AreDifferent(found) => found[0],
+            var found => Array.Find(found, secret => secret.Machine == token.Machine)
+                ?? throw new VaultRefusal(StatusCodes.Status409Conflict, $"several machines had different secrets at {path}. See: strongroom vault list"),
+        };
 }

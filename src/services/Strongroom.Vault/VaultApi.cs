@@ -5,12 +5,13 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 
 namespace Strongroom.Vault;
 
 /// <summary>Answers Vault's clients: a token stands for a user, and each request becomes one of that user's to the KMS, which decides.</summary>
-internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versions, CachedCheck<Trouble?> health, ILogger log)
+internal sealed class VaultApi(DeploymentRecords records, string region, UserCalls kms, IKeyVersions versions, CachedCheck<Trouble?> health, ILogger log)
 {
     // Ceph sends this header twice, and a proxy may combine both in one line. A token contains no comma.
     private const string TokenHeader = "X-Vault-Token";
@@ -80,9 +81,10 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
             throw Parameters.Invalid($"{header} is not supported here");
         }
 
-        var record = file.Current;
-        var token = Authenticate(record, TokenOf(http.Request.Headers));
-        var origin = CallOrigin.Of(http, record!.Region);
+        await kms.FollowAsync(http.RequestAborted);
+        var all = records.Read();
+        var token = Authenticate(all, TokenOf(http.Request.Headers));
+        var origin = CallOrigin.Of(http, region);
         Task<JsonObject> Ask(string operation, JsonObject input)
         {
             foreach (var absent in input.Where(member => member.Value is null).Select(member => member.Key).ToArray())
@@ -93,7 +95,10 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
             return kms.AskAsync(token.UserId, operation, input, origin, http.RequestAborted);
         }
 
-        var (transit, secrets) = (new TransitEngine(new TransitKeys(Ask, kms.AccountOf(token.UserId), record.Region, versions)), new SecretEngine(file, Ask));
+        var (transit, secrets) = (
+            new TransitEngine(new TransitKeys(Ask, kms.AccountOf(token.UserId), region, versions)),
+            new SecretEngine(records, token, Ask)
+        );
         if (!isReading)
         {
             var changed = route is ["v1", "transit", .. var work] ? await transit.ChangeAsync(work, await body.ReadAsync()) : throw VaultRefusal.NotFound;
@@ -116,7 +121,7 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
                         ["policies"] = new JsonArray("default"),
                     }
                 ),
-                ["v1", "sys", "mounts", var mount, "tune"] when Array.Exists(record.Secrets, secret => secret.Mount == mount) => WrapOfSystem(
+                ["v1", "sys", "mounts", var mount, "tune"] when all.All(VaultSecret.Kind).Any(secret => secret.Mount == mount) => WrapOfSystem(
                     SecretEngine.Tune()
                 ),
                 ["v1", var mount, "data", var id] when http.Request.Query["version"].ToString() is "" or "0" or "1" => Wrap(await secrets.ReadAsync(mount, id)),
@@ -172,11 +177,11 @@ internal sealed class VaultApi(VaultFile file, UserCalls kms, IKeyVersions versi
         : "";
 
     // Compares all hashes, so that the response time reveals nothing about them.
-    private static VaultToken Authenticate(VaultRecord? record, string token)
+    private static VaultToken Authenticate(RecordSet all, string token)
     {
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes(token));
         VaultToken? found = null;
-        foreach (var known in record?.Tokens ?? [])
+        foreach (var known in all.All(VaultToken.Kind))
         {
             found = CryptographicOperations.FixedTimeEquals(hash, Convert.FromHexString(known.Hash)) ? known : found;
         }

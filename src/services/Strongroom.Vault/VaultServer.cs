@@ -2,18 +2,26 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
 
 namespace Strongroom.Vault;
 
 /// <summary>Lets programs use the KMS that support HashiCorp Vault but not AWS's KMS. It is off until an admin turns it on.</summary>
-/// <param name="file">the settings, which may not exist yet</param>
-/// <param name="endpoint">the folder with the server's certificate</param>
+/// <param name="records">the settings, tokens and secrets. Their folder has the server's certificate</param>
+/// <param name="address">returns the endpoint's address; null if there is no endpoint with a certificate</param>
 /// <param name="kms">the KMS that processes the requests</param>
 /// <param name="time">the wall clock</param>
 /// <param name="calls">where calls are counted; null: nowhere</param>
-public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, ILoggerFactory loggers, TimeProvider time, CallCounters? calls = null)
+public sealed class VaultServer(
+    DeploymentRecords records,
+    Func<IPAddress?> address,
+    IAwsApi kms,
+    ILoggerFactory loggers,
+    TimeProvider time,
+    CallCounters? calls = null
+)
 {
     private readonly ILogger _log = loggers.CreateLogger("vault");
 
@@ -35,24 +43,36 @@ public sealed class VaultServer(VaultFile file, string endpoint, IAwsApi kms, IL
 
     /// <summary>Serves until it is told to stop; its own failures don't end it.</summary>
     public Task RunAsync(CancellationToken stop) =>
-        LastingServer.RunAsync("Vault's clients", cancel => file.Read() is { } record ? ServeAsync(record, cancel) : Task.FromResult(false), _log, stop, State);
+        LastingServer.RunAsync(
+            "Vault's clients",
+            cancel => Settings() is { } settings ? ServeAsync(settings, cancel) : Task.FromResult(false),
+            _log,
+            stop,
+            State
+        );
 
-    private async Task<bool> ServeAsync(VaultRecord record, CancellationToken stop)
+    /// <summary>Null unless a path has several data keys. Not for load balancers, because each client still gets its own.</summary>
+    public Trouble? FindTroubleOfSecrets() =>
+        VaultSecret.Conflicts(records.Read()) is [_, ..] paths
+            ? new Trouble("several machines had different secrets at one path", $"{string.Join(", ", paths)}. Run: strongroom vault rename-secret")
+            : null;
+
+    private (IPEndPoint Listens, string Region)? Settings() =>
+        address() is { } own && ServiceSettings.Find(records, ServiceSettings.Vault) is { } settings
+            ? (new IPEndPoint(own, settings.Port), settings.Region!)
+            : null;
+
+    private async Task<bool> ServeAsync((IPEndPoint Listens, string Region) settings, CancellationToken stop)
     {
-        using var identities = new IdentityStore(endpoint);
+        var (identities, endpoint) = (new IdentityStore(records), records.Folder);
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), _log);
         var health = WatchedServer.Check(FindTroubleAsync, time);
-        var api = new VaultApi(file, new UserCalls(identities, kms, time), Versions, health, _log);
+        var api = new VaultApi(records, settings.Region, new UserCalls(identities, kms, time), Versions, health, _log);
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync);
-        await using var application = WebServer.Create(
-            IPEndPoint.Parse(record.Listens),
-            new TlsServer(() => certificate.Current),
-            watched.AnswerAsync,
-            loggers
-        );
-        await LastingServer.ServeAsync(application, $"Vault's clients at https://{record.Listens}", IsSame, _log, stop, State);
+        await using var application = WebServer.Create(settings.Listens, new TlsServer(() => certificate.Current), watched.AnswerAsync, loggers);
+        await LastingServer.ServeAsync(application, $"Vault's clients at https://{settings.Listens}", IsSame, _log, stop, State);
         return true;
 
-        bool IsSame() => file.Read()?.Listens == record.Listens;
+        bool IsSame() => Settings().Equals(settings);
     }
 }

@@ -11,5 +11,5 @@ namespace Strongroom.WebConsole;
     GenerationMode = JsonSourceGenerationMode.Metadata
 )]
 [JsonSerializable(typeof(ConsoleSettings))]
-[JsonSerializable(typeof(PasswordLogins.Stored))]
+[JsonSerializable(typeof(PasswordLogins.Login))]
 internal sealed partial class ConsoleJson : JsonSerializerContext;

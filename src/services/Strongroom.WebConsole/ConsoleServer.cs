@@ -34,7 +34,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         var mark = ConsoleFiles.MarkOf(settings);
         var certificate = settings.UsesTls ? new ServedCertificate(settings.Certificate ?? _endpoint.Certificate, settings.Key ?? _endpoint.Key, _log) : null;
         var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
-        using var identities = new IdentityStore(_endpoint.Folder);
+        var identities = _endpoint.Identities;
         var site = new Site(layout, settings, identities, endpoint.Region, time, _log);
         try
         {

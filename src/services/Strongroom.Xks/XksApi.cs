@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Signatures;
 
@@ -10,7 +11,7 @@ namespace Strongroom.Xks;
 /// <summary>Answers requests of AWS KMS, as defined in the external key store proxy API specification.</summary>
 /// <param name="log">logs each use of a key with the id that AWS has given to the request</param>
 /// <param name="time">to check the time of signatures</param>
-internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvider time)
+internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys keys, ILogger log, TimeProvider time)
 {
     private const string Service = "kms-xks-proxy";
 
@@ -43,7 +44,9 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
     private async Task<JsonObject> AskAsync(HttpContext http, ServedCall call)
     {
         var path = http.Request.Path.Value ?? "";
-        var store = file.Current?.Stores.FirstOrDefault(store => path.StartsWith(store.Path + "/", StringComparison.Ordinal)) ?? throw XksRefusal.NoPath();
+        await FollowAsync(http.RequestAborted);
+        XksStore[] stores = [.. records.Read().All(XksStore.Kind).Where(store => path.StartsWith(store.Path + "/", StringComparison.Ordinal))];
+        var store = stores.FirstOrDefault() ?? throw XksRefusal.NoPath();
         var route = path[(store.Path.Length + 1)..].Split('/');
         call.Operation = NameOf(route);
         if (!HttpMethods.IsPost(http.Request.Method))
@@ -52,16 +55,7 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
         }
 
         var body = await ReadAsync(http);
-        if (
-            IncomingSignature.Refuse(
-                http.Request,
-                body,
-                Service,
-                id => Array.Find(store.Credentials, credential => credential.AccessKeyId == id)?.Secret,
-                time.GetUtcNow()
-            ) is
-            { } cause
-        )
+        if (IncomingSignature.Refuse(http.Request, body, Service, SecretOf, time.GetUtcNow()) is { } cause)
         {
             throw new XksRefusal(StatusCodes.Status401Unauthorized, "AuthenticationFailedException", cause);
         }
@@ -85,6 +79,29 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
             ),
             _ => throw XksRefusal.NoPath(),
         };
+
+        // If several key stores have this path, the credential chooses among them.
+        string? SecretOf(string id)
+        {
+            var found = stores
+                .Where(one => one.Path == store.Path)
+                .SelectMany(one => one.Credentials, (one, credential) => (one, credential))
+                .FirstOrDefault(pair => pair.credential.AccessKeyId == id);
+            store = found.one ?? store;
+            return found.credential?.Secret;
+        }
+    }
+
+    private async ValueTask FollowAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await records.FollowAsync(needsKms: false, cancel);
+        }
+        catch (AwsException away)
+        {
+            throw new XksRefusal(StatusCodes.Status503ServiceUnavailable, "DependencyTimeoutException", away.Message);
+        }
     }
 
     // By the specification's names.
@@ -139,7 +156,7 @@ internal sealed class XksApi(XksFile file, XksKeys keys, ILogger log, TimeProvid
             ["ekmFleetDetails"] = new JsonArray(
                 new JsonObject
                 {
-                    ["id"] = file.Current?.Cluster,
+                    ["id"] = cluster,
                     ["model"] = "Strongroom HSM cluster",
                     ["healthStatus"] = failure is null ? "ACTIVE" : "UNAVAILABLE",
                 }

@@ -1,23 +1,14 @@
 using System.Text.Json.Serialization;
+using Strongroom.Aws.Records;
 
 namespace Strongroom.Xks;
 
-/// <summary>The settings of a deployment's external key store proxy. They are encrypted in their file.</summary>
+/// <summary>The settings of this machine's external key store proxy. They are encrypted in their file. Key stores belong to all machines.</summary>
 /// <param name="Listens">IP address and port</param>
 /// <param name="Certificate">PEM file of the server's certificate and the intermediate certificates</param>
 /// <param name="CertificateKey">PEM file of its private key</param>
 /// <param name="User">the crypto-user whose keys can be used</param>
-/// <param name="Stores">one for each key store in AWS</param>
-public sealed record XksRecord(
-    int Format,
-    string Cluster,
-    string Listens,
-    string Certificate,
-    string CertificateKey,
-    string User,
-    string Password,
-    XksStore[] Stores
-)
+public sealed record XksRecord(int Format, string Cluster, string Listens, string Certificate, string CertificateKey, string User, string Password)
 {
     /// <summary>The format that this version writes. Newer formats are refused.</summary>
     public const int CurrentFormat = 1;
@@ -42,7 +33,11 @@ public sealed record XksRecord(
 /// <param name="Credentials">all of them are valid, so that they can be replaced without an interruption</param>
 /// <param name="Keys">labels of AES-256 keys</param>
 /// <param name="Principals">ARNs of callers of AWS KMS that may use the keys; * at the end matches any rest; empty: all callers</param>
-public sealed record XksStore(string Path, XksCredential[] Credentials, string[] Keys, string[] Principals);
+/// <param name="Machine">the machine at which it was added. In release 0.1, several machines could have different key stores at one path</param>
+public sealed record XksStore(string Path, XksCredential[] Credentials, string[] Keys, string[] Principals, string Machine = "")
+{
+    public static RecordKind<XksStore> Kind { get; } = new("xks-stores", XksJson.Default.XksStore, store => store.Machine + store.Path);
+}
 
 /// <summary>The credentials with which requests are signed.</summary>
 /// <param name="AccessKeyId">20 characters</param>
@@ -53,4 +48,5 @@ public sealed record XksCredential(string AccessKeyId, string Secret, DateTimeOf
 }
 
 [JsonSerializable(typeof(XksRecord))]
+[JsonSerializable(typeof(XksStore))]
 internal sealed partial class XksJson : JsonSerializerContext;

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Strongroom.Aws;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
 using Strongroom.Client;
@@ -13,11 +15,13 @@ namespace Strongroom.Xks;
 /// next connection.
 /// </summary>
 /// <param name="file">what is served; there may be none yet</param>
+/// <param name="records">the key stores</param>
 /// <param name="hsms">how to reach a cluster</param>
 /// <param name="time">for signatures</param>
 /// <param name="calls">where calls are counted; null: nowhere</param>
 public sealed class XksServer(
     XksFile file,
+    DeploymentRecords records,
     Func<string, CancellationToken, Task<HsmClientOptions>> hsms,
     ILoggerFactory loggers,
     TimeProvider time,
@@ -50,7 +54,12 @@ public sealed class XksServer(
 
         try
         {
+            await records.FollowAsync(needsKms: false, cancel);
             return await keys.FindTroubleAsync(cancel) is { } cause ? new Trouble("no key of the cluster can be used", cause) : null;
+        }
+        catch (AwsException away)
+        {
+            return new Trouble("the key stores can't be read", away.Message);
         }
         catch (OperationCanceledException)
         {
@@ -97,7 +106,7 @@ public sealed class XksServer(
             throw stranger;
         }
 
-        var api = new XksApi(file, keys, _log, time);
+        var api = new XksApi(records, record.Cluster, keys, _log, time);
         var watched = new WatchedServer("xks", _calls, WatchedServer.Check(FindTroubleAsync, time), api.AnswerAsync);
         var listens = IPEndPoint.Parse(record.Listens);
         var tls = new TlsServer(
@@ -112,7 +121,7 @@ public sealed class XksServer(
             await LastingServer.ServeAsync(
                 application,
                 $"external key stores at https://{record.Listens}",
-                () => keys.Stranger is null && file.Read() is { } newest && newest with { Stores = record.Stores } == record,
+                () => keys.Stranger is null && file.Read() == record,
                 _log,
                 stop,
                 State

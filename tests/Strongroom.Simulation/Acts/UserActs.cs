@@ -49,7 +49,7 @@ internal static class UserActs
         model.See(Retention, (await client.ListSettingsAsync()).Single(setting => setting.Name == Path.GetFileName(Retention)).Value);
         site.Copies.ForEach(copy => copy.HadShortRetention |= model.Is(Retention, ShortRetention));
 
-        using var identities = new IdentityStore(new EndpointFiles(site.Layout).Folder);
+        var identities = new EndpointFiles(site.Layout).Identities;
         var listed = identities.Read().Record.Find(site.Aws.Account, AwsPrograms.Employee).Keys;
         model.SeeAll(AccessKeys, listed.ToDictionary(key => key.Id, _ => Model.Present));
         foreach (var key in site.Aws.EmployeeKeys.TakeLast(2))

@@ -40,7 +40,7 @@ internal sealed class AwsPrograms(Site site)
 
     public void ChangeIdentities(Func<IdentityRecord, IdentityRecord> change)
     {
-        using var identities = new IdentityStore(new EndpointFiles(site.Layout).Folder);
+        var identities = new EndpointFiles(site.Layout).Identities;
         identities.Change(change);
     }
 

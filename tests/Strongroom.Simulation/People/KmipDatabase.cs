@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.KmipServing;
 using Strongroom.Files;
@@ -22,9 +23,10 @@ internal sealed class KmipDatabase(Site site)
     {
         using var free = new TcpListener(new EndpointFiles(site.Layout).Read()!.Listens.Address, 0);
         free.Start();
-        var listens = $"{free.LocalEndpoint}";
+        var port = ((IPEndPoint)free.LocalEndpoint).Port;
         free.Stop();
-        KmipSetup.FileOf(site.Layout).Change(_ => new KmipSettings(KmipSettings.CurrentFormat, listens, KmipSetup.DefaultKey));
+        var records = new EndpointFiles(site.Layout).Records;
+        records.Change(all => all.With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Kmip, records.Machine, port) { Key = KmipSetup.DefaultKey }));
     }
 
     /// <returns>The response's payload, or null if the server answers with the <paramref name="refusal"/>.</returns>
@@ -79,7 +81,7 @@ internal sealed class KmipDatabase(Site site)
         try
         {
             var host = new Uri(files.Read()!.Url).Host;
-            await tcp.ConnectAsync(host, IPEndPoint.Parse(new KmipSetup(site.Layout, TimeProvider.System).Read().Listens).Port);
+            await tcp.ConnectAsync(host, new KmipSetup(site.Layout, TimeProvider.System).Read().Listens.Port);
             var stream = new SslStream(tcp.GetStream());
             await stream.AuthenticateAsClientAsync(
                 new SslClientAuthenticationOptions

@@ -64,7 +64,7 @@ fingerprint=$(openssl x509 -in "$AWS_CA_BUNDLE" -noout -fingerprint -sha256 | cu
 shows "$fingerprint"
 eventually refused InvalidClientTokenId uses_session
 on a
-eventually cmp srv/{a,b}/endpoint/authority.crt
+strongroom iam user list # waits until this machine has the newest records
 block 4 2>&1 | grep "CA in this file has changed"
 shows "$fingerprint"
 block 5

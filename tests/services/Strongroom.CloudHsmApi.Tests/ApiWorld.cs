@@ -72,7 +72,7 @@ internal sealed class ApiWorld : IDisposable
     /// <summary>The same for a certain caller.</summary>
     public async Task<JsonObject> CallAsync(string operation, JsonObject input, Caller caller, string region = Region)
     {
-        var rights = new CallerRights(new KnownIdentities(Identities, []), caller, ConditionKeys.Of(caller, region, "127.0.0.1", isSecure: true, Clock.Now));
+        var rights = new CallerRights(new KnownIdentities(Identities), caller, ConditionKeys.Of(caller, region, "127.0.0.1", isSecure: true, Clock.Now));
         var answer = await _api.AnswerAsync(
             new AwsCall(operation, input, caller, region, "request") { Rights = rights },
             TestContext.Current.CancellationToken
@@ -89,7 +89,7 @@ internal sealed class ApiWorld : IDisposable
             _api,
             ServiceModel.CloudHsm.Operations[operation],
             JsonText.Bytes(input),
-            (new Caller(Account, bob.Arn, bob.Id), new KnownIdentities(Identities with { Users = [.. Identities.Users, bob] }, [])),
+            (new Caller(Account, bob.Arn, bob.Id), new KnownIdentities(Identities with { Users = [.. Identities.Users, bob] })),
             new CallOrigin("127.0.0.1", true, Region),
             "request",
             Clock.Now,

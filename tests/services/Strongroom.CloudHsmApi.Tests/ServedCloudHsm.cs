@@ -73,7 +73,6 @@ public sealed class ServedCloudHsm : IAsyncLifetime
         await _stop.CancelAsync();
         await _working!;
         _api!.Dispose();
-        _identities!.Dispose();
         _stop.Dispose();
         _folder.Dispose();
     }

@@ -111,7 +111,6 @@ public sealed class KmsWorld : IAsyncLifetime
     {
         await _server.DisposeAsync();
         await EndAsync();
-        _identities.Dispose();
         await _hsm.DisposeAsync();
         _stop.Dispose();
         ProxyAuthority.Dispose();

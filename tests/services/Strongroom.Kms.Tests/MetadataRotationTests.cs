@@ -113,7 +113,7 @@ public sealed class MetadataRotationTests : IAsyncLifetime
         async Task ChangeAsync()
         {
             using var anchorKey = SecretBuffer.CopyOf(new byte[32]);
-            var place = new SharedRecords(new SqliteStoreKind(), Database, withdrawn.Identities);
+            var place = new SharedRecords(new SqliteStoreKind(), Database);
             await using var records = await RecordStore.OpenAsync(
                 _folder.File("own/records"),
                 place,
@@ -194,7 +194,7 @@ public sealed class MetadataRotationTests : IAsyncLifetime
     private async Task<SharedServer> StartAsync(string name)
     {
         var server = await SharedServer.StartAsync(_world, name, new SqliteStoreKind(), Database);
-        await Waiting.UntilAsync(() => server.Identities.Common is not null);
+        await Waiting.UntilAsync(() => server.IsImported);
         return server;
     }
 

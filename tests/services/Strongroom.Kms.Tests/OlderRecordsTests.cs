@@ -108,15 +108,15 @@ public sealed class OlderRecordsTests : IAsyncLifetime
     {
         var shared = Directory.CreateDirectory(_folder.File("shared")).FullName;
         await using var first = await SharedServer.StartAsync(_world, "first", new SqliteStoreKind(), Path.Combine(shared, "kms.db"));
-        await Waiting.UntilAsync(() => first.Identities.Common is not null);
+        await Waiting.UntilAsync(() => first.IsImported);
         await using var second = await SharedServer.StartAsync(_world, "second", new SqliteStoreKind(), Path.Combine(shared, "kms.db"));
-        await Waiting.UntilAsync(() => first.Identities.Common!.Users.Length == 2);
+        await Waiting.UntilAsync(() => first.Identities.Read().Record.Users.Length == 2);
         var key = new JsonObject { ["KeyId"] = (await first.CallAsync(first.Admin, "CreateKey", [])).Ok["KeyMetadata"]!["KeyId"]!.DeepClone() };
         await RestartAsync(() => CopyDatabase(shared, _folder.File("older")));
 
         // The second server sees more of the lost history than the first.
         first.Identities.Change(record => record with { Users = [.. record.Users.Where(user => user.Name != "second")] });
-        await Waiting.UntilAsync(() => first.Identities.Common!.Users.Length == 1 && second.Identities.Common!.Users.Length == 1);
+        await Waiting.UntilAsync(() => first.Identities.Read().Record.Users.Length == 1 && second.Identities.Read().Record.Users.Length == 1);
         await first.StopAsync();
         Assert.Equal("OK", (await second.CallAsync(first.Admin, "DisableKey", key)).Result);
         await RestartAsync(() => CopyDatabase(_folder.File("older"), shared));
@@ -124,6 +124,7 @@ public sealed class OlderRecordsTests : IAsyncLifetime
         var older = new OlderRecords(first.Folder);
         await Waiting.UntilAsync(() => older.Found is not null && new OlderRecords(second.Folder).Found is not null);
         older.Approve((await ApproveAsync(OlderRecords.StatementOf(older.Found!))).Span);
+        await Waiting.UntilAsync(() => first.Kms.Status.IsServing);
         var added = first.AddUser("added");
         key["Plaintext"] = "aGk=";
         foreach (var server in (SharedServer[])[first, second])

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Aws.Records;
 using Strongroom.Client;
 using Strongroom.Files;
 using Strongroom.Kms.Records;
@@ -30,6 +31,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
     private readonly CancellationTokenSource _stop = new();
     private readonly IPAddress _address = new([127, 99, (byte)RandomNumberGenerator.GetInt32(0, 256), (byte)RandomNumberGenerator.GetInt32(1, 255)]);
     private XksFile _file = null!;
+    private DeploymentRecords _records = null!;
     private Task _serving = Task.CompletedTask;
 
     public async ValueTask InitializeAsync()
@@ -57,10 +59,15 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
             _folder.File("server.crt"),
             _folder.File("server.key"),
             User,
-            Password,
-            [new XksStore(KeyPath, [First], ["ext-1", "ext-2", "short", "twice", "missing", "encrypts", "decrypts", "neither"], [])]
+            Password
         ));
-        _serving = new XksServer(_file, (_, _) => Task.FromResult(_owner.Options), NullLoggerFactory.Instance, TimeProvider.System).RunAsync(_stop.Token);
+        _records = new DeploymentRecords(_folder.File("endpoint"));
+        _records.Change(all =>
+            all.With(XksStore.Kind, new XksStore(KeyPath, [First], ["ext-1", "ext-2", "short", "twice", "missing", "encrypts", "decrypts", "neither"], []))
+        );
+        _serving = new XksServer(_file, _records, (_, _) => Task.FromResult(_owner.Options), NullLoggerFactory.Instance, TimeProvider.System).RunAsync(
+            _stop.Token
+        );
         _world.Proxies = new ProxyNetwork(new Dictionary<string, IPEndPoint> { [_address.ToString()] = new(_address, 8443) }, _folder.File("ca.crt"))
         {
             Client = (_folder.File("client.crt"), _folder.File("client.key")),
@@ -113,12 +120,12 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         Assert.Equal(largest, (await _world.CallAsync("Decrypt", decrypt)).Ok["Plaintext"]!.GetValue<string>());
 
         // The key's owner withdraws the key, and then makes it available again.
-        _file.Change(record => record! with { Stores = [record.Stores[0] with { Keys = [] }] });
+        ChangeStore(store => store with { Keys = [] });
         await Waiting.UntilAsync(async () =>
             await _world.CallAsync("Decrypt", decrypt) is { Result: "KMSInvalidStateException" } refused
             && refused.Message.Contains("does not find the external key", StringComparison.Ordinal)
         );
-        _file.Change(record => record! with { Stores = [record.Stores[0] with { Keys = ["ext-1"] }] });
+        ChangeStore(store => store with { Keys = ["ext-1"] });
         await Waiting.UntilAsync(async () => (await _world.CallAsync("Decrypt", decrypt)).Body["Plaintext"]?.GetValue<string>() == largest);
 
         // The owner requires client certificates. The KMS has the right one, and another client has none. Then the certificate's name is wrong.
@@ -169,12 +176,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         await RefusesAsync(401, "AuthenticationFailedException", "health", Metadata(), Second);
 
         // A second credential is added without a restart, and the store is restricted to this caller.
-        _file.Change(record =>
-            record! with
-            {
-                Stores = [record.Stores[0] with { Credentials = [First, Second], Principals = ["arn:aws:iam::123456789012:role/*"] }],
-            }
-        );
+        ChangeStore(store => store with { Credentials = [First, Second], Principals = ["arn:aws:iam::123456789012:role/*"] });
         await Waiting.UntilAsync(async () => (await AskAsync("health", Metadata(), Second)).Status == 200);
         Assert.Equal(200, (await AskAsync("health", Metadata())).Status);
         await RefusesAsync(403, "AccessDeniedException", "keys/ext-2/encrypt", encrypt);
@@ -188,7 +190,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
             Assert.Equal("UNAVAILABLE", (await AskAsync("health", Metadata())).Answer["ekmFleetDetails"]![0]!["healthStatus"]!.GetValue<string>());
         }
 
-        _file.Change(record => record! with { Stores = [record.Stores[0] with { Principals = [] }] });
+        ChangeStore(store => store with { Principals = [] });
         var message = $"{User} can't log in to the cluster any more: the user name or the password is wrong. Run `strongroom xks serve` with the new password.";
         await Waiting.UntilAsync(async () => (await AskAsync("keys/ext-2/metadata", Metadata())).Answer["errorMessage"]?.GetValue<string>() == message);
 
@@ -205,7 +207,7 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         for (var restart = 0; restart < 6; restart++)
         {
             using var stop = new CancellationTokenSource();
-            var server = new XksServer(_file, (_, _) => Task.FromResult(_owner.Options), NullLoggerFactory.Instance, TimeProvider.System);
+            var server = new XksServer(_file, _records, (_, _) => Task.FromResult(_owner.Options), NullLoggerFactory.Instance, TimeProvider.System);
             var running = server.RunAsync(stop.Token);
             await Waiting.UntilAsync(() => server.State.Now?.Text.Contains("in use", StringComparison.Ordinal) == true);
             await stop.CancelAsync();
@@ -363,4 +365,6 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
             );
         }
     }
+
+    private void ChangeStore(Func<XksStore, XksStore> change) => _records.Change(all => all.With(XksStore.Kind, change(all.All(XksStore.Kind).Single())));
 }

@@ -15,7 +15,7 @@ public sealed class SharedAuthorityTests
         using var shared = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-        Assert.Equal(replaces, IdentityExchange.IsRenewal(Authority(hasSameKey ? shared : other, years), Authority(shared, 10)));
+        Assert.Equal(replaces, AuthorityGeneration.Replaces(Authority(hasSameKey ? shared : other, years), Authority(shared, 10)));
     }
 
     private static string Authority(ECDsa key, int years)

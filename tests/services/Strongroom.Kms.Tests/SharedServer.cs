@@ -32,12 +32,16 @@ internal sealed class SharedServer : IAsyncDisposable, IServerIdentity
                         Clusters = world.Clusters,
                         FirstInstanceKey = _firstKey,
                         Identity = this,
-                        Shared = new SharedRecords(kind, location, new IdentityStore(_folder)),
+                        Shared = new SharedRecords(kind, location),
+                        Machine = Machine,
                     }
                 ),
             NullLogger.Instance,
             TimeProvider.System
-        );
+        )
+        {
+            Records = Identities.Records,
+        };
         _api = ApiServer.Start(new IPEndPoint(IPAddress.Loopback, 0), certificate: null, Identities, [Kms], NullLoggerFactory.Instance, TimeProvider.System);
     }
 
@@ -47,15 +51,24 @@ internal sealed class SharedServer : IAsyncDisposable, IServerIdentity
 
     public KmsServer Kms { get; }
 
+    /// <summary>Read when the KMS starts.</summary>
+    public TestMachine? Machine { get; set; }
+
+    public Uri Url => _api.Url;
+
+    /// <summary>Whether the shared records have this server's users.</summary>
+    public bool IsImported => Identities.Records.Local.Revision > 0;
+
     public string Folder => Path.Combine(_folder, "kms");
 
     public string Name { get; private set; } = "";
 
     public HsmClientOptions Options => _world.Hsm.Options with { InstanceKey = _instanceKey };
 
-    public static async Task<SharedServer> StartAsync(KmsWorld world, string name, IStoreKind kind, string location)
+    public static async Task<SharedServer> StartAsync(KmsWorld world, string name, IStoreKind kind, string location, Action<SharedServer>? prepare = null)
     {
         var server = new SharedServer(world, name, kind, location);
+        prepare?.Invoke(server);
         await server.EnrolAsync();
         server.Start();
         return server;
@@ -133,7 +146,6 @@ internal sealed class SharedServer : IAsyncDisposable, IServerIdentity
         await _api.DisposeAsync();
         await StopAsync();
         Kms.Dispose();
-        Identities.Dispose();
         _stop.Dispose();
         Directory.Delete(_folder, recursive: true);
     }

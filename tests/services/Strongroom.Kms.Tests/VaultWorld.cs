@@ -7,6 +7,7 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
 using Strongroom.Vault;
@@ -30,7 +31,7 @@ public sealed class VaultWorld : IAsyncLifetime
 
     internal KmsWorld Kms { get; } = new();
 
-    internal VaultFile File { get; private set; } = null!;
+    internal DeploymentRecords Records { get; private set; } = null!;
 
     /// <summary>If set, the KMS reports this instead of checking its state.</summary>
     internal Trouble? Trouble { get; set; }
@@ -45,11 +46,11 @@ public sealed class VaultWorld : IAsyncLifetime
         Kms.AddUser("owner", Everything);
         using (var certificate = Kms.Hsm.Customer.IssueServer(_address))
         {
-            System.IO.File.WriteAllText(Path.Combine(Kms.Folder, "server.crt"), certificate.ExportCertificatePem());
-            System.IO.File.WriteAllText(Path.Combine(Kms.Folder, "server.key"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
+            File.WriteAllText(Path.Combine(Kms.Folder, "server.crt"), certificate.ExportCertificatePem());
+            File.WriteAllText(Path.Combine(Kms.Folder, "server.key"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem());
         }
 
-        using var identities = new IdentityStore(Kms.Folder);
+        var identities = new IdentityStore(Kms.Folder);
         var record = identities.Read().Record;
         VaultToken[] tokens =
         [
@@ -57,15 +58,13 @@ public sealed class VaultWorld : IAsyncLifetime
             Token("owner", record.Find(record.Accounts[0], "owner").Id),
             Token("gone", "AIDAGONE"),
         ];
-        File = new VaultFile(_folder.File("vault"));
-        File.Change(_ => new VaultRecord(
-            VaultRecord.CurrentFormat,
-            $"{_address}:8200",
-            KmsWorld.Region,
-            tokens,
-            [new VaultSecret("db", "1", "alias/store", null, DateTimeOffset.UtcNow)]
-        ));
-        _serving = new VaultServer(File, Kms.Folder, new Doubtful(this), NullLoggerFactory.Instance, TimeProvider.System)
+        Records = identities.Records;
+        Records.Change(all =>
+            all.WithOnly(VaultToken.Kind, tokens)
+                .With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Vault, "here", 8200) { Region = KmsWorld.Region })
+                .With(VaultSecret.Kind, new VaultSecret("db", "1", "alias/store", null, DateTimeOffset.UtcNow, "here"))
+        );
+        _serving = new VaultServer(Records, () => _address, new Doubtful(this), NullLoggerFactory.Instance, TimeProvider.System)
         {
             Versions = Kms.Kms.Versions,
         }.RunAsync(_stop.Token);
@@ -153,6 +152,6 @@ public sealed class VaultWorld : IAsyncLifetime
             world.Trouble is null ? world.Kms.Kms.FindTroubleAsync(cancel) : Task.FromResult<Trouble?>(world.Trouble);
     }
 
-    private static VaultToken Token(string token, string user) =>
-        new(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token))), user, token, DateTimeOffset.UtcNow);
+    internal static VaultToken Token(string token, string user, string machine = "here") =>
+        new(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token))), user, token, DateTimeOffset.UtcNow, machine);
 }

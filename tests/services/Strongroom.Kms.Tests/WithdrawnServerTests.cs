@@ -68,7 +68,7 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
     public async Task Withdrawn_server_changes_nothing_and_serves_again_with_a_new_identity()
     {
         await using var server = await SharedServer.StartAsync(world, "withdrawn", new SqliteStoreKind(), Database);
-        await Waiting.UntilAsync(() => server.Identities.Common is not null);
+        await Waiting.UntilAsync(() => server.IsImported);
         var names = await PrepareAsync(server);
         var decrypt = new JsonObject
         {
@@ -80,8 +80,8 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
         await server.WithdrawAsync();
         var head = await HeadAsync();
 
-        // The calls begin at once, before the server's own check finds out. A changed file of users is not passed on either.
-        Assert.True(Record.Exception(() => server.AddUser("late")) is null or IdentityException);
+        // The calls begin at once, before the server's own check finds out. Users can't be changed either.
+        Assert.Throws<IdentityException>(() => server.AddUser("late"));
         var answers = await Task.WhenAll(
             Writes.Select(async write =>
                 (

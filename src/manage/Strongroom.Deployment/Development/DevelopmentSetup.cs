@@ -83,10 +83,7 @@ public sealed class DevelopmentSetup(Layout layout, TimeProvider time)
     {
         DevelopmentCeremony.CreateMissingRoots(layout, Silent, time);
         _authority.CreateMissing(time.GetUtcNow(), "Strongroom development");
-        using (var identities = new IdentityStore(Directory.CreateDirectory(new EndpointFiles(layout).Folder, PrivateFile.OwnerOnlyDirectory).FullName))
-        {
-            identities.Change(record => record with { Accounts = [values.Account] });
-        }
+        new EndpointFiles(layout).Identities.Change(record => record with { Accounts = [values.Account] });
 
         new EndpointSetup(layout, time).Run(IPAddress.Loopback, port, values.Region, plainHttp: true);
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Kms;
@@ -8,81 +9,70 @@ using Strongroom.Kms;
 namespace Strongroom.Deployment.Endpoint;
 
 /// <summary>
-/// The CA that signs the endpoint's certificate. It is stored in DIR/endpoint, so backups contain it. The servers of one KMS share it, so clients can trust all
-/// these endpoints with the same file.
+/// The CA that signs the endpoint's certificate. It is a record of the deployment, so clients trust the endpoints of all machines with the same file.
 /// </summary>
 internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
 {
     private const int Years = 10;
 
-    private string CertificateFile { get; } = Path.Combine(files.Folder, "authority.crt");
-
-    private string KeyFile { get; } = Path.Combine(files.Folder, "authority.key");
-
     /// <summary>The certificate and the private key in PEM. Null if there is no CA yet.</summary>
-    public string? Text
+    public string? Text => Setting.Read(files.Records.Read(), Setting.EndpointAuthority);
+
+    /// <summary>Whether this CA has signed the endpoint's present certificate.</summary>
+    public bool IsInUse
     {
         get
         {
-            if (!File.Exists(CertificateFile) || !File.Exists(KeyFile))
-            {
-                return null;
-            }
-
-            using var turn = TakeTurn();
-            return File.ReadAllText(CertificateFile).Trim() + "\n" + File.ReadAllText(KeyFile).Trim() + "\n";
+            using var own = X509Certificate2.CreateFromPem(Text);
+            using var trusted = X509Certificate2.CreateFromPem(File.ReadAllText(files.Authority));
+            return own.GetPublicKey().AsSpan().SequenceEqual(trusted.GetPublicKey());
         }
     }
 
-    /// <summary>Replaces the CA. Certificates that the previous CA has signed are kept.</summary>
-    /// <param name="text">The new CA, in the form of <see cref="Text"/>.</param>
-    public void Replace(string text)
+    /// <summary>Returns the fingerprint as <c>openssl x509 -fingerprint -sha256</c> prints it.</summary>
+    public static string FingerprintOf(string authority)
     {
-        using var turn = TakeTurn();
-        var key = text.LastIndexOf("-----BEGIN ", StringComparison.Ordinal);
-        PrivateFile.Write(KeyFile, text[key..]);
-        PrivateFile.Write(CertificateFile, text[..key], PrivateFile.Everyone);
+        using var certificate = X509Certificate2.CreateFromPem(authority);
+        return BitConverter.ToString(certificate.GetCertHash(HashAlgorithmName.SHA256)).Replace('-', ':');
     }
 
-    /// <summary>
-    /// Creates the CA if there is none. In a deployment that quickstart created, the CA of DIR/customer is used, because its clients already know that CA.
-    /// </summary>
-    public void CreateMissing(DateTimeOffset now)
+    /// <summary>Returns two files in the form of <see cref="Text"/>, or null if one is missing.</summary>
+    public static string? ReadPair(string certificate, string key) =>
+        File.Exists(certificate) && File.Exists(key) ? File.ReadAllText(certificate).Trim() + "\n" + File.ReadAllText(key).Trim() + "\n" : null;
+
+    /// <summary>A deployment that quickstart created uses the CA of DIR/customer, because its clients already know that CA.</summary>
+    public static string? OfCustomer(Layout layout) =>
+        ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), Path.Combine(layout.Customer, "customerCA.key"));
+
+    /// <summary>Creates the CA if there is none, and renews one that ends within a year. The endpoint's certificate can't outlast its CA.</summary>
+    public void Prepare(DateTimeOffset now)
     {
-        if (Text is not null)
+        if (Text is not { } present || Renewed(present, now) != present)
         {
-            return;
+            Change(text => Renewed(text ?? OfCustomer(layout) ?? New(AuthorityGeneration.FirstName, now), now));
         }
-
-        var (certificateOfCustomer, keyOfCustomer) = (Path.Combine(layout.Customer, "customerCA.crt"), Path.Combine(layout.Customer, "customerCA.key"));
-        if (File.Exists(certificateOfCustomer) && File.Exists(keyOfCustomer))
-        {
-            Replace(File.ReadAllText(certificateOfCustomer).Trim() + "\n" + File.ReadAllText(keyOfCustomer));
-            return;
-        }
-
-        Create(now);
     }
 
     /// <summary>Creates a CA with a new key. It replaces the present one, also on the other servers of the KMS.</summary>
-    public void Create(DateTimeOffset now)
+    public void Create(DateTimeOffset now) => Change(text => New(text is null ? AuthorityGeneration.FirstName : AuthorityGeneration.NameAfter(text), now));
+
+    private static string New(string name, DateTimeOffset now)
     {
-        var name = Text is { } present ? AuthorityGeneration.NameAfter(present) : AuthorityGeneration.FirstName;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA384);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(Years));
-        Replace(certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem() + "\n");
+        return certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem() + "\n";
     }
 
-    /// <summary>Issues the endpoint's certificate (RFC 5280, RFC 9525), and gives clients the CA's certificate. A CA that ends within a year is renewed first.</summary>
+    /// <summary>Issues the endpoint's certificate (RFC 5280, RFC 9525), and gives clients the CA's certificate. </summary>
     /// <param name="names">Other DNS names and IP addresses with which clients connect to the endpoint.</param>
     public void Issue(IPAddress address, IEnumerable<string> names, DateTimeOffset now)
     {
-        RenewIfEnding(now);
-        using var authority = X509Certificate2.CreateFromPemFile(CertificateFile, KeyFile);
+        var text = Text!;
+        using var authority = X509Certificate2.CreateFromPem(text, text);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={address}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(AlternativeNames(names.Prepend(address.ToString())));
@@ -99,23 +89,21 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
             ends,
             CertificateSerial.Draw()
         );
-        PrivateFile.Write(files.Authority, File.ReadAllText(CertificateFile), PrivateFile.Everyone);
+        PrivateFile.Write(files.Authority, text[..StartOfKey(text)], PrivateFile.Everyone);
         PrivateFile.Write(files.Key, key.ExportPkcs8PrivateKeyPem() + "\n");
         PrivateFile.Write(files.Certificate, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
     }
 
-    // A KMS server must not read the key of one CA with the certificate of another.
-    private IDisposable TakeTurn() => FileLock.Take(Path.Combine(files.Folder, "authority.lock"));
+    private static int StartOfKey(string text) => text.LastIndexOf("-----BEGIN ", StringComparison.Ordinal);
 
-    // The endpoint's certificate can't outlast its CA.
-    private void RenewIfEnding(DateTimeOffset now)
+    private static string Renewed(string text, DateTimeOffset now)
     {
-        using var authority = X509Certificate2.CreateFromPemFile(CertificateFile, KeyFile);
-        if (authority.NotAfter < now.AddYears(1))
-        {
-            PrivateFile.Write(CertificateFile, RootRenewal.Extend(authority, now.AddYears(Years)), PrivateFile.Everyone);
-        }
+        using var authority = X509Certificate2.CreateFromPem(text, text);
+        return authority.NotAfter < now.AddYears(1) ? RootRenewal.Extend(authority, now.AddYears(Years)).Trim() + "\n" + text[StartOfKey(text)..] : text;
     }
+
+    private void Change(Func<string?, string> change) =>
+        files.Records.Change(all => Setting.Write(all, Setting.EndpointAuthority, change(Setting.Read(all, Setting.EndpointAuthority))));
 
     private static X509Extension AlternativeNames(IEnumerable<string> names)
     {

@@ -61,7 +61,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         await new SupervisorControl(layout, time).StartAsync(cancel);
         progress.Done($"the endpoint has a new certificate for {string.Join(", ", record.AllNames.Prepend(record.Address))}");
         var present = await File.ReadAllTextAsync(authority, cancel);
-        var fingerprint = SharedAuthority.FingerprintOf(present);
+        var fingerprint = EndpointAuthority.FingerprintOf(present);
         progress.Line($"Clients verify it with {authority}.");
         progress.Line($"SHA-256 fingerprint of the CA: {fingerprint}");
         if (present.Trim() != trusted.Trim())
@@ -71,7 +71,6 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
 
         if (replacesAuthority && new Kms.KmsFiles(layout).Read() is { IsShared: true })
         {
-            await new SharedAuthority(layout).AwaitAsync(fingerprint, time, cancel);
             progress.Done("the new CA is in the KMS's records, and each running KMS server gets it within a second");
             progress.Line("The other servers keep their old certificates until you run this on their machines. It must print the same fingerprint:");
             progress.Command(OwnCommand.Elsewhere(layout.Root, "endpoint certificate"));

@@ -39,6 +39,8 @@ public static class EndpointEnvironment
             return;
         }
 
+        // The server and a command may both do this after a change. The one that writes last must have read last.
+        using var turn = FileLock.Take(files.Environment + ".lock");
         var key = AdministratorKey(files);
         string[] credentials = key is null
             ? ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"]
@@ -103,7 +105,7 @@ public static class EndpointEnvironment
     {
         var files = new EndpointFiles(layout);
         var endpoint = files.Read() ?? throw EndpointFiles.Missing(layout);
-        using var identities = new IdentityStore(files.Folder);
+        var identities = files.Identities;
         var isForHere =
             shell("AWS_ACCESS_KEY_ID") is { Length: > 0 } id
             && (shell("AWS_ENDPOINT_URL") == endpoint.Url || identities.Read().Record.Users.Any(user => user.Keys.Any(key => key.Id == id)));
@@ -119,12 +121,8 @@ public static class EndpointEnvironment
             };
     }
 
-    private static AccessKey? AdministratorKey(EndpointFiles files)
-    {
-        using var identities = new IdentityStore(files.Folder);
-        var record = identities.Read().Record;
-        return Array.Find(record.Users, user => user.Account == record.Accounts[0] && user.Name == EndpointSetup.Administrator)?.Keys.FirstOrDefault();
-    }
+    private static AccessKey? AdministratorKey(EndpointFiles files) =>
+        files.Records.Read().UserOfFirstAccount(EndpointSetup.Administrator)?.Keys.FirstOrDefault();
 
     private static void WriteChanged(string file, string text, UnixFileMode mode)
     {

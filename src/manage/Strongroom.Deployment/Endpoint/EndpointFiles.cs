@@ -1,13 +1,25 @@
+using System.Net;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Endpoint;
 
-/// <summary>DIR/endpoint: the endpoint's address, certificate and identities, and the key that encrypts the identities.</summary>
+/// <summary>DIR/endpoint: the endpoint's address and certificate, this machine's copy of the deployment's records, and its key.</summary>
 public sealed class EndpointFiles(Layout layout)
 {
-    /// <summary>The folder. <see cref="Aws.Identities.IdentityStore"/> also stores its files here.</summary>
+    // One for each process, in effect. So the records are read once, and the servers' process can give them its KMS.
+    private static readonly ConditionalWeakTable<Layout, DeploymentRecords> RecordsOfLayouts = [];
+
     public string Folder { get; } = Path.Combine(layout.Root, "endpoint");
+
+    /// <summary>The facts that belong to all machines. They can exist without an endpoint.</summary>
+    public DeploymentRecords Records =>
+        RecordsOfLayouts.GetValue(layout, _ => new(Folder) { Keeper = new RecordSocket(layout.RecordsSocket), Earlier = new EarlierFiles(layout) });
+
+    public IdentityStore Identities => new(Records);
 
     /// <summary>endpoint.json is written last. So if it exists, all other files exist too.</summary>
     private string RecordFile => Path.Combine(Folder, "endpoint.json");
@@ -49,6 +61,10 @@ public sealed class EndpointFiles(Layout layout)
         }
     }
 
+    /// <summary>Returns where this machine serves a service with the endpoint's certificate. Null if the service is off.</summary>
+    public IPEndPoint? AddressOf(string service) =>
+        Read() is { } endpoint && ServiceSettings.Find(Records, service) is { } settings ? new(endpoint.Listens.Address, settings.Port) : null;
+
     /// <summary>Removes the endpoint. Its users and access keys are kept for the next endpoint.</summary>
     public void Delete()
     {
@@ -61,6 +77,9 @@ public sealed class EndpointFiles(Layout layout)
     /// <summary>The refusal for an operation that needs an endpoint.</summary>
     public static RefusalException Missing(Layout layout) =>
         new($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
+
+    /// <summary>Lets only one thread or process at a time write the endpoint's files. Don't change the records meanwhile.</summary>
+    internal IDisposable TakeTurn() => FileLock.Take(Path.Combine(Folder, "endpoint.lock"));
 
     internal void Write(EndpointRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, DeploymentJson.Default.EndpointRecord) + "\n");
 }

@@ -30,6 +30,10 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     [JsonIgnore]
     public IReadOnlyList<string> AllOrigins => Origins?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) ?? [];
 
+    /// <summary>Whether the endpoint needs a certificate from the deployment's CA, which this machine gets when its KMS serves.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AwaitsCertificate { get; init; }
+
     /// <summary>
     /// A region that AWS does not have. A client that does not know this deployment's endpoint finds no server for this region, so it sends nothing to AWS.
     /// </summary>

@@ -1,7 +1,7 @@
 using System.Net;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.KmipServing;
 
 namespace Strongroom.Deployment.Endpoint;
 
@@ -13,6 +13,8 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
     private const string Everything = """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}""";
     private readonly EndpointFiles _files = new(layout);
+
+    private EndpointAuthority Authority => new(layout, _files);
 
     /// <summary>Whether quickstart has created a customer's CA here. This CA then signs the endpoint's certificate.</summary>
     public bool HasAuthority => File.Exists(Path.Combine(layout.Customer, "customerCA.key"));
@@ -34,17 +36,14 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     }
 
     /// <summary>Issues a new certificate for the endpoint, signed by the CA that the servers of its KMS share.</summary>
-    /// <param name="names">Other names and addresses, in the form of <see cref="EndpointRecord.Names"/>. Null to keep the current ones.</param>
+    /// <param name="names">Other names and addresses, in the form of <see cref="EndpointRecord.Names"/>. The other machines add them too. Null keeps the current ones.</param>
     /// <exception cref="DeploymentException">There is no endpoint.</exception>
     public EndpointRecord Certify(string? names)
     {
-        var record = _files.Read() ?? throw new DeploymentException($"{layout.Root} has no endpoint for AWS's clients.");
-        record = record with { Names = names ?? record.Names };
-        var authority = new EndpointAuthority(layout, _files);
-        authority.CreateMissing(time.GetUtcNow());
-        authority.Issue(record.Listens.Address, record.AllNames, time.GetUtcNow());
-        _files.Write(record);
-        return record;
+        Require();
+        Share(Setting.EndpointNames, names);
+        Authority.Prepare(time.GetUtcNow());
+        return Change(record => Issue(record with { Names = names ?? record.Names }));
     }
 
     /// <summary>Sets the web pages that may call the endpoint. They replace those that were allowed before.</summary>
@@ -52,40 +51,39 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     /// <exception cref="DeploymentException">There is no endpoint.</exception>
     public EndpointRecord AllowOrigins(IReadOnlyList<string> origins)
     {
-        var record = _files.Read() ?? throw new DeploymentException($"{layout.Root} has no endpoint for AWS's clients.");
-        record = record with { Origins = origins.Count == 0 ? null : string.Join(',', origins.Distinct()) };
-        _files.Write(record);
-        return record;
+        Require();
+        Share(Setting.EndpointOrigins, string.Join(',', origins.Distinct()));
+        return Change(WithOrigins);
     }
 
-    /// <summary>The CA that signs the endpoint's certificate: its certificate and private key in PEM. Null if there is no CA yet.</summary>
-    public string? Authority => new EndpointAuthority(layout, _files).Text;
+    /// <summary>Marks the endpoint of a server that joins others. Its clients need a certificate from the CA of those.</summary>
+    public void AwaitCertificate() => Change(record => record with { AwaitsCertificate = true });
 
-    /// <summary>Writes the CA to its own files, which endpoints of earlier releases do not have.</summary>
-    public void KeepAuthority()
+    /// <summary>Brings the endpoint's certificate, its origins and DIR/env up to date with the deployment's records. This changes no record.</summary>
+    public void Follow()
     {
-        if (_files.Exist)
+        if (!_files.Exist || Authority.Text is null)
         {
-            new EndpointAuthority(layout, _files).CreateMissing(time.GetUtcNow());
+            return;
         }
-    }
 
-    /// <summary>Replaces the CA by the CA of the other servers of the KMS.</summary>
-    /// <param name="authority">The CA, in the form of <see cref="Authority"/>.</param>
-    /// <param name="isNew">Whether this server has just joined the others. It then gets a new certificate. Otherwise the endpoint already has clients, and
-    /// keeps its certificate until an administrator renews it.</param>
-    public void TakeAuthority(string authority, bool isNew)
-    {
-        new EndpointAuthority(layout, _files).Replace(authority);
-        if (isNew)
+        Change(record =>
         {
-            Certify(null);
-        }
+            var local = _files.Records.Local;
+            var shared = Setting.Read(_files.Records.Read(), Setting.EndpointNames)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
+            var named = shared.Except(record.AllNames).Any() ? record with { Names = string.Join(',', record.AllNames.Union(shared)) } : record;
+
+            // After `--new-ca` on another machine, this endpoint keeps its certificate until its clients have the new CA.
+            var isDue = record.AwaitsCertificate
+                ? local.Revision > 0 || (local.Home != RecordHome.File && Setting.Read(local.Committed, Setting.CommonIdentities) is not null)
+                : named != record && Authority.IsInUse;
+            return WithOrigins(isDue ? Issue(named with { AwaitsCertificate = false }) : record);
+        });
     }
 
     /// <summary>
     /// Takes over the endpoint of another deployment, whose files are already in place. If its address is free on this machine, the endpoint keeps it, so that
-    /// clients can continue without a change. Otherwise it gets another address.
+    /// clients can continue without a change. Otherwise it gets another address. This creates no user.
     /// </summary>
     /// <param name="address">The new address, if clients on other machines can't use the old one; null for a loopback address.</param>
     /// <param name="isWhereItWas">Whether the endpoint has kept its address.</param>
@@ -101,26 +99,26 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             record is not null
             && HsmAddress.TryBind(record.Listens.Address, record.Port) is null
             && (address is null || address.Equals(record.Listens.Address) || !IPAddress.IsLoopback(record.Listens.Address));
-        if (record is null || !isWhereItWas)
+        if (record is null)
         {
-            return Make(
-                address,
-                record?.Port ?? EndpointRecord.DefaultPort,
-                record?.Region ?? EndpointRecord.DefaultRegion,
-                record?.PlainHttp ?? false,
-                record?.Names,
-                record?.Origins
-            );
+            return Make(address, EndpointRecord.DefaultPort, EndpointRecord.DefaultRegion, plainHttp: false, names: null);
         }
 
-        new KmipSetup(layout, time).MoveTo(record.Listens.Address);
-        EndpointEnvironment.Write(layout);
-        return record;
+        // A backup has no copy of very large records. Then the certificate must wait for the KMS.
+        var moved = isWhereItWas ? record : record with { Address = (address ?? ChooseAddress(record.Port)).ToString() };
+        return Change(_ =>
+            moved == record ? record
+            : Authority.Text is null ? moved with { AwaitsCertificate = true }
+            : Issue(moved)
+        );
     }
 
-    private EndpointRecord Make(IPAddress? address, int port, string region, bool plainHttp, string? names, string? origins = null)
+    private IPAddress ChooseAddress(int port) =>
+        HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet(), port, EndpointRecord.MetricsPort);
+
+    private EndpointRecord Make(IPAddress? address, int port, string region, bool plainHttp, string? names)
     {
-        address ??= HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet(), port, EndpointRecord.MetricsPort);
+        address ??= ChooseAddress(port);
         if (plainHttp && !IPAddress.IsLoopback(address))
         {
             throw new DeploymentException(
@@ -130,22 +128,57 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         }
 
         layout.Create();
-        Directory.CreateDirectory(_files.Folder, PrivateFile.OwnerOnlyDirectory);
         var now = time.GetUtcNow();
-        using (var identities = new IdentityStore(_files.Folder))
+        if (_files.Records.Read().Identities() is not { } known || !ReferenceEquals(WithAdministrator(known, now), known))
         {
-            identities.Change(record => WithAdministrator(record, now));
+            _files.Identities.Change(record => WithAdministrator(record, now));
         }
 
-        var record = new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names, Origins = origins };
-        var authority = new EndpointAuthority(layout, _files);
-        authority.CreateMissing(now);
-        authority.Issue(address, record.AllNames, now);
-        new KmipSetup(layout, time).MoveTo(address);
+        Authority.Prepare(now);
+        if (_files.Records.Local.Home != RecordHome.SharedKms)
+        {
+            Share(Setting.EndpointNames, names);
+        }
+
+        using var turn = _files.TakeTurn();
+        var record = WithOrigins(Issue(new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names }));
         _files.Write(record);
         EndpointEnvironment.Write(layout);
         return record;
     }
+
+    private EndpointRecord Require() => _files.Read() ?? throw new DeploymentException($"{layout.Root} has no endpoint for AWS's clients.");
+
+    private void Share(string setting, string? value)
+    {
+        if (value is not null)
+        {
+            _files.Records.Change(all => Setting.Write(all, setting, value));
+        }
+    }
+
+    private EndpointRecord Change(Func<EndpointRecord, EndpointRecord> change)
+    {
+        using var turn = _files.TakeTurn();
+        var before = Require();
+        var after = change(before);
+        if (after != before)
+        {
+            _files.Write(after);
+        }
+
+        EndpointEnvironment.Write(layout);
+        return after;
+    }
+
+    private EndpointRecord Issue(EndpointRecord record)
+    {
+        Authority.Issue(record.Listens.Address, record.AllNames, time.GetUtcNow());
+        return record;
+    }
+
+    private EndpointRecord WithOrigins(EndpointRecord record) =>
+        Setting.Read(_files.Records.Read(), Setting.EndpointOrigins) is { } origins ? record with { Origins = origins is "" ? null : origins } : record;
 
     private static IdentityRecord WithAdministrator(IdentityRecord record, DateTimeOffset now)
     {

@@ -19,7 +19,7 @@ internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport>
             return;
         }
 
-        using var identities = new IdentityStore(new EndpointFiles(layout).Folder);
+        var identities = new EndpointFiles(layout).Identities;
         identities.Change(record => Find(record, name) is null ? WithApplication(record, name) : record);
 
         // An interrupted run may have created the user. Any other user of this name may have more permissions.

@@ -38,7 +38,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             );
         }
 
-        using var identities = new IdentityStore(new EndpointFiles(layout).Folder);
+        var identities = new EndpointFiles(layout).Identities;
         if (!identities.Read().Record.Users.Any(known => known.Name.Equals(user, StringComparison.OrdinalIgnoreCase)))
         {
             throw new RefusalException($"There is no IAM user {user}.", OwnCommand.In(layout, "iam user create", "--user", user));
@@ -70,7 +70,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
 
     private async Task<EnrolledKmipClient> RegisterAsync(JsonObject request, KmipClientFolder folder, bool isRenewal, CancellationToken cancel)
     {
-        var (listens, endpoint) = (IPEndPoint.Parse(new KmipSetup(layout, time).Read().Listens), new EndpointFiles(layout));
+        var (listens, endpoint) = (new KmipSetup(layout, time).Read().Listens, new EndpointFiles(layout));
         if (!ClientName().IsMatch(name))
         {
             throw new RefusalException("A client's name has 1 to 64 letters, digits and characters from +=,.@_-");
@@ -147,7 +147,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     {
         var (key, scope) = (client.Text("KeyId").Split(':'), client.Text("Scope"));
         var objects = $"arn:{key[1]}:kmip:{key[3]}:{key[4]}:object/{scope}/*";
-        using var identities = new IdentityStore(new EndpointFiles(layout).Folder);
+        var identities = new EndpointFiles(layout).Identities;
         var known = identities.Read();
         var user = known.Record.Find(key[4], client.Text("UserName"));
         if (Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => known.MayAllow(user, action, objects, key[3], time.GetUtcNow())))

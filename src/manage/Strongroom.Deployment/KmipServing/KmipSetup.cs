@@ -2,34 +2,35 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Kmip;
 
 namespace Strongroom.Deployment.KmipServing;
 
-/// <summary>Sets up this machine's server for KMIP clients.</summary>
+/// <summary>Sets up the servers for KMIP clients.</summary>
 public sealed class KmipSetup(Layout layout, TimeProvider time)
 {
     public const int DefaultPort = 5696;
     public const string DefaultKey = "alias/kmip";
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(20);
 
-    public static KmipFile FileOf(Layout layout) => new(Path.Combine(layout.Root, "kmip"));
+    private readonly EndpointFiles _endpoint = new(layout);
 
-    public KmipSettings Read() =>
-        FileOf(layout).Read() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip serve"));
+    /// <summary>Returns this machine's address for clients, and the KMS key for new clients.</summary>
+    public (IPEndPoint Listens, string Key) Read() =>
+        Find() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip serve"));
 
-    /// <summary>Starts the server on the endpoint's address, and waits until it serves. A port or key that is null keeps its present value.</summary>
-    public async Task<KmipSettings> ServeAsync(KmsConnection kms, int? port, string? key, CancellationToken cancel)
+    /// <summary>Starts the server on the address of each endpoint, and waits until this machine's serves. A port or key that is null keeps its present value.</summary>
+    public async Task<(IPEndPoint Listens, string Key)> ServeAsync(KmsConnection kms, int? port, string? key, CancellationToken cancel)
     {
-        var endpoint = new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
+        var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
         new KmsFiles(layout).Require();
         using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
-        var old = FileOf(layout).Read();
-        port ??= old is null ? DefaultPort : IPEndPoint.Parse(old.Listens).Port;
+        var old = Find();
+        port ??= old?.Listens.Port ?? DefaultPort;
         if (port is < 1 or > ushort.MaxValue || port == endpoint.Port)
         {
             throw new RefusalException($"A port is a number from 1 to {ushort.MaxValue}, and {endpoint.Port} is the endpoint's.");
@@ -39,7 +40,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         await WaitAsync(ChildReport.EndpointName, "", cancel);
         await WaitAsync(ChildReport.KmsName, "", cancel);
         var listens = new IPEndPoint(endpoint.Listens.Address, port.Value);
-        ListenAddress.RequireFree(listens, old?.Listens);
+        ListenAddress.RequireFree(listens, old?.Listens.ToString());
         key ??= old?.Key ?? await CreateDefaultKeyAsync(kms, cancel);
         var found = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = key }, cancel))["KeyMetadata"]!.AsObject();
         if ((found.Text("KeySpec"), found.Text("KeyState"), found.Text("Origin")) is not ("SYMMETRIC_DEFAULT", "Enabled", not "EXTERNAL"))
@@ -50,19 +51,19 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
             );
         }
 
-        var settings = FileOf(layout).Change(_ => new KmipSettings(KmipSettings.CurrentFormat, listens.ToString(), key));
-        await WaitAsync(ChildReport.KmipName, settings.Listens, cancel);
-        return settings;
+        var own = new ServiceSettings(ServiceSettings.Kmip, _endpoint.Records.Machine, port.Value);
+        _endpoint.Records.Change(all =>
+            all.All(ServiceSettings.Kind)
+                .Where(one => one.Service == own.Service)
+                .Append(own)
+                .Aggregate(all, (changed, one) => changed.With(ServiceSettings.Kind, one with { Key = key }))
+        );
+        await WaitAsync(ChildReport.KmipName, listens.ToString(), cancel);
+        return (listens, key);
     }
 
-    /// <summary>Moves the server to the endpoint's new address, because it uses the endpoint's certificate.</summary>
-    internal void MoveTo(IPAddress address)
-    {
-        if (FileOf(layout).Read() is not null)
-        {
-            FileOf(layout).Change(old => old! with { Listens = new IPEndPoint(address, IPEndPoint.Parse(old.Listens).Port).ToString() });
-        }
-    }
+    private (IPEndPoint Listens, string Key)? Find() =>
+        _endpoint.AddressOf(ServiceSettings.Kmip) is { } listens ? (listens, ServiceSettings.Find(_endpoint.Records, ServiceSettings.Kmip)!.Key!) : null;
 
     private static async Task<string> CreateDefaultKeyAsync(KmsConnection kms, CancellationToken cancel)
     {

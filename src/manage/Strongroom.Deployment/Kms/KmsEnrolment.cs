@@ -1,4 +1,3 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
@@ -41,6 +40,11 @@ public sealed class KmsEnrolment(
         var cluster = new ClusterControl(layout).Find(clusterId);
         await using var admin = await login();
         var name = await files.ServerNameAsync(cluster, admin, cancel);
+        if (new ClusterStore(layout, cluster).IsEtcd)
+        {
+            new EndpointSetup(layout, time).AwaitCertificate();
+        }
+
         await approve(admin, name, () => files.CreateAsync(cluster, admin, cancel));
         var made = files.Read()!;
         await new SupervisorControl(layout, time).StartAsync(cancel);
@@ -81,13 +85,6 @@ public sealed class KmsEnrolment(
             );
         }
 
-        if (kms.IsShared)
-        {
-            // The server may not have run since it was withdrawn.
-            using var identities = new IdentityStore(new EndpointFiles(layout).Folder);
-            identities.Freeze();
-        }
-
         var name = await files.ServerNameAsync(cluster, admin, cancel);
         await approve(admin, name, () => files.ReplaceIdentityAsync(cluster, admin, cancel));
         progress.Line($"The admins of {kms.Cluster} now know this server as {name}.");
@@ -100,8 +97,7 @@ public sealed class KmsEnrolment(
     // Waits until this server has received the accounts and the CA of the other servers, because DIR/env and the endpoint's certificate change then.
     private async Task AwaitOthersAsync(CancellationToken cancel)
     {
-        using var identities = new IdentityStore(new EndpointFiles(layout).Folder);
-        for (var poll = new PollTimer(JoinWithin, time); identities.Common is null; )
+        for (var poll = new PollTimer(JoinWithin, time); new EndpointFiles(layout).Read() is { AwaitsCertificate: true }; )
         {
             if (poll.IsOver)
             {
@@ -112,7 +108,8 @@ public sealed class KmsEnrolment(
             await poll.PauseAsync(cancel);
         }
 
+        new EndpointSetup(layout, time).Follow();
         await new SupervisorControl(layout, time).StartAsync(cancel);
-        progress.Line("Accounts, users and the endpoints' CA are those of all servers of this KMS.");
+        progress.Line("Accounts, users, services and the endpoints' CA and names are those of all servers of this KMS.");
     }
 }

@@ -1,5 +1,5 @@
 using System.Net;
-using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
@@ -15,6 +15,8 @@ namespace Strongroom.Deployment.Kms;
 /// </summary>
 public sealed class KmsInBackups(Layout layout)
 {
+    private const int MaxCopyLength = 2 << 20;
+
     // In the order in which they are restored. The endpoint is last, because it is served as soon as it exists.
     private static readonly string[] Folders = ["kms", "vault", "kmip", "xks", "endpoint"];
 
@@ -74,7 +76,7 @@ public sealed class KmsInBackups(Layout layout)
 
         if (_endpoint.Exist)
         {
-            using var identities = new IdentityStore(_endpoint.Folder);
+            var identities = _endpoint.Identities;
             PrivateFile.Write(ReplacedAccountsFile, string.Join('\n', identities.Read().Record.Accounts) + "\n");
         }
 
@@ -181,5 +183,11 @@ public sealed class KmsInBackups(Layout layout)
     private string[] InTheWay() => [.. Folders.Where(folder => Path.Exists(Path.Combine(Arrival, folder)) && Path.Exists(Path.Combine(layout.Root, folder)))];
 
     // Locks and temporary files are not kept, because they are created again. The same applies to the files that the endpoint writes for shells.
-    private static bool IsKept(string file) => Path.GetExtension(file) is ".json" or ".sealed" or ".key" or ".crt" or ".pem";
+    private bool IsKept(string file) => Path.GetExtension(file) is ".json" or ".sealed" or ".key" or ".crt" or ".pem" && !IsLargeCopy(file);
+
+    // A backup has no room for a large file. The KMS's records have the same content, and the KMS writes the copy again.
+    private bool IsLargeCopy(string file) =>
+        Path.GetFileName(file) == DeploymentRecords.FileName
+        && new FileInfo(file).Length > MaxCopyLength
+        && _endpoint.Records.Local is { Revision: > 0, Queue: [] };
 }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
@@ -70,6 +71,8 @@ internal static class KmsReturn
             var status = (await new StatusReader(layout, time).ReadAsync(cancel)).Kms!;
             if (isChecked && status.IsServing)
             {
+                new EndpointSetup(layout, time).Follow();
+                await supervisor.StartAsync(cancel);
                 progress.Done($"the KMS serves: {status.Text}");
                 return;
             }

@@ -24,8 +24,15 @@ public static class KmsSeeding
             return null;
         }
 
-        using var identities = new IdentityStore(endpoint.Folder);
-        return new SeedPlan(new KmsFiles(layout).SeedFile, identities.Read().Record.Accounts[0], served.Region);
+        try
+        {
+            return new SeedPlan(new KmsFiles(layout).SeedFile, endpoint.Identities.Read().Record.Accounts[0], served.Region);
+        }
+        catch (IdentityException)
+        {
+            // The KMS must start, because it repairs the copy of the users.
+            return null;
+        }
     }
 
     /// <summary>Returns the cluster of the KMS. Refuses if it is not for tests.</summary>
@@ -48,7 +55,7 @@ public static class KmsSeeding
     {
         if (seed.Keys.Select(key => key.Account).OfType<string>().ToArray() is [_, ..] accounts)
         {
-            using var identities = new IdentityStore(new EndpointFiles(layout).Folder);
+            var identities = new EndpointFiles(layout).Identities;
             identities.Change(record => accounts.Except(record.Accounts).Aggregate(record, (changed, account) => changed.WithAccount(account)));
         }
 

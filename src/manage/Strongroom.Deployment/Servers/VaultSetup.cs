@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
@@ -9,19 +10,30 @@ using Strongroom.Vault;
 
 namespace Strongroom.Deployment.Servers;
 
-/// <summary>Sets up the server for Vault's clients, and manages its tokens and secrets.</summary>
+/// <summary>Sets up the servers for Vault's clients, and manages their tokens and secrets.</summary>
 public sealed partial class VaultSetup(Layout layout, TimeProvider time)
 {
     private const int MaxTokens = 1000;
 
-    public static VaultFile FileOf(Layout layout) => new(Path.Combine(layout.Root, "vault"));
+    private readonly EndpointFiles _endpoint = new(layout);
 
-    public VaultRecord Read() => FileOf(layout).Read() ?? throw NotServed();
+    private DeploymentRecords Records => _endpoint.Records;
 
-    /// <summary>Starts the server on the endpoint's address, and returns that address with the port. Existing tokens and secrets are kept.</summary>
+    /// <summary>Returns this machine's address for clients, and the deployment's tokens and secrets in the order of their creation.</summary>
+    public (IPEndPoint Listens, VaultToken[] Tokens, VaultSecret[] Secrets) Read()
+    {
+        var all = Records.ReadNewest();
+        return (
+            _endpoint.AddressOf(ServiceSettings.Vault) ?? throw NotServed(),
+            [.. all.All(VaultToken.Kind).OrderBy(token => token.Created)],
+            [.. all.All(VaultSecret.Kind).OrderBy(secret => secret.Created)]
+        );
+    }
+
+    /// <summary>Starts the server on the address of each endpoint, and returns this machine's with the port. Existing tokens and secrets are kept.</summary>
     public async Task<string> ServeAsync(int port, CancellationToken cancel)
     {
-        var endpoint = new EndpointFiles(layout).Read() ?? throw EndpointFiles.Missing(layout);
+        var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
         if (endpoint.PlainHttp)
         {
             throw new RefusalException("The endpoint has no certificate (--plain-http), and tokens must not be sent without one.");
@@ -33,64 +45,64 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         }
 
         var listens = new IPEndPoint(IPAddress.Parse(endpoint.Address), port);
-        ListenAddress.RequireFree(listens, FileOf(layout).Read()?.Listens);
-        var address = listens.ToString();
-        FileOf(layout).Change(old => (old ?? new VaultRecord(VaultRecord.CurrentFormat, "", "", [], [])) with { Listens = address, Region = endpoint.Region });
+        ListenAddress.RequireFree(listens, _endpoint.AddressOf(ServiceSettings.Vault)?.ToString());
+        Records.Change(all => all.With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Vault, Records.Machine, port) { Region = endpoint.Region }));
         await new SupervisorControl(layout, time).StartAsync(cancel);
-        return address;
+        return listens.ToString();
     }
 
     /// <summary>Returns a new token with the permissions of an IAM user. Only its hash is stored.</summary>
     public string CreateToken(string userId, string name)
     {
         var token = "hvs." + RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 43);
-        Change(vault =>
-            vault.Tokens.Any(other => other.Name == name) ? throw new RefusalException($"There is a token {name} already.")
-            : vault.Tokens.Length >= MaxTokens ? throw new RefusalException($"There are {MaxTokens} tokens, which is the maximum.")
-            : vault with
-            {
-                Tokens =
-                [
-                    .. vault.Tokens,
-                    new VaultToken(Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token))), userId, name, time.GetUtcNow()),
-                ],
-            }
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
+        Change(all =>
+            all.All(VaultToken.Kind).Any(other => other.Name == name) ? throw new RefusalException($"There is a token {name} already.")
+            : all.All(VaultToken.Kind).Count() >= MaxTokens ? throw new RefusalException($"There are {MaxTokens} tokens, which is the maximum.")
+            : all.With(VaultToken.Kind, new VaultToken(hash, userId, name, time.GetUtcNow(), Records.Machine))
         );
         return token;
     }
 
+    /// <summary>Deletes all tokens with this name. In release 0.1, each machine could have one.</summary>
     public void DeleteToken(string name) =>
-        Change(record =>
-            record.Tokens.Any(token => token.Name == name)
-                ? record with
-                {
-                    Tokens = [.. record.Tokens.Where(token => token.Name != name)],
-                }
+        Change(all =>
+            all.All(VaultToken.Kind).Any(token => token.Name == name)
+                ? all.Without(VaultToken.Kind, token => token.Name == name)
                 : throw new RefusalException($"There is no token {name}.")
         );
 
     /// <summary>Adds a secret. Its data key is generated when a program reads it for the first time.</summary>
-    public void AddSecret(string mount, string id, string kmsKey)
-    {
-        if (!PathPart().IsMatch(mount) || !PathPart().IsMatch(id) || mount is "transit" or "sys" or "auth")
+    public void AddSecret(string mount, string id, string kmsKey) =>
+        Change(all => Add(all, new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow(), Records.Machine)));
+
+    /// <summary>Gives a secret another id. Its data key stays the same.</summary>
+    /// <param name="machine">Chooses among several secrets at the path. Null: the only one, or else this machine's.</param>
+    public void RenameSecret(string mount, string id, string? machine, string newId) =>
+        Change(all =>
         {
-            throw new RefusalException("Mount and id have letters, digits, - and _; transit, sys and auth are Vault's own mounts.");
-        }
+            var found = VaultSecret.At(all, $"{mount}/{id}");
+            var secret = (found is [var only] && machine is null ? only : Array.Find(found, one => one.Machine == (machine ?? Records.Machine)))
+                ?? throw new RefusalException(
+                    found is []
+                        ? $"There is no secret {mount}/{id}."
+                        : $"Add --machine with one of these: {string.Join(", ", found.Select(one => one.Machine))}."
+                );
+            var others = all.Without(VaultSecret.Kind, one => one.Path == secret.Path && (one.Ciphertext is null || one.Ciphertext == secret.Ciphertext));
+            return Add(others, secret with { Id = newId, FirstPath = secret.FirstPath ?? secret.Path });
+        });
 
-        bool IsSame(VaultSecret secret) => secret.Mount == mount && secret.Id == id;
-        Change(record =>
-            record.Secrets.Any(secret => IsSame(secret) && secret.Ciphertext is not null)
-                ? throw new RefusalException(
-                    $"The secret {mount}/{id} already exists. It is not replaced, because data that is encrypted under it would be lost."
-                )
-                : record with
-                {
-                    Secrets = [.. record.Secrets.Where(secret => !IsSame(secret)), new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow())],
-                }
-        );
-    }
+    private static RecordSet Add(RecordSet all, VaultSecret secret) =>
+        !PathPart().IsMatch(secret.Mount) || !PathPart().IsMatch(secret.Id) || secret.Mount is "transit" or "sys" or "auth"
+            ? throw new RefusalException("Mount and id have letters, digits, - and _; transit, sys and auth are Vault's own mounts.")
+        : VaultSecret.At(all, secret.Path) is [{ Ciphertext: not null }, ..]
+            ? throw new RefusalException($"The secret {secret.Path} already exists. It is not replaced, because data that is encrypted under it would be lost.")
+        : all.Without(VaultSecret.Kind, other => other.Path == secret.Path).With(VaultSecret.Kind, secret);
 
-    private void Change(Func<VaultRecord, VaultRecord> change) => FileOf(layout).Change(old => change(old ?? throw NotServed()));
+    private RecordSet Change(Func<RecordSet, RecordSet> change) =>
+        _endpoint.Exist
+            ? Records.Change(all => all.All(ServiceSettings.Kind).Any(one => one.Service == ServiceSettings.Vault) ? change(all) : throw NotServed())
+            : throw NotServed();
 
     private RefusalException NotServed() => new($"{layout.Root} does not serve Vault's clients yet.", OwnCommand.In(layout, "vault serve"));
 

@@ -38,20 +38,13 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
             await client.LoginAsync(UserType.User, user, password, cancel);
         }
 
+        // In release 0.1, this file also has the key stores. They must be records before it is replaced.
+        new EndpointFiles(layout).Records.Update(local => local);
         var served = FileOf(layout)
             .Change(old =>
             {
                 var clients = ClientsOf(old, wanted.ClientAuthority, wanted.ClientName);
-                return new XksRecord(
-                    XksRecord.CurrentFormat,
-                    cluster.Cluster,
-                    listens.ToString(),
-                    certificate,
-                    key,
-                    user,
-                    Encoding.UTF8.GetString(password),
-                    old?.Stores ?? []
-                )
+                return new XksRecord(XksRecord.CurrentFormat, cluster.Cluster, listens.ToString(), certificate, key, user, Encoding.UTF8.GetString(password))
                 {
                     ClientAuthority = clients.Authority,
                     ClientName = clients.Name,

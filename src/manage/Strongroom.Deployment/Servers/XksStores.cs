@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Xks;
 
@@ -9,7 +11,7 @@ namespace Strongroom.Deployment.Servers;
 public sealed partial class XksStores(Layout layout, TimeProvider time)
 {
     private const string PathEnd = "/kms/xks/v1";
-    private readonly XksFile _file = XksSetup.FileOf(layout);
+    private DeploymentRecords Records => new EndpointFiles(layout).Records;
 
     public static string PathOf(string prefix) =>
         prefix switch
@@ -19,28 +21,49 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
             _ => throw new RefusalException($"'{prefix}' is not a valid prefix: it can have at most 100 letters, digits, - and _."),
         };
 
-    public XksRecord Read() => _file.Read() ?? throw NotServed();
+    /// <summary>Returns the settings of this machine's proxy, and the key stores of all machines.</summary>
+    public (XksRecord Proxy, XksStore[] Stores) Read() =>
+        (RequireProxy(), [.. Records.ReadNewest().All(XksStore.Kind).OrderBy(store => store.Path, StringComparer.Ordinal)]);
 
     /// <summary>Adds a key store, or changes the keys and callers of an existing one. An empty list keeps the old values.</summary>
-    public XksStore Add(string path, string[] keys, string[] principals) =>
-        Change(record =>
-        {
-            var old = Array.Find(record.Stores, store => store.Path == path);
-            var changed = With(old ?? new XksStore(path, [], [], []), keys, principals);
-            return old is null ? [.. record.Stores, changed] : [.. record.Stores.Select(store => store == old ? changed : store)];
-        })
-            .Stores.Single(store => store.Path == path);
-
-    public void Remove(string path) => ChangeStore(path, _ => null);
-
-    public XksCredential AddCredential(string path) => ChangeCredentials(path, all => [.. all, NewCredential()]).Credentials[^1];
-
-    public XksStore RemoveCredential(string path, string id) =>
-        ChangeCredentials(path, all =>
-            all.Any(credential => credential.AccessKeyId == id)
-                ? [.. all.Where(credential => credential.AccessKeyId != id)]
-                : throw new RefusalException($"{path} has no credential {id}.")
+    public XksStore Add(string path, string[] keys, string[] principals)
+    {
+        RequireProxy();
+        var changed = Records.Change(all =>
+            (At(all, path) is [_, ..] old ? old : [new XksStore(path, [], [], [], Records.Machine)]).Aggregate(all, (next, store) =>
+                next.With(XksStore.Kind, With(store, keys, principals))
+            )
         );
+        return At(changed, path)[0];
+    }
+
+    public void Remove(string path) => Change(path, (all, _) => all.Without(XksStore.Kind, store => store.Path == path));
+
+    public XksCredential AddCredential(string path)
+    {
+        var added = NewCredential();
+        Change(path, (all, stores) =>
+        {
+            var store = Array.Find(stores, one => one.Machine == Records.Machine) ?? stores[0];
+            return all.With(XksStore.Kind, store with { Credentials = [.. store.Credentials, added] });
+        });
+        return added;
+    }
+
+    public XksStore RemoveCredential(string path, string id)
+    {
+        XksStore? changed = null;
+        Change(path, (all, stores) =>
+        {
+            var owners = Array.FindAll(stores, store => store.Credentials.Any(credential => credential.AccessKeyId == id));
+            return owners is []
+                ? throw new RefusalException($"{path} has no credential {id}.")
+                : owners.Aggregate(all, (next, store) =>
+                    next.With(XksStore.Kind, changed = store with { Credentials = [.. store.Credentials.Where(one => one.AccessKeyId != id)] })
+                );
+        });
+        return changed!;
+    }
 
     /// <summary>
     /// Returns a key store with other keys or callers. A key store without credentials gets a new one.
@@ -64,21 +87,16 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
         return changed.Keys.Length > 0 ? changed : throw new RefusalException("A key store needs a key: --key LABEL.");
     }
 
-    private XksStore ChangeCredentials(string path, Func<XksCredential[], XksCredential[]> change) =>
-        Find(ChangeStore(path, store => store with { Credentials = change(store.Credentials) }), path);
+    // There are several only if machines of release 0.1 each had a key store at this path.
+    private static XksStore[] At(RecordSet all, string path) => [.. all.All(XksStore.Kind).Where(store => store.Path == path)];
 
-    // If the function returns null, the key store is removed.
-    private XksRecord ChangeStore(string path, Func<XksStore, XksStore?> change) =>
-        Change(record =>
-        {
-            var old = Find(record, path);
-            return [.. record.Stores.Select(store => store == old ? change(old) : store).OfType<XksStore>()];
-        });
+    private void Change(string path, Func<RecordSet, XksStore[], RecordSet> change)
+    {
+        RequireProxy();
+        Records.Change(all => At(all, path) is [_, ..] stores ? change(all, stores) : throw new RefusalException($"There is no key store at {path}."));
+    }
 
-    private XksRecord Change(Func<XksRecord, XksStore[]> change) => _file.Change(old => old is null ? throw NotServed() : old with { Stores = change(old) });
-
-    private static XksStore Find(XksRecord record, string path) =>
-        Array.Find(record.Stores, store => store.Path == path) ?? throw new RefusalException($"There is no key store at {path}.");
+    private XksRecord RequireProxy() => XksSetup.FileOf(layout).Read() ?? throw NotServed();
 
     private XksCredential NewCredential() =>
         new(

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Kms.Machines;
 
 namespace Strongroom.Deployment.Status;
 
@@ -25,6 +26,9 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
 
     /// <summary>The version of this machine's process for the servers. Null if it reports no server.</summary>
     public string? ServersVersion { get; init; }
+
+    /// <summary>The enrolled KMS servers of other machines, with the version that each last started with.</summary>
+    public ServerVersion[] OtherServers { get; init; } = [];
 
     /// <summary>The members of the etcds that contain the clusters' records. Empty if the records are in SQLite.</summary>
     public EtcdStatus[] Etcd { get; init; } = [];

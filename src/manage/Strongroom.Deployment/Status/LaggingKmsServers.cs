@@ -10,12 +10,16 @@ public static class LaggingKmsServers
     // A server that runs confirms a new epoch within minutes.
     private const ulong MaxLagSeconds = 3600;
 
+    /// <summary>Returns the KMS server that a counter of an HSM is about, or null. Each enrolled server has one.</summary>
+    public static string? ServerOf(string counter) => counter.StartsWith(Lag, StringComparison.Ordinal) ? counter[Lag.Length..^2] : null;
+
     /// <summary>Returns all KMS servers that are enrolled in the deployment's clusters.</summary>
     public static IEnumerable<(string Cluster, string Name, ulong LagSeconds, bool IsLagging)> Enrolled(DeploymentStatus status) =>
         from hsm in status.Hsms
         from counter in hsm.Counters
-        where counter.Key.StartsWith(Lag, StringComparison.Ordinal)
-        group counter.Value by (hsm.Cluster, Name: counter.Key[Lag.Length..^2]) into server
+        let name = ServerOf(counter.Key)
+        where name is not null
+        group counter.Value by (hsm.Cluster, Name: name) into server
         select (server.Key.Cluster, server.Key.Name, server.Max(), server.Max() > MaxLagSeconds);
 
     public static IEnumerable<DoctorFinding> Find(DeploymentStatus status) =>

@@ -39,6 +39,14 @@ public static class OlderPrograms
             }
         }
 
+        foreach (var server in status.OtherServers)
+        {
+            if (Version.TryParse(server.Version, out version))
+            {
+                yield return new($"the KMS server {server.Server}", version, null);
+            }
+        }
+
         foreach (var hsm in status.Elsewhere)
         {
             if (Version.TryParse(hsm.Version, out version))

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Supervision;
+using Strongroom.Kms.Machines;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Status;
@@ -77,6 +78,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Endpoint = endpoint,
             Kms = kms,
             ServersVersion = reports.Values.Select(report => report.SenderVersion ?? OlderPrograms.UnreportedVersion).FirstOrDefault(),
+            OtherServers = kms is { IsServing: true } ? ReadOtherServers(status) : [],
             Backups = BackupCheck.Run(layout, _time.GetUtcNow()),
             Servers = [.. others, .. isTold ? Array.Empty<ServerStatus>() : [new ServerStatus(ServersProgram.Name, false, trouble!)]],
         };
@@ -103,6 +105,12 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
                 .. Foreign(status.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Etcd is null))),
             ],
         };
+    }
+
+    private ServerVersion[] ReadOtherServers(DeploymentStatus status)
+    {
+        var others = LaggingKmsServers.Enrolled(status).Select(server => server.Name).Except([new KmsFiles(layout).Read()?.Server]).ToArray();
+        return others is [] ? [] : [.. new EndpointFiles(layout).Records.Read().All(ServerVersion.Kind).Where(one => others.Contains(one.Server))];
     }
 
     private async Task<HsmDescription[]> ReadElsewhereAsync(CancellationToken cancel)

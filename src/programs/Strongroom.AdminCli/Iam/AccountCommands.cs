@@ -47,7 +47,7 @@ internal static class AccountCommands
 
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        using var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.Open(parsed);
         var record = identities.Read().Record;
         if (parsed.GetValue(CommandLineOptions.Json))
         {

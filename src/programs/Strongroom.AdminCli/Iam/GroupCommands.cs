@@ -80,7 +80,7 @@ internal static class GroupCommands
 
     private static Task<int> List(ParseResult parsed, CancellationToken cancel)
     {
-        using var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.Open(parsed);
         Results.Print(
             parsed,
             ["group", "account", "users", "policies"],

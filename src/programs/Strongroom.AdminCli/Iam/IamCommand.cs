@@ -36,7 +36,7 @@ internal static class IamCommand
                 KeyCommands.Create(),
                 CommandLineOptions.Command(
                     "end-sessions",
-                    "End all temporary credentials that this machine's endpoint has issued, and replace the key that protects them.",
+                    "End all temporary credentials at all servers, and replace the key that protects them.",
                     "strongroom iam end-sessions",
                     EndSessionsAsync,
                     CommandLineOptions.Directory
@@ -48,33 +48,33 @@ internal static class IamCommand
             "strongroom iam user list"
         );
 
-    /// <summary>Opens the deployment's accounts, users and roles. The caller must dispose the result.</summary>
+    /// <summary>Returns the deployment's accounts, users and roles, with the changes of all machines.</summary>
     public static IdentityStore Open(ParseResult parsed)
     {
-        var layout = parsed.Layout();
-        var files = new EndpointFiles(layout);
-        return files.Exist ? new IdentityStore(files.Folder) : throw EndpointFiles.Missing(layout);
+        var identities = IdentitiesOf(parsed.Layout());
+        identities.Records.ReadNewest();
+        return identities;
     }
 
     /// <summary>Changes the accounts, users or roles. Then updates DIR/env, because the change may affect the access key that it exports.</summary>
     public static void Change(ParseResult parsed, Func<IdentityRecord, IdentityRecord> change)
     {
-        using (var identities = Open(parsed))
-        {
-            identities.Change(change);
-        }
-
-        EndpointEnvironment.Write(parsed.Layout());
+        var layout = parsed.Layout();
+        IdentitiesOf(layout).Change(change);
+        EndpointEnvironment.Write(layout);
     }
 
     /// <summary>Returns the user that the options name.</summary>
     public static User Find(this IdentityRecord record, ParseResult parsed) => record.Find(record.Account(parsed.GetValue(Account)), parsed.GetValue(User)!);
 
+    private static IdentityStore IdentitiesOf(Layout layout) =>
+        new EndpointFiles(layout) is { Exist: true } files ? files.Identities : throw EndpointFiles.Missing(layout);
+
     private static Task<int> EndSessionsAsync(ParseResult parsed, CancellationToken cancel)
     {
-        using var identities = Open(parsed);
+        var identities = Open(parsed);
         identities.EndSessions();
-        Screen.Done("all sessions of this machine's endpoint have ended");
+        Screen.Done("all sessions have ended");
         return Task.FromResult(0);
     }
 }

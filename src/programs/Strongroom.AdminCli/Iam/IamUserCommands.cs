@@ -64,7 +64,7 @@ internal static class IamUserCommands
 
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        using var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.Open(parsed);
         var users = identities.Read().Record.Users;
         if (parsed.GetValue(CommandLineOptions.Json))
         {

@@ -114,8 +114,8 @@ internal static class KeyCommands
 
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        using var identities = IamCommand.Open(parsed);
-        var uses = AccessKeyUses.Read(identities.Folder);
+        var identities = IamCommand.Open(parsed);
+        var uses = AccessKeyUses.Read(identities.Records.Folder);
         PrintedKey[] keys =
         [
             .. from user in identities.Read().Record.Users

@@ -85,7 +85,7 @@ internal static class PolicyCommands
 
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        using var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.Open(parsed);
         var record = identities.Read().Record;
         PrintedPolicy[] policies =
         [

@@ -149,7 +149,7 @@ internal static class RoleCommands
 
     private static Task<int> List(ParseResult parsed, CancellationToken cancel)
     {
-        using var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.Open(parsed);
         var record = identities.Read().Record;
         if (parsed.GetValue(CommandLineOptions.Json))
         {

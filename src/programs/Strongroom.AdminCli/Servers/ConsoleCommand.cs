@@ -97,7 +97,7 @@ internal static class ConsoleCommand
         var layout = parsed.Layout();
         var setup = Setup(parsed);
         var settings = setup.Read();
-        using var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.Open(parsed);
         var record = identities.Read().Record;
         var user = record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!);
         await setup.RequireServingAsync(settings, cancel);

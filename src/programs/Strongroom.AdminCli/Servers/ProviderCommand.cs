@@ -85,7 +85,7 @@ internal static class ProviderCommand
             throw new RefusalException("Give --issuer, --client-id and at least one --role. To remove the provider, give --remove.");
         }
 
-        using var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.Open(parsed);
         var record = identities.Read().Record;
         var account = record.Account(parsed.GetValue(IamCommand.Account));
         return new ProviderSettings(issuer, client, parsed.GetValue(Claim)!, parsed.GetValue(Scopes)!, [.. roles.Select(Map)])

@@ -45,6 +45,19 @@ internal static class VaultCommand
         Required = true,
     };
 
+    private static readonly Option<string> NewId = new("--new-id")
+    {
+        Description = "the new last part of the secret's path",
+        HelpName = "ID",
+        Required = true,
+    };
+
+    private static readonly Option<string?> Machine = new("--machine")
+    {
+        Description = "whose secret, as `vault list` shows it. Default: this machine's",
+        HelpName = "MACHINE",
+    };
+
     public static Command Create() =>
         ExampleHelp.Add(
             new Command("vault", "Let storage software that supports HashiCorp Vault use KMS keys.")
@@ -87,6 +100,17 @@ internal static class VaultCommand
                     Key
                 ),
                 CommandLineOptions.Command(
+                    "rename-secret",
+                    "Give a secret another id, for example if two machines had different secrets at one path. Its data key stays the same.",
+                    "strongroom vault rename-secret --mount mariadb --id 1 --new-id 2",
+                    RenameSecret,
+                    CommandLineOptions.Directory,
+                    Mount,
+                    Id,
+                    NewId,
+                    Machine
+                ),
+                CommandLineOptions.Command(
                     "list",
                     "List tokens and secrets.",
                     "strongroom vault list",
@@ -110,7 +134,7 @@ internal static class VaultCommand
 
     private static Task<int> CreateToken(ParseResult parsed, CancellationToken cancel)
     {
-        using var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.Open(parsed);
         var record = identities.Read().Record;
         var (user, name) = (record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!), parsed.GetValue(Name)!);
         Results.Print(parsed, "token", Setup(parsed).CreateToken(user.Id, name));
@@ -134,10 +158,19 @@ internal static class VaultCommand
         return Task.FromResult(0);
     }
 
+    private static Task<int> RenameSecret(ParseResult parsed, CancellationToken cancel)
+    {
+        var (mount, id) = (parsed.GetValue(Mount)!, parsed.GetValue(NewId)!);
+        Setup(parsed).RenameSecret(mount, parsed.GetValue(Id)!, parsed.GetValue(Machine), id);
+        Screen.Done($"programs read it at /v1/{mount}/data/{id}");
+        Screen.Warning("Give the new path to the programs that use this data key. The old path no longer has it.");
+        return Task.FromResult(0);
+    }
+
     private static Task<int> List(ParseResult parsed, CancellationToken cancel)
     {
         var record = Setup(parsed).Read();
-        using var identities = IamCommand.Open(parsed);
+        var identities = IamCommand.Open(parsed);
         var users = identities.Read().Record.Users;
         string[] tokenHeadings = ["token", "user", "created"];
         string[] secretHeadings = ["secret", "key", "state"];
@@ -149,7 +182,17 @@ internal static class VaultCommand
         ];
         Cell[][] secrets =
         [
-            .. record.Secrets.Select(secret => new Cell[] { $"{secret.Mount}/{secret.Id}", secret.Key, secret.Ciphertext is null ? "not read yet" : "in use" }),
+            .. record.Secrets.Select(secret =>
+                new Cell[]
+                {
+                    secret.Path,
+                    secret.Key,
+                    secret.Ciphertext is null ? "not read yet"
+                    : Vault.VaultSecret.AreDifferent(record.Secrets.Where(other => other.Path == secret.Path))
+                        ? $"in use by the tokens of machine {secret.Machine}"
+                    : "in use",
+                }
+            ),
         ];
         if (parsed.GetValue(CommandLineOptions.Json))
         {

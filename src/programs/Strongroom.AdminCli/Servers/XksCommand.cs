@@ -205,11 +205,11 @@ internal static class XksCommand
 
     private static Task<int> List(ParseResult parsed, CancellationToken cancel)
     {
-        var record = Stores(parsed).Read();
+        var (record, all) = Stores(parsed).Read();
         string[] headings = ["path", "credentials", "keys", "callers"];
         Cell[][] stores =
         [
-            .. record.Stores.Select(store =>
+            .. all.Select(store =>
                 new Cell[]
                 {
                     store.Path,

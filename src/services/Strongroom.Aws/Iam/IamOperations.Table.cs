@@ -7,9 +7,8 @@ namespace Strongroom.Aws.Iam;
 /// <summary>
 /// The operations on the users, groups and roles of the caller's account. Permissions and resources have the names that they have in AWS IAM.
 /// </summary>
-/// <param name="changed">Called after each change.</param>
 /// <param name="time">The clock for dates of creation.</param>
-public sealed class IamOperations(IdentityStore identities, Action changed, TimeProvider time)
+public sealed class IamOperations(IdentityStore identities, TimeProvider time)
 {
     private const int DefaultSession = 3600;
 
@@ -116,7 +115,6 @@ public sealed class IamOperations(IdentityStore identities, Action changed, Time
     private JsonObject Change(Func<IdentityRecord, IdentityRecord> change)
     {
         Refusing(() => identities.Change(change));
-        changed();
         return [];
     }
 

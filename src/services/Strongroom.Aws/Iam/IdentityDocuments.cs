@@ -76,7 +76,7 @@ internal sealed class IdentityDocuments(IdentityStore identities)
 
     private JsonArray Keys(User user)
     {
-        var uses = AccessKeyUses.Read(identities.Folder);
+        var uses = AccessKeyUses.Read(identities.Records.Folder);
         return Members.Array(
             user.Keys.Select(key => new JsonObject
             {

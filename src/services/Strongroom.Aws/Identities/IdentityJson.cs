@@ -8,6 +8,8 @@ namespace Strongroom.Aws.Identities;
 [JsonSerializable(typeof(User))]
 [JsonSerializable(typeof(Role))]
 [JsonSerializable(typeof(Group))]
+[JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(SessionKey))]
 [JsonSerializable(typeof(SessionTokens.Session))]
 [JsonSerializable(typeof(Dictionary<string, AccessKeyUse>))]
 internal sealed partial class IdentityJson : JsonSerializerContext;

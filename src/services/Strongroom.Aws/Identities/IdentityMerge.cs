@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Strongroom.Aws.Identities;
 
 /// <summary>
-/// Merges the changes that two servers have made since they last had the same identities. It compares single access keys, policies and
+/// For the import of a machine's identities: merges the changes that two servers have made since they last had the same ones. It compares single access keys, policies and
 /// group members. What one server deleted stays deleted, even if the other server changed it. If both changed the same policy or setting,
 /// the second server's value is kept.
 /// </summary>

@@ -1,35 +1,28 @@
-using System.Collections.Frozen;
+using System.Collections.Concurrent;
 using Strongroom.Aws.Policies;
 using Strongroom.Aws.Signatures;
 
 namespace Strongroom.Aws.Identities;
 
-/// <summary>The identities, indexed by access key and by user for the server's look-ups. The policies are already parsed.</summary>
+/// <summary>The identities, indexed by access key and by principal. A principal's policies are parsed at its first call.</summary>
 public sealed class KnownIdentities
 {
-    private readonly FrozenDictionary<string, Credential> _keys;
-    private readonly FrozenDictionary<string, Policy[]> _policies;
+    private readonly Dictionary<string, Credential> _keys = [];
+    private readonly ConcurrentDictionary<string, Policy[]> _policies = new();
 
-    internal KnownIdentities(IdentityRecord record, byte[] mark)
+    internal KnownIdentities(IdentityRecord record)
     {
-        (Record, Mark) = (record, mark);
-        _keys = record
-            .Users.Select(user => (user.Keys, Caller: new Caller(user.Account, user.Arn, user.Id)))
-            .SelectMany(user =>
-                user.Keys.Where(key => !key.IsDisabled)
-                    .Select(key => (key.Id, Credential: new Credential(key.Id, key.Secret, user.Caller with { AccessKeyId = key.Id }, IsSession: false)))
-            )
-            .ToFrozenDictionary(key => key.Id, key => key.Credential);
-        _policies = record
-            .Users.Select(user => (user.Id, Policies: user.Policies.Concat(GroupsOf(record, user).SelectMany(group => group.Policies))))
-            .Concat(record.AllRoles().Select(role => (role.Id, Policies: role.Policies.AsEnumerable())))
-            .ToFrozenDictionary(owner => owner.Id, owner => owner.Policies.Select(policy => Policy.Parse(policy.Document)).ToArray());
+        Record = record;
+        foreach (var user in record.Users)
+        {
+            foreach (var key in user.Keys.Where(key => !key.IsDisabled))
+            {
+                _keys[key.Id] = new Credential(key.Id, key.Secret, new Caller(user.Account, user.Arn, user.Id) { AccessKeyId = key.Id }, IsSession: false);
+            }
+        }
     }
 
     public IdentityRecord Record { get; }
-
-    /// <summary>The first bytes of the file. They differ in a newer file.</summary>
-    internal byte[] Mark { get; }
 
     /// <summary>Whether a user's policies allow an action at some time and from some address. This does not authorise a call.</summary>
     public bool MayAllow(User user, string action, string resource, string region, DateTimeOffset now)
@@ -42,8 +35,13 @@ public sealed class KnownIdentities
     internal Credential? FindKey(string id) => _keys.GetValueOrDefault(id);
 
     /// <summary>Returns the policies of a user or role. Empty if it does not exist.</summary>
-    internal Policy[] PoliciesOf(Caller caller) => _policies.GetValueOrDefault(caller.PrincipalId, []);
+    internal Policy[] PoliciesOf(Caller caller) =>
+        _policies.GetOrAdd(caller.PrincipalId, static (id, record) => [.. PoliciesOf(record, id).Select(policy => Policy.Parse(policy.Document))], Record);
 
-    private static IEnumerable<Group> GroupsOf(IdentityRecord record, User user) =>
-        record.AllGroups().Where(group => group.Account == user.Account && group.Members.Contains(user.Name));
+    private static IEnumerable<UserPolicy> PoliciesOf(IdentityRecord record, string id) =>
+        Array.Find(record.Users, user => user.Id == id) is { } found
+            ? found.Policies.Concat(
+                record.AllGroups().Where(group => group.Account == found.Account && group.Members.Contains(found.Name)).SelectMany(group => group.Policies)
+            )
+            : Array.Find(record.AllRoles(), role => role.Id == id)?.Policies ?? [];
 }

@@ -13,15 +13,19 @@ namespace Strongroom.Aws.Identities;
 public sealed class ServerRoot : IDisposable
 {
     private const byte Version = 1;
-    internal const int KeySize = 32;
+    public const int KeySize = 32;
     private const int SaltSize = 16;
     private const int NonceSize = 12;
     private const int TagSize = 16;
-    private const int HeaderSize = 1 + SaltSize + NonceSize;
+    internal const int HeaderSize = 1 + SaltSize + NonceSize;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private readonly byte[] _key;
 
-    private ServerRoot(byte[] key) => _key = key;
+    /// <param name="key">This object clears it when it is disposed.</param>
+    internal ServerRoot(byte[] key) => _key = key;
+
+    /// <summary>Identifies the key, and reveals nothing about it.</summary>
+    public string Id => Convert.ToHexStringLower(HKDF.DeriveKey(HashAlgorithmName.SHA256, _key, 6, info: "strongroom machine id"u8.ToArray()));
 
     /// <summary>Reads the key, or generates it if there is none yet.</summary>
     public static ServerRoot OpenOrCreate(string file)

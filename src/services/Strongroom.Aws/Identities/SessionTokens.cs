@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Strongroom.Aws.Records;
 
 namespace Strongroom.Aws.Identities;
 
 /// <summary>
 /// Issues the temporary credentials of GetSessionToken and AssumeRole. The server does not store them: the token itself contains the
-/// session's secret, encrypted under the server's root key, or under the key of <see cref="IdentityStore.EndSessions"/>.
+/// session's secret, encrypted under the deployment's <see cref="SessionKey"/>. So every server accepts it.
 /// A session ends when it expires. It also ends when the access key is deleted
 /// that began it, directly or through other sessions. A role's session also ends when the role is deleted.
 /// </summary>
@@ -15,8 +16,8 @@ internal sealed class SessionTokens(IdentityStore identities)
     private const string Purpose = "session";
     private const int MaxKept = 1000;
 
-    // Any request can replace it. Each request compares it with the file, so a lost update does no harm.
-    private volatile TokenKey? _key;
+    // Any request can replace it. Each request compares it with the records, so a lost update does no harm.
+    private volatile TokenKeys? _keys;
 
     /// <summary>The content of a token.</summary>
     /// <param name="KeyId">The access key id that belongs to the token, ASIA…</param>
@@ -52,30 +53,34 @@ internal sealed class SessionTokens(IdentityStore identities)
     )
     {
         var session = new Session(UniqueId.Of(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now);
-        return (session, Convert.ToBase64String(Current().Key.Seal(Purpose, JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session))));
+        return (session, Convert.ToBase64String(Current().All[0].Seal(Purpose, JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session))));
     }
 
-    /// <returns>Null if this server did not issue the token, or if it belongs to another access key.</returns>
+    /// <returns>Null if this deployment did not issue the token, or if it belongs to another access key.</returns>
     public Session? Open(string token, string keyId)
     {
         var key = Current();
         return (key.Opened.GetValueOrDefault(token) ?? Decrypt(key, token)) is { } session && session.KeyId == keyId ? session : null;
     }
 
-    private TokenKey Current()
+    private TokenKeys Current()
     {
-        var file = new FileInfo(identities.SessionKeyFile);
-        return _key is { } known && known.Written == file.LastWriteTimeUtc && (file.Exists || known.Key == identities.Root)
-            ? known
-            : _key = new(file.Exists ? ServerRoot.Open(file.FullName) : identities.Root, file.LastWriteTimeUtc);
+        var (records, now) = (identities.Records.Read(), DateTimeOffset.UtcNow);
+        if (_keys is { } known && records.Shares(SessionKey.Kind, known.Source) && !(now >= known.Until))
+        {
+            return known;
+        }
+
+        SessionKey[] valid = [.. records.All(SessionKey.Kind).Where(key => !(now >= key.Expires)).OrderBy(key => key.Name != SessionKey.Current)];
+        return _keys = new(records, Array.ConvertAll(valid, key => new ServerRoot(key.Key)), valid.Min(key => key.Expires));
     }
 
-    private static Session? Decrypt(TokenKey key, string token)
+    private static Session? Decrypt(TokenKeys key, string token)
     {
         var content = new byte[token.Length];
         if (
             !Convert.TryFromBase64String(token, content, out var length)
-            || key.Key.Open(Purpose, content.AsSpan(0, length)) is not { } plaintext
+            || key.All.Select(one => one.Open(Purpose, content.AsSpan(0, length))).FirstOrDefault(opened => opened is not null) is not { } plaintext
             || JsonSerializer.Deserialize(plaintext, IdentityJson.Default.Session) is not { } session
         )
         {
@@ -90,7 +95,9 @@ internal sealed class SessionTokens(IdentityStore identities)
         return key.Opened[token] = session;
     }
 
-    private sealed record TokenKey(ServerRoot Key, DateTime Written)
+    /// <param name="All">The current key is first.</param>
+    /// <param name="Until">When the next imported key expires.</param>
+    private sealed record TokenKeys(RecordSet Source, ServerRoot[] All, DateTimeOffset? Until)
     {
         // Tokens that were opened, because a session sends the same token with each request. The caller checks each time whether it has ended.
         public ConcurrentDictionary<string, Session> Opened { get; } = new(StringComparer.Ordinal);

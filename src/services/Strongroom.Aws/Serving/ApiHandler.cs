@@ -25,7 +25,7 @@ public sealed class ApiHandler : IDisposable
         UnknownCallers? unknown
     )
     {
-        _uses = new AccessKeyUses(identities.Folder, time);
+        _uses = new AccessKeyUses(identities.Records.Folder, time);
         var (authentication, services) = (new Authentication(identities, _uses, time) { UnknownCallers = unknown }, new ServedServices(apis));
         var (json, sts, log) = (
             new JsonProtocol(apis, services, authentication, time),

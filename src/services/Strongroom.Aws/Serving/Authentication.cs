@@ -29,9 +29,10 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
     /// body.
     /// </summary>
     /// <exception cref="SignatureException">The request is not signed, or its signature is not valid.</exception>
-    /// <exception cref="AwsException">The body is too large.</exception>
+    /// <exception cref="AwsException">The body is too large, or the current users can't be read.</exception>
     public async ValueTask<Authenticated> RunAsync(HttpRequest http, string service, bool mayBePresigned)
     {
+        await identities.Records.FollowAsync(needsKms: service == "kms", http.HttpContext.RequestAborted);
         if (UnknownCallers?.Admit(http, mayBePresigned, identities.Read(), _sessions) is var (admin, region))
         {
             return new Authenticated(admin.Caller, admin.AccessKeyId, false, region, await ReadBodyAsync(http), identities.Read());

@@ -83,9 +83,9 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
         };
 
     public static int StatusOf(ServiceModel? model, string code) =>
-        code == Failure || model?.Errors.GetValueOrDefault(code) is { IsFault: true }
-            ? StatusCodes.Status500InternalServerError
-            : StatusCodes.Status400BadRequest;
+        code == AwsException.Unavailable ? StatusCodes.Status503ServiceUnavailable
+        : code == Failure || model?.Errors.GetValueOrDefault(code) is { IsFault: true } ? StatusCodes.Status500InternalServerError
+        : StatusCodes.Status400BadRequest;
 
     // The models spell this member differently: CloudHSM has Message, KMS has message.
     private static Task WriteErrorAsync(HttpContext http, IAwsApi? api, string code, string message)

@@ -20,6 +20,9 @@ internal static partial class Log
     [LoggerMessage(1101, LogLevel.Error, "the web server could not start; AWS clients are refused until the supervisor is restarted")]
     public static partial void StartFailed(this ILogger log, Exception failure);
 
+    [LoggerMessage(1120, LogLevel.Error, "{Loop} failed, and starts again in {Seconds} s")]
+    public static partial void LoopFailed(this ILogger log, Exception failure, string loop, double seconds);
+
     [LoggerMessage(1104, LogLevel.Warning, "the old certificate is still served. {Cause}")]
     public static partial void RenewalRefused(this ILogger log, string cause);
 }

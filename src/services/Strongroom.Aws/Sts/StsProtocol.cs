@@ -55,7 +55,7 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
         catch (AwsException refusal)
         {
             call.Error = refusal.Code;
-            await StsAnswer.WriteErrorAsync(http, requestId, StatusCodes.Status400BadRequest, refusal.Code, refusal.Message);
+            await StsAnswer.WriteErrorAsync(http, requestId, JsonProtocol.StatusOf(null, refusal.Code), refusal.Code, refusal.Message);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.Aws.Records;
 using Strongroom.Kms.Kmip;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
@@ -31,8 +32,23 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
 
     public KeyStoreRecord? Store(KeyName name) => view.Version(KeyStoreRecord.PathOf(name)) is null ? null : state.Store(name);
 
-    /// <summary>Returns the identities of all servers as they are now; null if there are none yet.</summary>
-    public IdentitiesRecord? Identities() => view.Version(IdentitiesRecord.Path) is null ? null : state.Identities;
+    /// <summary>Returns the deployment's records as they are now.</summary>
+    public StoredDeployment Deployment()
+    {
+        _ = (view.Version(DeploymentHead.Path), view.Version(IdentitiesRecord.Path));
+        return state.Deployment;
+    }
+
+    /// <summary>Writes records of the deployment. Its head must change with them.</summary>
+    public void Put(DeploymentHead head, IEnumerable<RecordWrite> writes)
+    {
+        Put(DeploymentHead.Path, JsonSerializer.SerializeToUtf8Bytes(head, RecordJson.Default.DeploymentHead));
+        _changes.AddRange(
+            writes.Select(write =>
+                write.Content is { } content ? Change.Put(DeploymentHead.Prefix + write.Path, content) : Change.Delete(DeploymentHead.Prefix + write.Path)
+            )
+        );
+    }
 
     public void Put(IdentitiesRecord identities) =>
         Put(IdentitiesRecord.Path, JsonSerializer.SerializeToUtf8Bytes(identities, RecordJson.Default.IdentitiesRecord));
@@ -74,7 +90,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
 
     public bool Has(string path) => view.Version(path) is not null;
 
-    /// <summary>Writes a record of any kind except for the identities.</summary>
+    /// <summary>Writes a record of any kind except for the deployment's records.</summary>
     public void Put(string path, object record)
     {
         switch (record)

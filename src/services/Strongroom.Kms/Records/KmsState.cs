@@ -38,8 +38,11 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public AliasRecord? Alias(string region, string account, string name) => _aliases.GetValueOrDefault(AliasRecord.PathOf(region, account, name));
 
-    /// <summary>The identities of all servers that share the records; null if only this server uses the records.</summary>
-    public IdentitiesRecord? Identities { get; private set; }
+    public StoredDeployment Deployment
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    } = StoredDeployment.Empty;
 
     public IEnumerable<KeyStoreRecord> Stores => _stores.Values;
 
@@ -70,11 +73,12 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public object? Prepare(string path, ReadOnlyMemory<byte> content) => RecordJson.Read(path, content);
 
-    // The servers' common identities can't be set aside. Without them, a server with older identities could bring back deleted users.
-    public bool CanLose(string path) => path != IdentitiesRecord.Path;
+    // The deployment's records can't be set aside. The loss of a group's Deny, for example, would give its members more rights.
+    public bool CanLose(string path) => path != IdentitiesRecord.Path && !path.StartsWith("deployment", StringComparison.Ordinal);
 
     public void Apply(IReadOnlyList<RecordChange> changes, HeadPosition position)
     {
+        Deployment = changes.Aggregate(Deployment, (deployment, change) => deployment.With(change.Path, change.Prepared));
         using var applying = Kmip.Applying.EnterScope();
         foreach (var change in changes)
         {
@@ -114,9 +118,6 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
                     RetirableBy(grant.Region, retirer).Add($"{grant.Key}/{grant.Id}");
                 }
 
-                break;
-            case IdentitiesRecord identities:
-                Identities = identities;
                 break;
             case KeyStoreRecord store:
                 _stores[store.Place] = store;

@@ -13,6 +13,7 @@ namespace Strongroom.Kms.Records;
 [JsonSerializable(typeof(LastUse))]
 [JsonSerializable(typeof(KeyStoreRecord))]
 [JsonSerializable(typeof(IdentitiesRecord))]
+[JsonSerializable(typeof(DeploymentHead))]
 [JsonSerializable(typeof(KmipClient))]
 [JsonSerializable(typeof(KmipObject))]
 internal sealed partial class RecordJson : JsonSerializerContext
@@ -30,6 +31,8 @@ internal sealed partial class RecordJson : JsonSerializerContext
             "uses/" => Read(path, content, Default.LastUse, record => record.Format),
             "stores/" => Read(path, content, Default.KeyStoreRecord, record => record.Format),
             "identities/" => Read(path, content, Default.IdentitiesRecord, record => record.Format),
+            "deployment-head/" => Read(path, content, Default.DeploymentHead, record => record.Format),
+            Records.DeploymentHead.Prefix => content.ToArray(), // The head has the format of these records.
             "kmip-clients/" => Read(path, content, Default.KmipClient, record => record.Format),
             "kmip-objects/" => Read(path, content, Default.KmipObject, record => record.Format),
             _ => throw new FormatException($"{path} is not a record that this version knows."),

@@ -1,4 +1,3 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Crypto;
 using Strongroom.Kms.Kmip;
 using Strongroom.Store;
@@ -126,17 +125,16 @@ internal sealed class RecordOpening(
         }
     }
 
-    // This server's own file has newer users and roles than the accepted records. Without them, a deleted access key would work again.
-    private void GoOn(ChangeSet set, IReadOnlyList<string> damaged)
+    // This machine's copy has newer users and secrets than the accepted records. Without them, a deleted access key would work again.
+    private static void GoOn(ChangeSet set, IReadOnlyList<string> damaged)
     {
-        if (shared?.Identities.Common is not { } newer)
+        var head = set.Deployment().Head;
+        if (head is not null)
         {
-            Delete(set, damaged);
-            return;
+            set.Put(DeploymentHead.New(head.Revision, DeploymentStage.WentBack), []);
         }
 
-        set.Put(new IdentitiesRecord(IdentityMerge.Write(newer)) { Authority = shared.Endpoint?.Authority ?? set.Identities()?.Authority });
-        Delete(set, damaged.Where(path => path != IdentitiesRecord.Path));
+        Delete(set, damaged);
     }
 
     // The deletion may have been cancelled in the records that are lost. The HSMs restart their period only for a new decision.

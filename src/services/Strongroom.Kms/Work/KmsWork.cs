@@ -47,13 +47,12 @@ internal sealed class KmsWork(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        await Task.WhenAll(
-            Background.RepeatAsync(Every, time, DoDueAsync, stop),
-            Background.RepeatAfterPauseAsync(LookForRequest, TimeProvider.System, AnswerRequestAsync, stop)
-        );
+        await Background.RepeatAsync(Every, time, DoDueAsync, stop);
         using var deadline = new CancellationTokenSource(records.IsShared ? MaxLastWrite : Timeout.InfiniteTimeSpan);
         await TryAsync("last uses", () => uses.WriteAsync(records, deadline.Token));
     }
+
+    public Task AnswerRequestsAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(LookForRequest, TimeProvider.System, AnswerRequestAsync, stop);
 
     /// <summary>Runs after all earlier calls have ended. Two runs at once would compress the same file of the log of calls.</summary>
     public Task DoDueAsync(CancellationToken cancel)

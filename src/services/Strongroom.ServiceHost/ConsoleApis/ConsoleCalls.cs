@@ -57,7 +57,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
             return false;
         }
 
-        using var identities = new IdentityStore(endpoint.Folder);
+        var identities = endpoint.Identities;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var activity = new ActivityOperations(layout, _files, time);
         using var trail = new SeparateTrail(activity.OwnTrail, time);
@@ -77,7 +77,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
 
     private IAwsApi[] OwnApis(IdentityStore identities, ActivityOperations activity)
     {
-        var iam = new IamOperations(identities, () => EndpointEnvironment.Write(layout), time);
+        var iam = new IamOperations(identities, time);
         var (addresses, passwords) = (new LoginAddresses(_files, time), new PasswordLogins(layout, time));
         return
         [
@@ -118,6 +118,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
     {
         try
         {
+            await identities.Records.FollowAsync(needsKms: call is { Api: "kms", Kind: DelegatedKind.Call }, cancel);
             var known = identities.Read();
             if (!_files.Exist || DelegatedCalls.CallerOf(call, known.Record) is not { } caller)
             {
@@ -143,6 +144,10 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
             }
 
             return await RunLoggedAsync(call, api, (caller, known), trail, letAct);
+        }
+        catch (AwsException away)
+        {
+            return new DelegatedAnswer(null, away.Code, away.Message);
         }
 #pragma warning disable CA1031 // Whatever fails, the console gets an answer, and the log gets the cause.
         catch (Exception failure)

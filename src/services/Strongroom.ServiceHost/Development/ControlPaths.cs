@@ -108,7 +108,7 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
 
         var (account, now) = (run.Values.Account, TimeProvider.System.GetUtcNow());
         var policy = Encoding.UTF8.GetString(await RequestBody.ReadAsync(http.Request) ?? throw new RefusalException("The policy is too long."));
-        using var identities = new IdentityStore(new EndpointFiles(run.Layout).Folder);
+        var identities = new EndpointFiles(run.Layout).Identities;
         var user = identities
             .Change(all =>
             {

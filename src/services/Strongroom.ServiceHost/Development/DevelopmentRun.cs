@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
 using Strongroom.Kms;
@@ -29,7 +30,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     {
         (Layout, _loggers, Values) = (layout, loggers, DevelopmentRecord.Read(layout));
         Clock = new MovableClock { Ahead = Values.ClockAhead };
-        Kms = new KmsServer(ConfigureKmsAsync, loggers.CreateLogger("kms"), Clock);
+        Kms = new KmsServer(ConfigureKmsAsync, loggers.CreateLogger("kms"), Clock) { Records = new EndpointFiles(layout).Records };
         Supervising = new Supervisor(layout, TimeProvider.System, loggers.CreateLogger("supervisor")) { IsEmbedded = true }.RunUntilAsync(_stopHsms.Token);
     }
 
@@ -109,11 +110,5 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     }
 
     private async Task<KmsSetup?> ConfigureKmsAsync(CancellationToken cancel) =>
-        await new KmsConfiguration(Layout, TimeProvider.System).ReadAsync(cancel) is { } setup
-            ? setup with
-            {
-                IsDevelopment = true,
-                BootClock = Clock.Boot,
-            }
-            : null;
+        await new KmsConfiguration(Layout).ReadAsync(cancel) is { } setup ? setup with { IsDevelopment = true, BootClock = Clock.Boot } : null;
 }

@@ -1,4 +1,3 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
@@ -9,7 +8,7 @@ using Strongroom.Store.Etcd;
 namespace Strongroom.ServiceHost.KmsHosting;
 
 /// <summary>Configures the KMS server from the deployment's files.</summary>
-internal sealed class KmsConfiguration(Layout layout, TimeProvider time)
+internal sealed class KmsConfiguration(Layout layout)
 {
     /// <summary>Returns what the KMS needs to serve. Returns null if the deployment has no KMS or no endpoint.</summary>
     public async Task<KmsSetup?> ReadAsync(CancellationToken cancel)
@@ -38,6 +37,7 @@ internal sealed class KmsConfiguration(Layout layout, TimeProvider time)
             FirstInstanceKey = files.FirstInstanceKey(),
             AnchorCopy = made.IsShared ? null : files.AnchorCopy,
             Identity = files,
+            Machine = new KmsMachine(layout, clusters.Find(made.Cluster), made.Server),
             Seed = KmsSeeding.Plan(layout, made),
             Quotas = made.Quotas ?? [],
             AttestationAuthorities = made.AttestationAuthorities,
@@ -56,9 +56,6 @@ internal sealed class KmsConfiguration(Layout layout, TimeProvider time)
     private SharedRecords Shared(DeployedCluster cluster)
     {
         var (location, members) = new ClusterStore(layout, cluster).FollowedKmsLocation;
-        return new SharedRecords(new EtcdStoreKind(members), location, new IdentityStore(new EndpointFiles(layout).Folder))
-        {
-            Endpoint = new SharedEndpoint(layout, time),
-        };
+        return new SharedRecords(new EtcdStoreKind(members), location);
     }
 }

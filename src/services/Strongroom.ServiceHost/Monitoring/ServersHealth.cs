@@ -9,7 +9,7 @@ using Strongroom.Xks;
 namespace Strongroom.ServiceHost.Monitoring;
 
 /// <summary>Checks whether the servers of this process work. <c>strongroom status</c>, the metrics and load balancers use the results.</summary>
-internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer vault, KmipServer kmip, TimeProvider time)
+internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer vault, KmipServer kmip, WatchedLoops loops, TimeProvider time)
 {
     // Commands wait five seconds for a report, and two commands may ask at the same time.
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(2);
@@ -46,8 +46,9 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
         [
             Report(ChildReport.KmsName, await ofKms),
             .. Report("external key stores", xks.State.Now, await ofXks),
-            .. Report("Vault's clients", vault.State.Now, await ofVault),
+            .. Report("Vault's clients", vault.State.Now, await ofVault ?? vault.FindTroubleOfSecrets()),
             .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients()),
+            .. loops.Trouble is { } failure ? [Report("background work", (false, failure))] : Array.Empty<ChildReport>(),
             .. (await ofStores).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),
         ];
     }

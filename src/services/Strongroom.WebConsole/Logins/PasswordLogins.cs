@@ -1,12 +1,12 @@
 using System.Security.Cryptography;
-using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Files;
 
 namespace Strongroom.WebConsole.Logins;
 
-/// <summary>The console passwords and TOTP keys of IAM users. They are encrypted like the access keys, and stored beside them.</summary>
+/// <summary>The console passwords and TOTP keys of IAM users. They are records of the deployment, so codes and failures count at all machines.</summary>
 public sealed class PasswordLogins(Layout layout, TimeProvider time)
 {
     internal const int MinPasswordLength = 12,
@@ -19,27 +19,24 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     private const int MinUnpredictable = 7;
 
     // OWASP's number for PBKDF2-HMAC-SHA-512.
-    private const int Iterations = 210_000,
-        Format = 1;
+    private const int Iterations = 210_000;
 
     private static readonly Login Nobody = new("", new byte[16], Iterations, new byte[32], new byte[20], 0, 0, default);
 
-    private readonly SealedFile<Stored> _file = new(
-        new EndpointFiles(layout).Folder,
-        "console-logins",
-        ConsoleJson.Default.Stored,
-        stored => stored.Format,
-        Format
-    );
+    private static readonly RecordKind<Login> Logins = new(EarlierFiles.ConsoleLogins, ConsoleJson.Default.Login, login => $"{login.UserId}/{login.Machine}");
 
-    internal sealed record Stored(int Format, Login[] Logins);
+    private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
 
     /// <summary>LastStep is the time step of the last accepted code. Failures counts the refused attempts since then.</summary>
-    internal sealed record Login(string UserId, byte[] Salt, int Iterations, byte[] Hash, byte[] TotpKey, long LastStep, int Failures, DateTimeOffset Failed);
+    internal sealed record Login(string UserId, byte[] Salt, int Iterations, byte[] Hash, byte[] TotpKey, long LastStep, int Failures, DateTimeOffset Failed)
+    {
+        /// <summary>Where the password was set. In release 0.1, a user could have another one at each machine. All work until the user sets a new one.</summary>
+        public string Machine { get; init; } = "";
+    }
 
-    public bool Has(string userId) => Find(userId) is not null;
+    public bool Has(string userId) => Find(_records.Read(), userId) is not [];
 
-    public void Delete(string userId) => Replace(userId, _ => null);
+    public void Delete(string userId) => _records.Change(all => all.Without(Logins, login => login.UserId == userId));
 
     /// <param name="totpKey">Null keeps the user's key.</param>
     /// <exception cref="RefusedException">The password is weak or too long, or the code does not belong to the new key.</exception>
@@ -48,11 +45,14 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         RequireStrong(password);
         var (step, salt) = (totpKey is null ? (long?)null : Totp.Check(totpKey, code, time.GetUtcNow()), RandomNumberGenerator.GetBytes(16));
         var hash = Hash(password, salt, Iterations);
-        Replace(userId, old =>
-            step != 0 && (totpKey ?? old?.TotpKey) is { } key
-                ? new Login(userId, salt, Iterations, hash, key, step ?? old!.LastStep, 0, default)
-                : throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock.")
-        );
+        _records.Change(all =>
+        {
+            var old = Find(all, userId).MaxBy(login => login.LastStep); // the one with which the user has last logged in
+            return step != 0 && (totpKey ?? old?.TotpKey) is { } key
+                ? all.Without(Logins, login => login.UserId == userId)
+                    .With(Logins, new Login(userId, salt, Iterations, hash, key, step ?? old!.LastStep, 0, default) { Machine = _records.Machine })
+                : throw new RefusedException("The code is wrong. Check the key in your app, and your device's clock.");
+        });
     }
 
     /// <summary>Refuses repetitions and sequences, as SP 800-63B 5.1.1.2 asks.</summary>
@@ -83,24 +83,31 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     /// <param name="userId">Null for an unknown name. The password is hashed anyway, so that the time does not show which names exist.</param>
     /// <param name="password">As typed.</param>
     /// <param name="code">As typed.</param>
-    internal bool Check(string? userId, string password, string code)
+    internal bool Check(string? userId, string password, string code) =>
+        Find(_records.ReadNewest(), userId).DefaultIfEmpty(Nobody).Any(known => Check(known, password, code));
+
+    private bool Check(Login known, string password, string code)
     {
-        var known = Find(userId) ?? Nobody;
         var hash = Hash(password, known.Salt, known.Iterations);
         var (now, isRight) = (time.GetUtcNow(), false);
-        Replace(known.UserId, login =>
+        _records.Change(all =>
         {
+            isRight = false;
+            var login = all.Find(Logins, Logins.NameOf(known));
             if (login is null || (login.Failures >= MaxFailures && (now - login.Failed).Duration() < TimeSpan.FromMinutes(PauseMinutes)))
             {
-                return login;
+                return all;
             }
 
             var step = Totp.Check(login.TotpKey, code, now);
             var isPassword = CryptographicOperations.FixedTimeEquals(hash, login.Hash);
             isRight = isPassword & step > login.LastStep;
-            return isRight ? login with { LastStep = step, Failures = 0 }
-                : isPassword | step != 0 ? login with { Failures = login.Failures + 1, Failed = now }
-                : login;
+            return all.With(
+                Logins,
+                isRight ? login with { LastStep = step, Failures = 0 }
+                    : isPassword | step != 0 ? login with { Failures = login.Failures + 1, Failed = now }
+                    : login
+            );
         });
         return isRight;
     }
@@ -108,13 +115,5 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     private static byte[] Hash(string password, byte[] salt, int iterations) =>
         Rfc2898DeriveBytes.Pbkdf2(TypedText.Normalize(password), salt, iterations, HashAlgorithmName.SHA512, 32);
 
-    private Login? Find(string? userId) => _file.Current?.Logins.FirstOrDefault(login => login.UserId == userId);
-
-    private void Replace(string userId, Func<Login?, Login?> change) =>
-        _file.Change(stored =>
-        {
-            var logins = stored?.Logins ?? [];
-            var others = logins.Where(login => login.UserId != userId);
-            return new Stored(Format, change(Array.Find(logins, login => login.UserId == userId)) is { } changed ? [.. others, changed] : [.. others]);
-        });
+    private static Login[] Find(RecordSet all, string? userId) => [.. all.All(Logins).Where(login => login.UserId == userId)];
 }

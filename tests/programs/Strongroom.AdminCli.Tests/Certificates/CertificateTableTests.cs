@@ -142,7 +142,7 @@ public sealed class CertificateTableTests : IDisposable
                 Provider = new("https://login.example", "id", "groups", "", [new("group", "role")]) { Authorities = File.ReadAllText(any) },
             }
         );
-        XksSetup.FileOf(Layout).Change(_ => new XksRecord(1, foreign.Value, "127.0.0.1:1", any, key, "user", "password", []) { ClientAuthority = any });
+        XksSetup.FileOf(Layout).Change(_ => new XksRecord(1, foreign.Value, "127.0.0.1:1", any, key, "user", "password") { ClientAuthority = any });
 
         // The first certificate is not listed, because it has expired and has a successor.
         new KmipCertificateDates(Layout).Write(

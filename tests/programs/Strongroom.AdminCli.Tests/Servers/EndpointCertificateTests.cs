@@ -54,7 +54,6 @@ public sealed class EndpointCertificateTests : IDisposable
 
     public void Dispose()
     {
-        _identities.Dispose();
         _folder.Dispose();
     }
 

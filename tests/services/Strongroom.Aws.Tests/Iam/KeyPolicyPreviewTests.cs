@@ -35,7 +35,7 @@ public sealed class KeyPolicyPreviewTests
             ["Proposed"] = policy,
         };
         var call = new AwsCall("SimulatePrincipalPolicy", input, new Caller(Own, $"arn:aws:iam::{Own}:user/a", "AIDA"), "xx-central-1", "");
-        var known = new KnownIdentities(new IdentityRecord(IdentityRecord.CurrentFormat, [Own, Other], [], []), []);
+        var known = new KnownIdentities(new IdentityRecord(IdentityRecord.CurrentFormat, [Own, Other], [], []));
         Assert.Equal(
             isListed ? $$"""[{"Principal":"{{principal}}","Actions":["Decrypt"]}]""" : "[]",
             KeyPolicyPreview.Of(call, known, DateTimeOffset.UnixEpoch)["OtherAccounts"]!.ToJsonString()

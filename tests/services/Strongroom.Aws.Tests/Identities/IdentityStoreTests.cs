@@ -12,8 +12,8 @@ public sealed class IdentityStoreTests : IDisposable
     [Fact]
     public void Change_by_another_process_is_visible_immediately()
     {
-        using var server = new IdentityStore(_folder);
-        using var command = new IdentityStore(_folder);
+        var server = new IdentityStore(_folder);
+        var command = new IdentityStore(_folder);
         var account = command.Change(record => record).Accounts[0];
         for (var i = 0; i < 20; i++)
         {
@@ -27,7 +27,7 @@ public sealed class IdentityStoreTests : IDisposable
     [Fact]
     public void Running_server_uses_the_users_and_the_root_key_of_a_restored_folder()
     {
-        using var server = new IdentityStore(_folder);
+        var server = new IdentityStore(_folder);
         server.Change(record => record);
         _ = server.Read();
         var sessions = new SessionTokens(server);
@@ -35,7 +35,7 @@ public sealed class IdentityStoreTests : IDisposable
         Assert.NotNull(sessions.Open(before.Token, before.Session.KeyId));
 
         Array.ForEach(Directory.GetFiles(_folder), File.Delete);
-        using var restored = new IdentityStore(_folder);
+        var restored = new IdentityStore(_folder);
         var account = restored.Change(record => record).Accounts[0];
         var after = new SessionTokens(restored).Issue("AKIA", Now, TimeSpan.FromHours(1));
 
@@ -44,26 +44,6 @@ public sealed class IdentityStoreTests : IDisposable
         Assert.NotNull(sessions.Open(after.Token, after.Session.KeyId));
         server.Change(record => record.WithUser(account, "new", Now));
         Assert.Equal("new", Assert.Single(restored.Read().Record.Users).Name);
-    }
-
-    [Fact]
-    public void Frozen_store_takes_only_changes_of_other_servers_and_drops_its_own_when_it_thaws()
-    {
-        using var store = new IdentityStore(_folder);
-        var account = store.Change(record => record).Accounts[0];
-        store.Common = store.Change(record => record.WithUser(account, "shared", Now).WithUser(account, "leaving", Now));
-        store.Change(record => record.WithUser(account, "unshared", Now));
-        store.Freeze();
-
-        Assert.Throws<IdentityException>(() => store.Change(record => record.WithUser(account, "late", Now)));
-        store.Receive(WithoutLeaving);
-        store.Common = WithoutLeaving(store.Common);
-        Assert.Equal(["shared", "unshared"], store.Read().Record.Users.Select(user => user.Name));
-
-        store.Thaw();
-        Assert.Equal(["shared", "again"], store.Change(record => record.WithUser(account, "again", Now)).Users.Select(user => user.Name));
-
-        IdentityRecord WithoutLeaving(IdentityRecord record) => record.WithoutUser(record.Find(account, "leaving"));
     }
 
     [Fact]
@@ -98,7 +78,7 @@ public sealed class IdentityStoreTests : IDisposable
     [Fact]
     public void Users_keys_and_policies_have_limits_and_valid_names()
     {
-        using var store = new IdentityStore(_folder);
+        var store = new IdentityStore(_folder);
         var account = store.Change(record => record).Accounts[0];
         var record = store.Change(old => old.WithUser(account, "alice", Now));
         Assert.Throws<IdentityException>(() => record.WithUser(account, "Alice", Now));
@@ -121,17 +101,17 @@ public sealed class IdentityStoreTests : IDisposable
     [Fact]
     public void Stored_identities_are_encrypted()
     {
-        using var store = new IdentityStore(_folder);
+        var store = new IdentityStore(_folder);
         var account = store.Change(record => record).Accounts[0];
         store.Change(record => record.WithUser(account, "alice", Now));
-        var file = Path.Combine(_folder, "identities.sealed");
+        var file = Path.Combine(_folder, "records.sealed");
         var content = File.ReadAllBytes(file);
         Assert.DoesNotContain("alice", System.Text.Encoding.Latin1.GetString(content), StringComparison.Ordinal);
         content[^1] ^= 1;
         File.WriteAllBytes(file, content);
-        using var other = new IdentityStore(_folder);
+        var other = new IdentityStore(_folder);
         Assert.Contains("was changed", Assert.Throws<IdentityException>(other.Read).Message, StringComparison.Ordinal);
         File.SetUnixFileMode(Path.Combine(_folder, "root.key"), UnixFileMode.UserRead | UnixFileMode.GroupRead);
-        Assert.Contains("chmod 600", Assert.Throws<IdentityException>(() => new IdentityStore(_folder)).Message, StringComparison.Ordinal);
+        Assert.Contains("chmod 600", Assert.Throws<IdentityException>(new IdentityStore(_folder).Read).Message, StringComparison.Ordinal);
     }
 }

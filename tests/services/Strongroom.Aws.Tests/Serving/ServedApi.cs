@@ -56,7 +56,6 @@ public sealed class ServedApi : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         await _server!.DisposeAsync();
-        _identities!.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 

@@ -226,9 +226,10 @@ public sealed class StsTests(ServedApi api)
     {
         using TemporaryDirectory folder = new(),
             copy = new();
-        using var identities = new IdentityStore(folder.Path);
-        File.Copy(Path.Combine(folder.Path, "root.key"), Path.Combine(copy.Path, "root.key"));
-        using var copied = new IdentityStore(copy.Path);
+        var identities = new IdentityStore(folder.Path);
+        identities.Change(record => record);
+        Array.ForEach(Directory.GetFiles(folder.Path), file => File.Copy(file, Path.Combine(copy.Path, Path.GetFileName(file))));
+        var copied = new IdentityStore(copy.Path);
         var (server, other) = (new SessionTokens(identities), new SessionTokens(copied));
         var earlier = Issue(other);
         Assert.True(IsValid(earlier));

@@ -146,14 +146,11 @@ public sealed class KmipMessageTests(KmsWorld world)
     {
         var cancel = TestContext.Current.CancellationToken;
         using var user = await KmipUser.CreateAsync(world);
-        using var folder = new TestFolder();
         var listens = new IPEndPoint(new IPAddress([127, 97, (byte)Random.Shared.Next(256), (byte)Random.Shared.Next(1, 255)]), 5696);
         using var certificate = world.Hsm.Customer.IssueServer(listens.Address);
         await File.WriteAllTextAsync(Path.Combine(world.Folder, "server.crt"), certificate.ExportCertificatePem(), cancel);
         await File.WriteAllTextAsync(Path.Combine(world.Folder, "server.key"), certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem(), cancel);
-        var file = new KmipFile(folder.File("kmip"));
-        file.Change(_ => new KmipSettings(KmipSettings.CurrentFormat, listens.ToString(), user.Key));
-        var server = new KmipServer(file, world.Folder, world.Kms, new(), NullLogger.Instance, TimeProvider.System);
+        var server = new KmipServer(new(world.Folder), () => listens, world.Kms, new(), NullLogger.Instance, TimeProvider.System);
         using var stop = new CancellationTokenSource();
         var serving = server.RunAsync(stop.Token);
         await Waiting.UntilAsync(() => server.State.Now?.IsServing == true);

@@ -161,7 +161,7 @@ public sealed class KmipObjectTests(KmsWorld world)
     {
         using var folder = new TestFolder();
         await using var first = await SharedServer.StartAsync(world, "first", new SqliteStoreKind(), folder.File("kms.db"));
-        await Waiting.UntilAsync(() => first.Identities.Common is not null);
+        await Waiting.UntilAsync(() => first.IsImported);
         await using var second = await SharedServer.StartAsync(world, "second", new SqliteStoreKind(), folder.File("kms.db"));
         using var certificate = KmipUser.NewCertificate();
         using var peer = new KmipPeer(KmipPeer.FingerprintOf(certificate.RawData), "127.0.0.1");

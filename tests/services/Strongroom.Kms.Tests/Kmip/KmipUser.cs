@@ -90,6 +90,5 @@ internal sealed class KmipUser(KmsWorld world) : IDisposable
     {
         Peer.Dispose();
         Certificate.Dispose();
-        _identities.Dispose();
     }
 }

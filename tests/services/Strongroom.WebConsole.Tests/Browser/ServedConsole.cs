@@ -87,13 +87,13 @@ public class ServedConsole : IAsyncLifetime
 
     public IdentityRecord Change(Func<IdentityRecord, IdentityRecord> change)
     {
-        using var identities = new IdentityStore(new EndpointFiles(Layout).Folder);
+        var identities = new EndpointFiles(Layout).Identities;
         return identities.Change(change);
     }
 
     public T Identities<T>(Func<IdentityRecord, T> read)
     {
-        using var identities = new IdentityStore(new EndpointFiles(Layout).Folder);
+        var identities = new EndpointFiles(Layout).Identities;
         return read(identities.Read().Record);
     }
 

@@ -26,7 +26,7 @@ public sealed class XksSetupTests
     [Fact]
     public void Serve_keeps_the_client_authority_unless_it_is_named()
     {
-        var old = new XksRecord(XksRecord.CurrentFormat, "cluster-1", "127.0.0.1:1", "c", "k", "user", "password", [Store])
+        var old = new XksRecord(XksRecord.CurrentFormat, "cluster-1", "127.0.0.1:1", "c", "k", "user", "password")
         {
             ClientAuthority = "/ca.crt",
             ClientName = "aws",

@@ -1,0 +1,86 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Client;
+using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Status;
+using Strongroom.Kms.Machines;
+
+namespace Strongroom.Deployment.Kms;
+
+/// <summary>Tells a KMS server about its machine, from DIR and from the HSMs that run there.</summary>
+public sealed class KmsMachine(Layout layout, DeployedCluster cluster, string server) : IMachine
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2),
+        RetryAfter = TimeSpan.FromSeconds(15);
+
+    // The kinds of records that `endpoint create` writes.
+    private static readonly string[] KindsOfNewEndpoint = ["accounts", "users", SessionKey.Kind.Folder, Setting.Kind.Folder];
+
+    private readonly ClusterControl _clusters = new(layout);
+
+    // Only the KMS's loop for the import uses this.
+    private (long When, string Cause)? _failure;
+
+    public string Server => server;
+
+    public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, _clusters.Hsms(cluster)) is not [];
+
+    public async Task<string[]?> ListServersAsync(CancellationToken cancel)
+    {
+        foreach (var hsm in _clusters.Hsms(cluster))
+        {
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            deadline.CancelAfter(AnswerWithin);
+            try
+            {
+                var counters = (await _clusters.DescribeHsmAsync(hsm, deadline.Token)).Counters;
+                if (counters.Select(counter => LaggingKmsServers.ServerOf(counter.Name)).OfType<string>().ToArray() is [_, ..] servers)
+                {
+                    return servers;
+                }
+            }
+            catch (Exception silent)
+                when (silent is HsmUnreachableException or HsmRefusedException or OperationCanceledException && !cancel.IsCancellationRequested)
+            {
+                // Another HSM of this machine may answer.
+            }
+        }
+
+        return null;
+    }
+
+    public async Task<string?> BackUpAsync(CancellationToken cancel)
+    {
+        var file = Path.Combine(layout.Backups, $"{cluster.Cluster}-before-import.backup");
+        if (!new EarlierFiles(layout).Exist || File.Exists(file))
+        {
+            return null;
+        }
+
+        if (_failure is var (when, cause) && TimeProvider.System.GetElapsedTime(when) < RetryAfter)
+        {
+            return cause;
+        }
+
+        try
+        {
+            Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+            var made = await _clusters.BackupAsync(cluster, file, withKms: true, report: null, cancel);
+            new BackupPosition(made.Epoch, made.Sequence).Record(layout, file);
+            return null;
+        }
+        catch (Exception failed) when (failed is DeploymentException or RefusalException or HsmRefusedException or HsmUnreachableException or IOException)
+        {
+            _failure = (TimeProvider.System.GetTimestamp(), failed.Message);
+            return failed.Message;
+        }
+    }
+
+    public bool IsUnused(RecordSet own) =>
+        own.Identities() is { Accounts: [var account], Users: [{ Name: EndpointSetup.Administrator }] }
+        && own.Folders.All(KindsOfNewEndpoint.Contains)
+        && ApiFile.ReadFrom(layout).Clusters.All(entry => entry.IsAdopted || entry.Account != account);
+}

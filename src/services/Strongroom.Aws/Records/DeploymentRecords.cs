@@ -1,0 +1,200 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.Aws.Records;
+
+/// <summary>
+/// The facts that belong to the whole deployment, such as users, tokens and the endpoint's CA. They are records in the KMS's store. Each machine has a copy in
+/// a file, which all its processes read. Without a KMS, that file is the only copy. Thread-safe.
+/// </summary>
+/// <param name="folder">Has the file and its key. The first change creates it.</param>
+public sealed class DeploymentRecords(string folder)
+{
+    public const string FileName = RecordFile.Name;
+
+    // Limits how often the file is checked if there are thousands of requests in a second.
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(10);
+
+    // After this time no other process uses the old records any more. The clock that they read may also be up to 10 ms late.
+    private static readonly TimeSpan SeenWithin = 3 * Interval;
+
+    private static readonly TimeSpan CommitWithin = TimeSpan.FromMinutes(1);
+
+    private readonly RecordFile _file = new(folder);
+
+    // Guards _file, and the writing of _seen. Readers of _seen need no lock, because it is replaced as a whole.
+    private readonly Lock _lock = new();
+    private volatile Seen? _seen;
+
+    private sealed record Seen(LocalRecords Local, RecordSet Current, long At);
+
+    public string Folder => folder;
+
+    /// <summary>Null if no KMS can be reached from this process.</summary>
+    public IRecordKeeper? Keeper { get; set; }
+
+    public IEarlierFiles? Earlier { get; init; }
+
+    /// <summary>Identifies this machine in records. It is derived from the machine's root.key, so a restored backup keeps it.</summary>
+    public string Machine
+    {
+        get
+        {
+            using var root = _file.OpenRoot();
+            return root.Id;
+        }
+    }
+
+    /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
+    public LocalRecords Local => Recent.Local;
+
+    private Seen Recent => _seen is { } seen && Environment.TickCount64 - seen.At < Interval.TotalMilliseconds ? seen : Look();
+
+    /// <summary>Returns the records as this machine knows them. Before a server authenticates with them, it must call <see cref="FollowAsync"/>.</summary>
+    /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
+    public RecordSet Read() => Recent.Current;
+
+    /// <inheritdoc cref="IRecordKeeper.FollowAsync"/>
+    public ValueTask FollowAsync(bool needsKms, CancellationToken cancel) => Keeper?.FollowAsync(needsKms, cancel) ?? ValueTask.CompletedTask;
+
+    /// <summary>Returns the records with all changes that any machine has made.</summary>
+    /// <exception cref="IdentityException">There are several machines, and this one can't read the current records.</exception>
+    public RecordSet ReadNewest()
+    {
+        Refresh();
+        return Look().Current;
+    }
+
+    /// <summary>Changes the records. When this returns, the change is durable, and every server uses it within a second.</summary>
+    /// <param name="change">May run several times, each time with newer records.</param>
+    /// <exception cref="IdentityException">The change was not committed, or it is not known whether it was.</exception>
+    public RecordSet Change(Func<RecordSet, RecordSet> change)
+    {
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < CommitWithin; Thread.Sleep(RandomNumberGenerator.GetInt32(20)))
+        {
+            if ((Refresh() ? TryCommit(change) : TryChangeHere(change)) is { } changed)
+            {
+                Thread.Sleep(SeenWithin);
+                return changed;
+            }
+        }
+
+        throw new IdentityException("Nothing was changed: for a minute, other changes of the deployment's records came first. Repeat the command.");
+    }
+
+    /// <summary>Changes only this machine's file. This is for the <see cref="IRecordKeeper"/>.</summary>
+    /// <param name="change">Gets the newest content. If it returns equal content, an existing file is not written.</param>
+    public LocalRecords Update(Func<LocalRecords, LocalRecords> change)
+    {
+        using var held = _file.Lock();
+        lock (_lock)
+        {
+            var stored = _file.Read();
+            var earlier = stored is null ? Earlier?.Read() : null;
+            var before = stored ?? earlier ?? LocalRecords.Empty;
+            var after = change(before);
+            if (earlier is not null)
+            {
+                Earlier!.RequireUnused();
+            }
+
+            if (after != before || earlier is not null)
+            {
+                _file.Write(after with { Version = before.Version + 1 });
+            }
+
+            return Look().Local;
+        }
+    }
+
+    /// <summary>Renames the file if it can't be read, so that the KMS can write a new copy.</summary>
+    public void SetAsideIfDamaged()
+    {
+        using var held = _file.Lock();
+        lock (_lock)
+        {
+            _ = Machine; // If the key is at fault, a new file would not help.
+            try
+            {
+                _file.Read();
+            }
+            catch (IdentityException)
+            {
+                _file.SetAside();
+            }
+        }
+    }
+
+    private Seen Look()
+    {
+        lock (_lock)
+        {
+            var (now, local) = (Environment.TickCount64, _file.Read() ?? Earlier?.Read() ?? LocalRecords.Empty);
+            return _seen = new Seen(local, _seen is { } seen && ReferenceEquals(seen.Local, local) ? seen.Current : local.WithQueue(), now);
+        }
+    }
+
+    // Returns whether the KMS serves, and has updated the copy.
+    private bool Refresh()
+    {
+        var answer = Look().Local.Home == RecordHome.File ? new CommitAnswer(CommitOutcome.Away) : Ask(0, []);
+        if (answer is { Outcome: not CommitOutcome.Committed, Cause.Length: > 0 })
+        {
+            RequireAlone(answer.Cause);
+        }
+
+        return answer.Outcome == CommitOutcome.Committed;
+    }
+
+    private void RequireAlone(string cause)
+    {
+        if (Look().Local.Home == RecordHome.SharedKms)
+        {
+            throw new IdentityException(
+                $"This deployment has several machines, and this one can't use their common records: {cause.TrimEnd('.')}. Nothing was changed. "
+                    + "Use another machine, or run: strongroom status"
+            );
+        }
+    }
+
+    private CommitAnswer Ask(long version, RecordWrite[] writes) =>
+        Keeper is { } keeper
+            ? keeper.CommitAsync(version, writes, CancellationToken.None).GetAwaiter().GetResult()
+            : new(CommitOutcome.Away, "its KMS server does not run");
+
+    // Returns null if the change must be tried again.
+    private RecordSet? TryCommit(Func<RecordSet, RecordSet> change)
+    {
+        var (local, before, _) = Look();
+        var answer = before.WritesTo(change(before)) is [_, ..] writes ? Ask(local.Version, writes) : new(CommitOutcome.Committed);
+        if (answer.Outcome == CommitOutcome.Away)
+        {
+            RequireAlone(answer.Cause);
+        }
+
+        return answer.Outcome switch
+        {
+            CommitOutcome.Committed => Look().Current,
+            CommitOutcome.Away => TryChangeHere(change),
+            CommitOutcome.Failed => throw new IdentityException(
+                $"The KMS has not confirmed the change: {answer.Cause.TrimEnd('.')}. It may have been made. When `strongroom status` shows that the KMS serves, check that."
+            ),
+            _ => null,
+        };
+    }
+
+    // Returns null if the KMS has got other machines meanwhile.
+    private RecordSet? TryChangeHere(Func<RecordSet, RecordSet> change)
+    {
+        var changed = Update(local =>
+        {
+            var before = local.WithQueue();
+            var after = local.Home == RecordHome.SharedKms ? before : change(before);
+            return before.WritesTo(after) is not [_, ..] writes ? local
+                : local.Home == RecordHome.File ? local with { Committed = after }
+                : local with { Queue = [.. local.Queue, QueuedChange.Of(before, writes)] };
+        });
+        return changed.Home == RecordHome.SharedKms ? null : Read();
+    }
+}

@@ -1,0 +1,119 @@
+using System.Buffers.Binary;
+using Microsoft.Win32.SafeHandles;
+using Strongroom.Aws.Identities;
+using Strongroom.Files;
+
+namespace Strongroom.Aws.Records;
+
+/// <summary>
+/// The file with this machine's <see cref="LocalRecords"/>, which several processes read and change. It consists of frames: a length, and content that is
+/// encrypted under the root.key beside the file. The first frame has all records, and each further frame has one change. So a change takes the same time
+/// however many records there are. A small file is always replaced as a whole.
+/// </summary>
+/// <remarks>Not thread-safe.</remarks>
+internal sealed class RecordFile(string folder)
+{
+    public const string Name = "records.sealed";
+
+    private const int SmallFile = 256 << 10;
+    private const int MarkSize = sizeof(int) + ServerRoot.HeaderSize; // Its salt and nonce are random, so the mark identifies the file.
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    private readonly string _root = Path.Combine(folder, "root.key");
+
+    // The file as it was last read or written: its first bytes, the end of its last complete frame, and its content.
+    private (byte[] Mark, long End, LocalRecords Records)? _seen;
+
+    public string FullName { get; } = Path.Combine(folder, Name);
+
+    /// <summary>Lets only one process at a time change the file.</summary>
+    public IDisposable Lock()
+    {
+        Directory.CreateDirectory(folder, OwnerOnly | UnixFileMode.UserExecute);
+        return FileLock.Take(FullName + ".lock");
+    }
+
+    /// <summary>Opens the file's key. Creates it only if there is no file yet.</summary>
+    public ServerRoot OpenRoot() => File.Exists(FullName) ? ServerRoot.Open(_root) : ServerRoot.OpenOrCreate(_root);
+
+    /// <summary>Reads the frames that are new since the last call. Returns null if there is no file.</summary>
+    /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
+    public LocalRecords? Read()
+    {
+        try
+        {
+            using var file = File.OpenHandle(FullName, share: FileShare.ReadWrite | FileShare.Delete);
+            var (mark, length) = (ReadAt(file, 0, MarkSize), RandomAccess.GetLength(file));
+            var (end, records) =
+                _seen is var (known, seenEnd, seen) && mark.AsSpan().SequenceEqual(known) && seenEnd <= length ? (seenEnd, seen) : (0, LocalRecords.Empty);
+            while ((end == 0 || end < length) && ReadFrame(file, mark, end, length) is var (frame, next))
+            {
+                (end, records) = (next, RecordFrame.Read(records, frame, FullName));
+            }
+
+            _seen = (mark, end, records);
+            return records;
+        }
+        catch (Exception none) when (none is FileNotFoundException or DirectoryNotFoundException)
+        {
+            _seen = null;
+            return null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new IdentityException($"{FullName} can't be read: {error.Message}", error);
+        }
+    }
+
+    /// <summary>Stores new content durably. The caller must have called <see cref="Lock"/>, and then <see cref="Read"/>.</summary>
+    public void Write(LocalRecords records)
+    {
+        using var root = OpenRoot();
+        if (_seen is (var mark, > SmallFile and var end, var before) && end < 2L * BinaryPrimitives.ReadInt32BigEndian(mark))
+        {
+            var change = WithLength(root.Seal(PurposeOf(mark, end), RecordFrame.Write(before, records)));
+            using var file = File.OpenHandle(FullName, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+            RandomAccess.SetLength(file, end); // An interrupted write may have left a part of a frame.
+            RandomAccess.Write(file, change, end);
+            DiskSync.File(file, FullName);
+            _seen = (mark, end + change.Length, records);
+            return;
+        }
+
+        var all = WithLength(root.Seal(PurposeOf([], 0), RecordFrame.Write(LocalRecords.Empty, records)));
+        DurableFile.Replace(FullName, all, OwnerOnly);
+        _seen = (all[..MarkSize], all.Length, records);
+    }
+
+    /// <summary>Renames a file that can't be read. The caller must have called <see cref="Lock"/>.</summary>
+    public void SetAside() => DurableFile.Rename(FullName, FullName + ".damaged");
+
+    // A frame can't be moved to another place or file.
+    private static string PurposeOf(byte[] mark, long offset) => offset == 0 ? "records" : $"records {Convert.ToHexString(mark)} {offset}";
+
+    private static byte[] WithLength(byte[] content)
+    {
+        var frame = new byte[sizeof(int) + content.Length];
+        BinaryPrimitives.WriteInt32BigEndian(frame, content.Length);
+        content.CopyTo(frame, sizeof(int));
+        return frame;
+    }
+
+    private static byte[] ReadAt(SafeFileHandle file, long offset, int length)
+    {
+        var bytes = new byte[length];
+        return RandomAccess.Read(file, bytes, offset) is var read && read == length ? bytes : bytes[..read];
+    }
+
+    // Returns null for a last frame that is incomplete: another process is writing it, or its write was interrupted and never acknowledged.
+    private (byte[] Content, long End)? ReadFrame(SafeFileHandle file, byte[] mark, long offset, long fileLength)
+    {
+        var length = ReadAt(file, offset, sizeof(int)) is { Length: sizeof(int) } head ? BinaryPrimitives.ReadInt32BigEndian(head) : 0;
+        var end = offset + sizeof(int) + length;
+        var isComplete = length > 0 && end <= fileLength;
+        using var root = ServerRoot.Open(_root);
+        return isComplete && root.Open(PurposeOf(mark, offset), ReadAt(file, offset + sizeof(int), length)) is { } content ? (content, end)
+            : offset > 0 && (!isComplete || end == fileLength) ? null
+            : throw new IdentityException($"{FullName} can't be decrypted: it was changed, or does not belong to the root.key in the same folder.");
+    }
+}

@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.Aws.Records;
+
+/// <summary>
+/// The deployment's records at one moment. Immutable: each change returns a new set, which shares the unchanged records. A record is parsed when it is
+/// first used, and records of unknown kinds are kept.
+/// </summary>
+public sealed class RecordSet
+{
+    private static readonly ImmutableSortedDictionary<string, Value> NoRecords = ImmutableSortedDictionary.Create<string, Value>(StringComparer.Ordinal);
+
+    // By folder, and then by name.
+    private readonly Dictionary<string, ImmutableSortedDictionary<string, Value>> _folders;
+
+    private RecordSet(Dictionary<string, ImmutableSortedDictionary<string, Value>> folders) => _folders = folders;
+
+    public static RecordSet Empty { get; } = new([]);
+
+    /// <summary>The kinds that have records.</summary>
+    public IEnumerable<string> Folders => _folders.Where(folder => !folder.Value.IsEmpty).Select(folder => folder.Key);
+
+    public T? Find<T>(RecordKind<T> kind, string name)
+        where T : class => In(kind.Folder).GetValueOrDefault(name)?.Parse(kind);
+
+    /// <summary>Returns the records of a kind, ordered by name.</summary>
+    public IEnumerable<T> All<T>(RecordKind<T> kind)
+        where T : class => In(kind.Folder).Values.Select(value => value.Parse(kind));
+
+    /// <summary>Whether another set certainly has the same records of a kind. This takes constant time.</summary>
+    public bool Shares<T>(RecordKind<T> kind, RecordSet other)
+        where T : class => In(kind.Folder) == other.In(kind.Folder);
+
+    /// <summary>Adds a record, or replaces the record with the same name.</summary>
+    public RecordSet With<T>(RecordKind<T> kind, T record)
+        where T : class => WithFolder(kind.Folder, Put(In(kind.Folder), kind, record));
+
+    public RecordSet Without<T>(RecordKind<T> kind, Func<T, bool> isMeant)
+        where T : class => WithFolder(kind.Folder, In(kind.Folder).RemoveRange(All(kind).Where(isMeant).Select(kind.NameOf)));
+
+    /// <summary>Replaces all records of a kind.</summary>
+    public RecordSet WithOnly<T>(RecordKind<T> kind, IReadOnlyCollection<T> records)
+        where T : class
+    {
+        var kept = In(kind.Folder).RemoveRange(In(kind.Folder).Keys.Except(records.Select(kind.NameOf)));
+        return WithFolder(kind.Folder, records.Aggregate(kept, (folder, record) => Put(folder, kind, record)));
+    }
+
+    /// <returns>Null if there is no such record.</returns>
+    public byte[]? ContentOf(string path) => path.Split('/', 2) is [var folder, var name] ? In(folder).GetValueOrDefault(name)?.Content : null;
+
+    public RecordSet Apply(IEnumerable<RecordWrite> writes)
+    {
+        var changed = this;
+        foreach (var write in writes)
+        {
+            var parts = write.Path.Split('/', 2);
+            var folder = changed.In(parts[0]);
+            changed = changed.WithFolder(parts[0], write.Content is null ? folder.Remove(parts[1]) : Put(folder, parts[1], new Value(write.Content)));
+        }
+
+        return changed;
+    }
+
+    /// <summary>Returns the writes that turn this set into another one. Deletions are last, so that no record is missing while others still name it.</summary>
+    public RecordWrite[] WritesTo(RecordSet other)
+    {
+        var folders = _folders.Keys.Union(other._folders.Keys).Where(folder => In(folder) != other.In(folder)).Order(StringComparer.Ordinal).ToArray();
+        var puts =
+            from folder in folders
+            from record in other.In(folder)
+            where !record.Value.IsSame(In(folder).GetValueOrDefault(record.Key))
+            select new RecordWrite($"{folder}/{record.Key}", record.Value.Content);
+        var deletions =
+            from folder in folders
+            from name in In(folder).Keys
+            where !other.In(folder).ContainsKey(name)
+            select new RecordWrite($"{folder}/{name}", null);
+        return [.. puts, .. deletions];
+    }
+
+    private static ImmutableSortedDictionary<string, Value> Put<T>(ImmutableSortedDictionary<string, Value> folder, RecordKind<T> kind, T record)
+        where T : class =>
+        kind.NameOf(record) is var name && ReferenceEquals(folder.GetValueOrDefault(name)?.Parsed, record)
+            ? folder
+            : Put(folder, name, new Value(JsonSerializer.SerializeToUtf8Bytes(record, kind.Type)) { Parsed = record });
+
+    private static ImmutableSortedDictionary<string, Value> Put(ImmutableSortedDictionary<string, Value> folder, string name, Value value) =>
+        value.IsSame(folder.GetValueOrDefault(name)) ? folder : folder.SetItem(name, value);
+
+    private ImmutableSortedDictionary<string, Value> In(string folder) => _folders.GetValueOrDefault(folder, NoRecords);
+
+    private RecordSet WithFolder(string folder, ImmutableSortedDictionary<string, Value> records) =>
+        records == In(folder) ? this : new(new(_folders) { [folder] = records });
+
+    private sealed class Value(byte[] content)
+    {
+        public byte[] Content => content;
+
+        // If two threads parse the content at the same time, both results are right.
+        public object? Parsed { get; set; }
+
+        public bool IsSame(Value? other) => other == this || (other is not null && content.AsSpan().SequenceEqual(other.Content));
+
+        public T Parse<T>(RecordKind<T> kind)
+            where T : class
+        {
+            try
+            {
+                return Parsed as T ?? (T)(Parsed = JsonSerializer.Deserialize(content, kind.Type) ?? throw new JsonException("It is empty."));
+            }
+            catch (JsonException broken)
+            {
+                throw new IdentityException($"One of the records in {kind.Folder} can't be read: {broken.Message}", broken);
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using System.Net.Sockets;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Strongroom.Files;
+
+namespace Strongroom.Aws.Records;
+
+/// <summary>
+/// The Unix socket through which commands and the console reach the <see cref="IRecordKeeper"/>. Each connection carries one request and its answer as JSON.
+/// Only the deployment's owner can connect.
+/// </summary>
+public sealed class RecordSocket(string path) : IRecordKeeper
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(2);
+
+    /// <summary>Answers one connection of a <see cref="UnixSocketServer"/>.</summary>
+    public static async Task AnswerAsync(IRecordKeeper keeper, Socket connection, CancellationToken stop)
+    {
+        using var stream = new NetworkStream(connection);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            if (await JsonSerializer.DeserializeAsync(stream, RecordSocketJson.Default.CommitRequest, deadline.Token) is { Writes: not null } request)
+            {
+                var answer = await keeper.CommitAsync(request.Version, request.Writes, deadline.Token);
+                await JsonSerializer.SerializeAsync(stream, answer, RecordSocketJson.Default.CommitAnswer, deadline.Token);
+            }
+        }
+        catch (Exception left) when (left is IOException or JsonException or OperationCanceledException)
+        {
+            // Nobody waits for the answer.
+        }
+    }
+
+    /// <summary>Whether a process accepts connections at a path.</summary>
+    public static bool Listens(string path)
+    {
+        using var socket = Connect(path);
+        return socket is not null;
+    }
+
+    public async Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel)
+    {
+        using var socket = Connect(path);
+        if (socket is null)
+        {
+            return new(CommitOutcome.Away, "the servers of this machine do not run, or still run an earlier release");
+        }
+
+        using var stream = new NetworkStream(socket);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            await JsonSerializer.SerializeAsync(stream, new CommitRequest(version, writes), RecordSocketJson.Default.CommitRequest, deadline.Token);
+            socket.Shutdown(SocketShutdown.Send);
+            return (await JsonSerializer.DeserializeAsync(stream, RecordSocketJson.Default.CommitAnswer, deadline.Token))!;
+        }
+        catch (Exception lost) when (lost is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            return new(writes is [] ? CommitOutcome.Away : CommitOutcome.Failed, "the servers of this machine did not answer");
+        }
+    }
+
+    private static Socket? Connect(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            socket.Connect(new UnixDomainSocketEndPoint(path));
+            return socket;
+        }
+        catch (SocketException)
+        {
+            socket.Dispose();
+            return null;
+        }
+    }
+}
+
+internal sealed record CommitRequest(long Version, RecordWrite[] Writes);
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(CommitRequest))]
+[JsonSerializable(typeof(CommitAnswer))]
+internal sealed partial class RecordSocketJson : JsonSerializerContext;

@@ -1,0 +1,27 @@
+namespace Strongroom.Aws.Records;
+
+/// <summary>Turns a service on at all machines. Each listens on its endpoint's address.</summary>
+/// <param name="Service">vault or kmip.</param>
+/// <param name="Machine">The machine at which an admin has chosen these settings.</param>
+public sealed record ServiceSettings(string Service, string Machine, int Port)
+{
+    public const string Vault = "vault",
+        Kmip = "kmip";
+
+    public static RecordKind<ServiceSettings> Kind { get; } = new("services", SettingJson.Default.ServiceSettings, one => $"{one.Service}/{one.Machine}");
+
+    /// <summary>For Vault's API: the region whose keys it uses.</summary>
+    public string? Region { get; init; }
+
+    /// <summary>For KMIP: the KMS key for new clients.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>Returns this machine's own settings, or else those of another machine. Returns null if the service is off.</summary>
+    public static ServiceSettings? Find(DeploymentRecords records, string service) =>
+        records.Read().All(Kind).Where(one => one.Service == service).ToArray() switch
+        {
+            [] => null,
+            [var only] => only,
+            var all => records.Machine is var own && Array.Find(all, one => one.Machine == own) is { } found ? found : all[0],
+        };
+}

@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace Strongroom.Aws.Serving;
+
+/// <summary>Runs a server's background loops, so that none ends unnoticed. A loop that throws is logged, reported and started again.</summary>
+public sealed class WatchedLoops(ILogger log, TimeProvider time)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+
+    // Longer than the interval of any loop, so that a loop that fails in each round is reported without a gap.
+    private static readonly TimeSpan ReportedFor = TimeSpan.FromMinutes(2);
+
+    private readonly ConcurrentDictionary<string, (long When, string Cause)> _failures = new();
+
+    /// <summary>Describes a loop that has failed recently. Null if there is none.</summary>
+    public string? Trouble =>
+        _failures.Where(one => time.GetElapsedTime(one.Value.When) < ReportedFor).Select(one => $"{one.Key} failed: {one.Value.Cause}").FirstOrDefault();
+
+    /// <summary>Returns when all loops have returned or are stopped. Never throws.</summary>
+    public Task RunAsync(CancellationToken stop, params (string Name, Func<CancellationToken, Task> Run)[] loops) =>
+        Task.WhenAll(loops.Select(loop => RunAsync(loop.Name, loop.Run, stop)));
+
+    private async Task RunAsync(string name, Func<CancellationToken, Task> run, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                await run(stop);
+                return;
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+#pragma warning disable CA1031 // Whatever ends one loop, the others continue.
+            catch (Exception failed)
+#pragma warning restore CA1031
+            {
+                log.LoopFailed(failed, name, Pause.TotalSeconds);
+                _failures[name] = (time.GetTimestamp(), failed.Message);
+            }
+
+            await Task.Delay(Pause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

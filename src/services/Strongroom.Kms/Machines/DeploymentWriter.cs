@@ -1,0 +1,91 @@
+using Strongroom.Aws.Records;
+using Strongroom.Store;
+
+namespace Strongroom.Kms.Machines;
+
+/// <summary>Writes the deployment's records in the KMS's store.</summary>
+internal sealed class DeploymentWriter(RecordStore store)
+{
+    // The rest of a transaction is for both heads, the paths and the encryption.
+    private const int MaxWrites = StoreLimits.Operations - 6,
+        MaxBytes = StoreLimits.TransactionBytes - 100_000;
+
+    /// <summary>Commits writes in their order, and completes the head. Writes that exceed a transaction take several commits.</summary>
+    /// <param name="basis">The records from which the writes were computed.</param>
+    /// <param name="meanwhile">The stage until the last commit.</param>
+    /// <param name="newerThan">A revision that the new one must exceed, besides that of <paramref name="basis"/>.</param>
+    /// <returns>False if another commit came first.</returns>
+    /// <exception cref="AwsException">The store can't be written. With the code of an unavailable key, nothing was written.</exception>
+    public async Task<bool> WriteAsync(StoredDeployment basis, RecordWrite[] writes, DeploymentStage meanwhile, long newerThan, CancellationToken cancel)
+    {
+        var (expected, portions) = (basis.Head, Portions(writes));
+        foreach (var portion in portions)
+        {
+            var revision = expected?.Revision ?? 0;
+            var head =
+                portion == portions[^1]
+                    ? DeploymentHead.New(Math.Max(revision, newerThan) + 1, DeploymentStage.Complete)
+                    : DeploymentHead.New(revision, meanwhile);
+            try
+            {
+                if (!await store.ChangeAsync(set => Put(set, basis, expected, head, portion), cancel))
+                {
+                    return false;
+                }
+            }
+            catch (Exception failed) when (portion != portions[0] && failed is AwsException or OperationCanceledException)
+            {
+                throw KmsErrors.Internal($"only a part of a large change was written: {failed.Message}");
+            }
+
+            expected = head;
+        }
+
+        return true;
+    }
+
+    private static bool Put(ChangeSet set, StoredDeployment basis, DeploymentHead? expected, DeploymentHead head, List<RecordWrite> writes)
+    {
+        var now = set.Deployment();
+        if (now.Head != expected || (expected is null && now.Identities != basis.Identities))
+        {
+            return false;
+        }
+
+        set.Put(head, writes);
+        if (now.Identities is not null && head.Stage == DeploymentStage.Complete)
+        {
+            set.Delete(IdentitiesRecord.Path);
+        }
+
+        return true;
+    }
+
+    private static List<List<RecordWrite>> Portions(RecordWrite[] writes)
+    {
+        List<List<RecordWrite>> portions =
+        [
+            [],
+        ];
+        var bytes = 0;
+        foreach (var write in writes)
+        {
+            var size = write.Content?.Length ?? 0;
+            if (size > MaxBytes)
+            {
+                throw KmsErrors.Limit($"The record {write.Path} would have {size} bytes, but at most {MaxBytes} can be stored.");
+            }
+
+            if (portions[^1].Count == MaxWrites || bytes + size > MaxBytes)
+            {
+                portions.Add([]);
+                bytes = 0;
+            }
+
+            portions[^1].Add(write);
+            bytes += size;
+        }
+
+        return portions;
+    }
+}

@@ -1,0 +1,124 @@
+using System.Text;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Store;
+
+namespace Strongroom.Kms.Machines;
+
+/// <summary>
+/// Serves beside servers of release 0.1, which stop at a record that they don't know. Until all are upgraded, identities and the CA stay in the
+/// <see cref="IdentitiesRecord"/>, and the other records stay on each machine.
+/// </summary>
+internal sealed class EarlierServers(RecordStore store, DeploymentRecords records, IMachine? machine)
+{
+    // The record contains the identities in Base64.
+    private const int MaxIdentityBytes = (StoreLimits.TransactionBytes - 20_000) / 4 * 3;
+
+    /// <summary>What the import waits for; null if it can begin. Only <see cref="PrepareAsync"/> changes this.</summary>
+    public string? WaitsFor
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    } = machine is null ? null : "a backup";
+
+    /// <summary>Makes the backup, tells the other servers that this one is ready, and looks whether they are. This takes as long as a backup.</summary>
+    public async Task PrepareAsync(CancellationToken cancel)
+    {
+        if (machine is null)
+        {
+            return;
+        }
+
+        if (await machine.BackUpAsync(cancel) is { } cause)
+        {
+            WaitsFor = $"a backup, which has failed: {cause}";
+            return;
+        }
+
+        if (!store.IsShared || store.State.Deployment.Identities is null)
+        {
+            WaitsFor = null;
+            return;
+        }
+
+        var upgraded =
+            store.State.Deployment.Identities?.Upgraded is { } known && known.Contains(machine.Server) ? known : await store.ChangeAsync(Announce, cancel);
+        WaitsFor = (await machine.ListServersAsync(cancel))?.Except(upgraded).ToArray() switch
+        {
+            null => "an HSM of this machine, which lists the other servers",
+            [] => null,
+            var late => $"{string.Join(", ", late)}. Upgrade and start each of these servers, or withdraw it with `strongroom kms withdraw`",
+        };
+
+        string[] Announce(ChangeSet set)
+        {
+            if (set.Deployment() is not { Head: null, Identities: { } shared })
+            {
+                return [];
+            }
+
+            string[] all = [.. (shared.Upgraded ?? []).Union([machine.Server])];
+            set.Put(shared with { Upgraded = all });
+            return all;
+        }
+    }
+
+    /// <summary>Takes the changes of the other servers into this machine's file. Needs no HSM.</summary>
+    public LocalRecords Receive(IdentitiesRecord? shared, RecordHome home) =>
+        records.Update(local =>
+        {
+            var own = shared is null ? local.WithQueue() : Receive(local.WithQueue(), shared);
+            var followed = local with { Home = store.IsShared ? home : RecordHome.File, IsWithdrawn = false };
+            return local.Queue is [] && local.Committed.WritesTo(own) is [] ? followed : followed with { Committed = own, Queue = [] };
+        });
+
+    /// <summary>Commits a change, together with the changes of identities that the other servers have not received yet.</summary>
+    /// <returns>False if another commit came first.</returns>
+    public async Task<bool> SendAsync(StoredDeployment basis, LocalRecords local, RecordWrite[] writes, CancellationToken cancel)
+    {
+        var own = local.Committed.Apply(writes);
+        if (
+            store.IsShared
+            && basis.Identities is { } shared
+            && RecordImport.Of(shared) is var stored
+            && stored.WritesTo(RecordImport.JoinShared(stored, own, false)) is not []
+        )
+        {
+            var next = shared with { Content = IdentityMerge.Write(own.Identities()!), Authority = Setting.Read(own, Setting.EndpointAuthority) };
+            if (next.Content.Length <= MaxIdentityBytes)
+            {
+                if (!await store.ChangeAsync(set => Put(set, shared, next), cancel))
+                {
+                    return false;
+                }
+
+                own = Setting.Write(own, Setting.CommonIdentities, Encoding.UTF8.GetString(next.Content));
+            }
+            else if (!own.SharesIdentities(local.Committed))
+            {
+                throw KmsErrors.Limit("Release 0.1 can't share this many users and policies. Upgrade all KMS servers first.");
+            }
+        }
+
+        records.Update(now => now with { Committed = now.Committed.Apply(local.Committed.WritesTo(own)) });
+        return true;
+    }
+
+    private static bool Put(ChangeSet set, IdentitiesRecord expected, IdentitiesRecord next)
+    {
+        if (set.Deployment() is not { Head: null } now || now.Identities != expected)
+        {
+            return false;
+        }
+
+        set.Put(next);
+        return true;
+    }
+
+    private RecordSet Receive(RecordSet own, IdentitiesRecord shared)
+    {
+        var joined = RecordImport.JoinShared(RecordImport.Of(shared), own, machine?.IsUnused(own) == true);
+        own = Setting.Write(own.WithIdentities(joined.Identities()), Setting.EndpointAuthority, Setting.Read(joined, Setting.EndpointAuthority));
+        return Setting.Write(own, Setting.CommonIdentities, Encoding.UTF8.GetString(shared.Content));
+    }
+}

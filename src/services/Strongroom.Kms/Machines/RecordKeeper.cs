@@ -1,0 +1,84 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Aws.Serving;
+
+namespace Strongroom.Kms.Machines;
+
+/// <summary>The one place that decides whether this machine's copy of the deployment's records may authenticate a caller. It outlives restarts of the KMS.</summary>
+internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : IRecordKeeper
+{
+    // In case the file can't be written. Cleared when the KMS serves again.
+    private volatile bool _isWithdrawn;
+
+    public async Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel)
+    {
+        try
+        {
+            // A single machine queues the change instead of waiting for its KMS.
+            var sync = kms.Sync ?? (records.Local.Home == RecordHome.SharedKms ? await kms.AwaitSyncAsync(cancel) : null);
+            return sync is null
+                ? new(CommitOutcome.Away, kms.Status.Text)
+                : new(await sync.CommitAsync(version, writes, cancel) ? CommitOutcome.Committed : CommitOutcome.Outdated);
+        }
+        catch (Exception failed) when (IsFailure(failed))
+        {
+            var isAway = writes is [] || failed is AwsException { Code: KmsErrors.UnavailableCode };
+            return new(isAway ? CommitOutcome.Away : CommitOutcome.Failed, KmsErrors.CauseOf(failed));
+        }
+    }
+
+    public async ValueTask FollowAsync(bool needsKms, CancellationToken cancel)
+    {
+        try
+        {
+            var sync = kms.Sync;
+            if ((needsKms && (sync is not null || !kms.IsAbsent)) || _isWithdrawn || !records.Local.StandsAlone)
+            {
+                await (sync ?? await kms.AwaitSyncAsync(cancel)).FollowAsync(cancel);
+            }
+        }
+        catch (Exception failed) when (IsFailure(failed))
+        {
+            throw needsKms
+                ? failed as AwsException ?? KmsErrors.Unavailable(failed.Message)
+                : new AwsException(
+                    AwsException.Unavailable,
+                    $"This server can't read the current users: {KmsErrors.CauseOf(failed)}. You can retry the request."
+                );
+        }
+    }
+
+    /// <returns>Null if callers of the KMS can be authenticated.</returns>
+    public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await FollowAsync(needsKms: true, cancel);
+            return null;
+        }
+        catch (AwsException failed)
+        {
+            return new Trouble("users and access keys can't be read", KmsErrors.CauseOf(failed));
+        }
+    }
+
+    /// <summary>Records that the HSMs refuse this server. Its copy authenticates nobody from now on, also after a restart.</summary>
+    public void Withdraw()
+    {
+        _isWithdrawn = true;
+        try
+        {
+            records.Update(local => local.Home == RecordHome.File ? local : local with { IsWithdrawn = true });
+        }
+        catch (Exception failed) when (IsFailure(failed))
+        {
+            // The KMS calls this again at each attempt to start.
+        }
+    }
+
+    public void Enrol() => _isWithdrawn = false;
+
+    // The KMS may stop during a call, and dispose what the call uses.
+    private static bool IsFailure(Exception failed) =>
+        failed is AwsException or IdentityException or IOException or UnauthorizedAccessException or ObjectDisposedException;
+}

@@ -1,0 +1,28 @@
+namespace Strongroom.Kms.Records;
+
+/// <summary>Changes with every commit of the deployment's records. So a change can require that none of them has changed since it was computed.</summary>
+/// <param name="Revision">Counts the changes. It shows whether a machine's copy is newer than records that went back.</param>
+/// <param name="Tag">Random for each commit.</param>
+internal sealed record DeploymentHead(long Revision, DeploymentStage Stage, string Tag)
+{
+    /// <summary>The beginning of the paths of the deployment's records.</summary>
+    public const string Prefix = "deployment/";
+
+    public const string Path = "deployment-head/current";
+
+    public int Format { get; init; } = RecordJson.Format;
+
+    public static DeploymentHead New(long revision, DeploymentStage stage) => new(revision, stage, Guid.NewGuid().ToString("N"));
+}
+
+/// <summary>Only complete records authenticate callers. Any server that finds another stage finishes it. The numbers are stored.</summary>
+internal enum DeploymentStage
+{
+    Complete = 0,
+
+    /// <summary>The <see cref="IdentitiesRecord"/> is being split into single records.</summary>
+    Importing = 1,
+
+    /// <summary>The store is an older copy, and gets the newer records from a machine's copy.</summary>
+    WentBack = 2,
+}

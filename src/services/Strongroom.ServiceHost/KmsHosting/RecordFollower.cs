@@ -1,0 +1,70 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Kms;
+using Strongroom.Files;
+using Strongroom.Kms.Machines;
+
+namespace Strongroom.ServiceHost.KmsHosting;
+
+/// <summary>Updates the files of this machine that depend on the deployment's records, and records this server's version.</summary>
+internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger log)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100),
+        RetryAfter = TimeSpan.FromSeconds(5);
+
+    private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
+    private readonly EarlierFiles _earlier = new(layout);
+    private LocalRecords? _followed;
+
+    public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, FollowAsync, stop);
+
+    private async Task FollowAsync(CancellationToken cancel)
+    {
+        await Task.Yield();
+        try
+        {
+            if (!ReferenceEquals(_records.Local, _followed))
+            {
+                _followed = Follow();
+            }
+        }
+        catch (Exception failed)
+            when (failed is IdentityException or DeploymentException or IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            log.RecordsNotFollowed(failed.Message, RetryAfter.TotalSeconds);
+            await Task.Delay(RetryAfter, cancel);
+        }
+    }
+
+    private LocalRecords Follow()
+    {
+        var local = _records.Local;
+        if (local is { Version: 0 } && local != LocalRecords.Empty)
+        {
+            local = _records.Update(earlier => earlier);
+        }
+
+        new EndpointSetup(layout, time).Follow();
+        var kms = new KmsFiles(layout).Read();
+
+        // Until the import, backups must contain the files that release 0.1 can restore.
+        if (_earlier.Exist && (local.Revision > 0 || (kms is null && local.Version > 0)))
+        {
+            _earlier.Retire();
+        }
+
+        if (kms is not null && local is { Revision: > 0, Home: RecordHome.SharedKms, IsWithdrawn: false })
+        {
+            var own = new ServerVersion(kms.Server, InstalledPrograms.Version);
+            if (local.Committed.Find(ServerVersion.Kind, own.Server) != own)
+            {
+                _records.Change(all => all.With(ServerVersion.Kind, own));
+            }
+        }
+
+        return local;
+    }
+}

@@ -1,0 +1,33 @@
+using System.Text.Json.Serialization;
+using Strongroom.Aws.Records;
+
+namespace Strongroom.Vault;
+
+/// <summary>A secret, which is a data key of 32 bytes. It is stored encrypted.</summary>
+/// <param name="Mount">the first part of its path</param>
+/// <param name="Id">the last part of its path</param>
+/// <param name="Key">the KMS key that encrypts it: id or alias</param>
+/// <param name="Ciphertext">base64; null until the secret is read for the first time</param>
+/// <param name="Machine">the machine at which it was added. In release 0.1, several machines could have different secrets at one path</param>
+public sealed record VaultSecret(string Mount, string Id, string Key, string? Ciphertext, DateTimeOffset Created, string Machine)
+{
+    public static RecordKind<VaultSecret> Kind { get; } = new("vault-secrets", VaultJson.Default.VaultSecret, secret => $"{secret.Path}/{secret.Machine}");
+
+    [JsonIgnore]
+    public string Path => $"{Mount}/{Id}";
+
+    /// <summary>The path in its encryption context, if it was renamed.</summary>
+    public string? FirstPath { get; init; }
+
+    /// <summary>Returns the different data keys at a path. If none was generated yet, returns the secret that will get one.</summary>
+    public static VaultSecret[] At(RecordSet records, string path)
+    {
+        VaultSecret[] all = [.. records.All(Kind).Where(secret => secret.Path == path)];
+        return all.Any(secret => secret.Ciphertext is not null) ? [.. all.Where(secret => secret.Ciphertext is not null)] : [.. all.Take(1)];
+    }
+
+    public static bool AreDifferent(IEnumerable<VaultSecret> secrets) => secrets.Select(secret => secret.Ciphertext).OfType<string>().Distinct().Count() > 1;
+
+    /// <summary>Returns the paths that have different data keys.</summary>
+    public static string[] Conflicts(RecordSet records) => [.. records.All(Kind).GroupBy(secret => secret.Path).Where(AreDifferent).Select(same => same.Key)];
+}

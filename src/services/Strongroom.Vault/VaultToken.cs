@@ -1,0 +1,18 @@
+using System.Text.Json.Serialization;
+using Strongroom.Aws.Records;
+
+namespace Strongroom.Vault;
+
+/// <summary>A token of a user. Its clients can do what the policies of the user and the keys allow.</summary>
+/// <param name="Hash">SHA-256 of the token, which has 256 random bits; hexadecimal digits</param>
+/// <param name="UserId">AIDA…</param>
+/// <param name="Name">the name shown in lists</param>
+/// <param name="Machine">the machine at which it was created</param>
+public sealed record VaultToken(string Hash, string UserId, string Name, DateTimeOffset Created, string Machine)
+{
+    public static RecordKind<VaultToken> Kind { get; } = new("vault-tokens", VaultJson.Default.VaultToken, token => token.Hash);
+}
+
+[JsonSerializable(typeof(VaultToken))]
+[JsonSerializable(typeof(VaultSecret))]
+internal sealed partial class VaultJson : JsonSerializerContext;

@@ -1,0 +1,194 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Store.Sqlite;
+
+namespace Strongroom.Kms.Tests.Machines;
+
+/// <summary>The KMS's store decides about users and tokens, whatever a machine's copy says.</summary>
+public sealed class RecordSyncTests(KmsWorld world) : IDisposable
+{
+    private readonly TestFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Change_at_one_server_is_committed_for_the_other_when_it_returns()
+    {
+        await using var first = await StartAsync("first");
+        await using var second = await StartAsync("second");
+
+        var added = first.AddUser("added");
+        second.Identities.Change(record => record.WithoutKey(added.Id));
+
+        first.Identities.Records.ReadNewest();
+        Assert.Equal("UnrecognizedClientException", (await first.CallAsync(added, "ListKeys", [])).Result);
+    }
+
+    [Fact]
+    public async Task Simultaneous_changes_at_two_servers_create_a_name_once_and_lose_nothing()
+    {
+        await using var first = await StartAsync("first");
+        await using var second = await StartAsync("second");
+
+        var failures = await Task.WhenAll(
+            from server in new[] { first, second }
+            from name in (string[])["same", server.Name, server.Name + "2"]
+            select Task.Factory.StartNew(() => Record.Exception(() => server.AddUser(name)), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+        );
+
+        Assert.Contains("already exists", Assert.Single(failures.OfType<IdentityException>()).Message, StringComparison.Ordinal);
+        Assert.Equal(7, first.Identities.Records.ReadNewest().Identities()!.Users.Length);
+    }
+
+    [Fact]
+    public async Task Users_that_exceed_a_transaction_reach_the_other_server()
+    {
+        await using var first = await StartAsync("first");
+        var policy = new UserPolicy("large", new string(' ', 10_000) + """{"Statement":[]}""");
+        await using var second = await StartAsync("second", server =>
+            server.Identities.Change(record =>
+                record with
+                {
+                    Users =
+                    [
+                        .. record.Users,
+                        .. Enumerable
+                            .Range(0, 300)
+                            .Select(number => record.Users[0] with { Name = $"u{number}", Id = $"AIDA{number}", Keys = [], Policies = [policy] }),
+                    ],
+                }
+            )
+        );
+
+        second.Identities.Change(record => record.WithoutKey(second.Admin.Id));
+
+        Assert.Equal(302, first.Identities.Records.ReadNewest().Identities()!.Users.Length);
+        Assert.Equal("UnrecognizedClientException", (await first.CallAsync(second.Admin, "ListKeys", [])).Result);
+    }
+
+    [Fact]
+    public async Task Session_works_at_every_server_until_one_ends_all()
+    {
+        await using var first = await StartAsync("first");
+        await using var second = await StartAsync("second");
+        var (_, text) = await TestRequest.Sts(first.Admin, "GetSessionToken").SendAsync(first.Url);
+        string Value(string name) => System.Xml.Linq.XDocument.Parse(text).Descendants().First(one => one.Name.LocalName == name).Value;
+        async Task<int> UseAsync(SharedServer server)
+        {
+            server.Identities.Records.ReadNewest();
+            var request = TestRequest.Sts(new AccessKey(Value("AccessKeyId"), Value("SecretAccessKey"), default), "GetCallerIdentity");
+            request.Headers["X-Amz-Security-Token"] = Value("SessionToken");
+            return (await request.SendAsync(server.Url)).Status;
+        }
+
+        Assert.Equal(200, await UseAsync(second));
+        second.Identities.EndSessions();
+        Assert.Equal(403, await UseAsync(first));
+    }
+
+    [Fact]
+    [SystemTest(Needs.RealTime)]
+    public async Task Stopped_server_of_several_changes_nothing_and_authenticates_nobody()
+    {
+        await using var server = await StartAsync("first");
+        await server.StopAsync();
+
+        Assert.Contains("several machines", Assert.Throws<IdentityException>(() => server.AddUser("late")).Message, StringComparison.Ordinal);
+        Assert.Equal(503, (await TestRequest.Sts(server.Admin, "GetCallerIdentity").SendAsync(server.Url)).Status);
+    }
+
+    [Fact]
+    public async Task Stopped_single_machine_serves_from_its_copy_and_applies_a_queued_change_once()
+    {
+        await using var server = await StartAsync("only", server => server.Machine = new("only"));
+        await server.StopAsync();
+        var queued = server.AddUser("queued");
+        var copy = await File.ReadAllBytesAsync(CopyOf(server), TestContext.Current.CancellationToken);
+        Assert.Equal(200, (await TestRequest.Sts(queued, "GetCallerIdentity").SendAsync(server.Url)).Status);
+
+        await RestartAsync(server, () => { });
+        Assert.Empty(server.Identities.Records.Local.Queue);
+        Assert.Equal("OK", (await server.CallAsync(queued, "ListKeys", [])).Result);
+        server.Identities.Change(record => record.WithoutUser(record.Find(record.Accounts[0], "queued")));
+
+        await RestartAsync(server, () => File.WriteAllBytes(CopyOf(server), copy));
+        Assert.Equal("UnrecognizedClientException", (await server.CallAsync(queued, "ListKeys", [])).Result);
+    }
+
+    [Fact]
+    public async Task Queued_change_is_refused_when_it_was_made_on_an_older_copy()
+    {
+        await using var server = await StartAsync("only", server => server.Machine = new("only"));
+        var leaver = server.AddUser("leaver");
+        var copy = await File.ReadAllBytesAsync(CopyOf(server), TestContext.Current.CancellationToken);
+        server.Identities.Change(record => record.WithoutKey(leaver.Id));
+
+        await RestartAsync(server, () =>
+        {
+            File.WriteAllBytes(CopyOf(server), copy);
+            server.Identities.Change(record => record.WithPolicies(record.Find(record.Accounts[0], "leaver"), []));
+        });
+
+        Assert.Equal("UnrecognizedClientException", (await server.CallAsync(leaver, "ListKeys", [])).Result);
+    }
+
+    [Theory]
+    [InlineData("older")]
+    [InlineData("before the import")]
+    [InlineData("damaged")]
+    [InlineData("missing")]
+    public async Task Wrong_copy_is_replaced_from_the_store(string fault)
+    {
+        var (wrong, leaver) = (Array.Empty<byte>(), UniqueId.AccessKey(default));
+        await using var server = await StartAsync("first", server =>
+        {
+            leaver = server.AddUser("leaver");
+            wrong = File.ReadAllBytes(CopyOf(server));
+        });
+        wrong = fault == "older" ? await File.ReadAllBytesAsync(CopyOf(server), TestContext.Current.CancellationToken) : wrong;
+        wrong[^1] ^= (byte)(fault == "damaged" ? 1 : 0);
+        server.Identities.Change(record => record.WithoutKey(leaver.Id));
+
+        await RestartAsync(server, () =>
+        {
+            File.WriteAllBytes(CopyOf(server), wrong);
+            File.Delete(fault == "missing" ? CopyOf(server) : _folder.File("none"));
+        });
+
+        Assert.Equal("OK", (await server.CallAsync(server.Admin, "ListKeys", [])).Result);
+        Assert.Equal("UnrecognizedClientException", (await server.CallAsync(leaver, "ListKeys", [])).Result);
+    }
+
+    [Fact]
+    public async Task Import_waits_for_the_backup_and_changes_work_meanwhile()
+    {
+        await using var server = await SharedServer.StartAsync(world, "only", new SqliteStoreKind(), _folder.File("kms.db"), server =>
+            server.Machine = new("only") { BackupFault = "the disk is full" }
+        );
+        await Waiting.UntilAsync(() => server.Kms.Status.IsServing);
+        Assert.EndsWith("waits for a backup, which has failed: the disk is full", server.Kms.Status.Text, StringComparison.Ordinal);
+        var added = server.AddUser("added");
+
+        await RestartAsync(server, () => server.Machine!.BackupFault = null);
+
+        Assert.True(server.IsImported);
+        Assert.Equal("OK", (await server.CallAsync(added, "ListKeys", [])).Result);
+    }
+
+    private static string CopyOf(SharedServer server) => Path.Combine(server.Identities.Records.Folder, DeploymentRecords.FileName);
+
+    private static async Task RestartAsync(SharedServer server, Action meanwhile)
+    {
+        await server.StopAsync();
+        meanwhile();
+        server.Start();
+        await Waiting.UntilAsync(() => server.Kms.Status.IsServing);
+    }
+
+    private async Task<SharedServer> StartAsync(string name, Action<SharedServer>? prepare = null)
+    {
+        var server = await SharedServer.StartAsync(world, name, new SqliteStoreKind(), _folder.File("kms.db"), prepare);
+        await Waiting.UntilAsync(() => server.Kms.Status.IsServing && server.IsImported);
+        return server;
+    }
+}

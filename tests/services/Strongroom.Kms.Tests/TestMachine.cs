@@ -1,0 +1,22 @@
+using Strongroom.Aws.Records;
+using Strongroom.Kms.Machines;
+
+namespace Strongroom.Kms.Tests;
+
+/// <summary>A machine whose answers a test sets.</summary>
+internal sealed class TestMachine(string server) : IMachine
+{
+    public string Server => server;
+
+    public bool HasOtherMachines { get; set; }
+
+    public string[] Servers { get; set; } = [server];
+
+    public string? BackupFault { get; set; }
+
+    public Task<string[]?> ListServersAsync(CancellationToken cancel) => Task.FromResult<string[]?>(Servers);
+
+    public Task<string?> BackUpAsync(CancellationToken cancel) => Task.FromResult(BackupFault);
+
+    public bool IsUnused(RecordSet own) => false;
+}
