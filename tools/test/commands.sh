@@ -48,7 +48,7 @@ check_format() {
 }
 
 lint_scripts() {
-    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/runbooks/{run,stories/*.sh} tests/Strongroom.Simulation/run \
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/{runbooks,machines}/{run,stories/*.sh} tests/machines/make-released tests/Strongroom.Simulation/run \
         bench/hot-methods packaging/windows* tests/windows/{wine,*.sh}
 }
 

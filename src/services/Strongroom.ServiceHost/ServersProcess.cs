@@ -78,13 +78,13 @@ public static class ServersProcess
         // Servers that have only the second socket are of an earlier release.
         using var changes = new UnixSocketServer(layout.RecordsSocket, backlog: MaxChanges);
         using var socket = new SupervisorSocket(layout.ServersSocket, AnswerAsync, log);
-        var keeper = records.Keeper!;
+        var (keeper, requests) = (records.Keeper!, new IdentityRequests(layout, time));
         await loops.RunAsync(
             stop,
             ("answering commands", socket.ServeAsync),
             ("taking changes", ending =>
                 changes.ServeAsync(
-                    (connection, cancel) => RecordSocket.AnswerAsync(keeper, connection, cancel),
+                    (connection, cancel) => RecordSocket.AnswerAsync(keeper, requests.Run, connection, cancel),
                     MaxChanges,
                     failed => log.CommitNotAnswered(failed.Message),
                     ending

@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
 using Strongroom.Deployment;

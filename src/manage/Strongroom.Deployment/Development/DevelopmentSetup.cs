@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;

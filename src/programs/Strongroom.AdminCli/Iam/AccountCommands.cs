@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Strongroom.Aws.Identities;
 
 namespace Strongroom.AdminCli.Iam;
 
@@ -37,12 +36,11 @@ internal static class AccountCommands
             "strongroom iam account list"
         );
 
-    private static Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var account = parsed.GetValue(Number);
-        IamCommand.Change(parsed, record => account is null ? record.WithAccount(out account) : record.WithAccount(account));
-        Results.Print(parsed, "account", account!);
-        return Task.FromResult(0);
+        var made = await IamCommand.RunAsync(parsed, "CreateAccount", cancel, ("AccountId", parsed.GetValue(Number)));
+        Results.Print(parsed, "account", made["AccountId"]);
+        return 0;
     }
 
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)

@@ -66,17 +66,15 @@ internal static class GroupCommands
             "strongroom iam group list"
         );
 
-    private static Task<int> CreateGroup(ParseResult parsed, CancellationToken cancel) =>
-        Done(parsed, record => record.WithGroup(Account(parsed, record), parsed.GetValue(Group)!), "created the group {0}");
+    private static Task<int> CreateGroup(ParseResult parsed, CancellationToken cancel) => RunAsync(parsed, "CreateGroup", null, "created the group", cancel);
 
     private static Task<int> Add(ParseResult parsed, CancellationToken cancel) =>
-        Done(parsed, record => WithMembers(parsed, record, (members, user) => members.Union([user])), "{1} is in the group {0}");
+        RunAsync(parsed, "AddUserToGroup", parsed.GetValue(IamCommand.User), "is in the group", cancel);
 
     private static Task<int> Remove(ParseResult parsed, CancellationToken cancel) =>
-        Done(parsed, record => WithMembers(parsed, record, (members, user) => members.Except([user])), "{1} is not in the group {0}");
+        RunAsync(parsed, "RemoveUserFromGroup", parsed.GetValue(IamCommand.User), "is not in the group", cancel);
 
-    private static Task<int> Delete(ParseResult parsed, CancellationToken cancel) =>
-        Done(parsed, record => record.WithoutGroup(Find(parsed, record)), "deleted the group {0}");
+    private static Task<int> Delete(ParseResult parsed, CancellationToken cancel) => RunAsync(parsed, "DeleteGroup", null, "deleted the group", cancel);
 
     private static Task<int> List(ParseResult parsed, CancellationToken cancel)
     {
@@ -96,22 +94,10 @@ internal static class GroupCommands
         return Task.FromResult(0);
     }
 
-    private static Task<int> Done(ParseResult parsed, Func<IdentityRecord, IdentityRecord> change, string done)
+    private static async Task<int> RunAsync(ParseResult parsed, string operation, string? user, string done, CancellationToken cancel)
     {
-        IamCommand.Change(parsed, change);
-        Screen.Done(
-            done.Replace("{0}", parsed.GetValue(Group), StringComparison.Ordinal).Replace("{1}", parsed.GetValue(IamCommand.User), StringComparison.Ordinal)
-        );
-        return Task.FromResult(0);
+        await IamCommand.RunAsync(parsed, operation, cancel, ("GroupName", parsed.GetValue(Group)), ("UserName", user));
+        Screen.Done($"{user} {done} {parsed.GetValue(Group)}".TrimStart());
+        return 0;
     }
-
-    private static IdentityRecord WithMembers(ParseResult parsed, IdentityRecord record, Func<string[], string, IEnumerable<string>> change)
-    {
-        var group = Find(parsed, record);
-        return record.With(group, group with { Members = [.. change(group.Members, record.Find(parsed).Name)] });
-    }
-
-    private static string Account(ParseResult parsed, IdentityRecord record) => record.Account(parsed.GetValue(IamCommand.Account));
-
-    private static Group Find(ParseResult parsed, IdentityRecord record) => record.FindGroup(Account(parsed, record), parsed.GetValue(Group)!);
 }

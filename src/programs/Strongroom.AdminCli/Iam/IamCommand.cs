@@ -56,13 +56,25 @@ internal static class IamCommand
         return identities;
     }
 
-    /// <summary>Changes the accounts, users or roles. Then updates DIR/env, because the change may affect the access key that it exports.</summary>
-    public static void Change(ParseResult parsed, Func<IdentityRecord, IdentityRecord> change)
-    {
-        var layout = parsed.Layout();
-        IdentitiesOf(layout).Change(change);
-        EndpointEnvironment.Write(layout);
-    }
+    /// <summary>Runs a row of <see cref="IdentityOperations"/> in the account that the options name, and returns its output.</summary>
+    /// <param name="input">Members that are null are left out.</param>
+    public static Task<Dictionary<string, string>> RunAsync(
+        ParseResult parsed,
+        string operation,
+        CancellationToken cancel,
+        params (string Name, string? Value)[] input
+    ) =>
+        new IdentityRequests(parsed.Layout(), TimeProvider.System).SendAsync(
+            new(
+                operation,
+                parsed.GetValue(Account),
+                input.Where(member => member.Value is not null).ToDictionary(member => member.Name, member => member.Value!)
+            ),
+            cancel
+        );
+
+    /// <summary>Returns the member for the user that the options name.</summary>
+    public static (string, string?) UserName(ParseResult parsed) => ("UserName", parsed.GetValue(User));
 
     /// <summary>Returns the user that the options name.</summary>
     public static User Find(this IdentityRecord record, ParseResult parsed) => record.Find(record.Account(parsed.GetValue(Account)), parsed.GetValue(User)!);

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Strongroom.Aws.Identities;
 
 namespace Strongroom.AdminCli.Iam;
 
@@ -45,21 +44,18 @@ internal static class IamUserCommands
             "strongroom iam user list"
         );
 
-    private static Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var name = parsed.GetValue(IamCommand.User)!;
-        IamCommand.Change(parsed, record =>
-            record.WithUser(record.Account(parsed.GetValue(IamCommand.Account)), name, TimeProvider.System.GetUtcNow(), parsed.GetValue(IamCommand.Path)!)
-        );
-        Screen.Done($"created the user {name}");
-        return Task.FromResult(0);
+        await IamCommand.RunAsync(parsed, "CreateUser", cancel, IamCommand.UserName(parsed), ("Path", parsed.GetValue(IamCommand.Path)));
+        Screen.Done($"created the user {parsed.GetValue(IamCommand.User)}");
+        return 0;
     }
 
-    private static Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        IamCommand.Change(parsed, record => record.WithoutUser(record.Find(parsed)));
+        await IamCommand.RunAsync(parsed, "DeleteUser", cancel, IamCommand.UserName(parsed));
         Screen.Done($"deleted the user {parsed.GetValue(IamCommand.User)}; its access keys are refused");
-        return Task.FromResult(0);
+        return 0;
     }
 
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)

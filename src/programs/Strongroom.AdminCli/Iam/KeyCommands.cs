@@ -55,7 +55,7 @@ internal static class KeyCommands
                     "disable",
                     "Disable an access key, and the sessions that were started with it.",
                     "strongroom iam key disable --access-key-id AKIA…",
-                    (parsed, _) => SetDisabledAsync(parsed, isDisabled: true),
+                    (parsed, cancel) => SetDisabledAsync(parsed, isDisabled: true, cancel),
                     CommandLineOptions.Directory,
                     KeyId
                 ),
@@ -63,7 +63,7 @@ internal static class KeyCommands
                     "enable",
                     "Enable a disabled access key.",
                     "strongroom iam key enable --access-key-id AKIA…",
-                    (parsed, _) => SetDisabledAsync(parsed, isDisabled: false),
+                    (parsed, cancel) => SetDisabledAsync(parsed, isDisabled: false, cancel),
                     CommandLineOptions.Directory,
                     KeyId
                 ),
@@ -79,10 +79,10 @@ internal static class KeyCommands
             "strongroom iam key list"
         );
 
-    private static Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var key = UniqueId.AccessKey(TimeProvider.System.GetUtcNow());
-        IamCommand.Change(parsed, record => record.WithKey(record.Find(parsed), key));
+        var made = await IamCommand.RunAsync(parsed, "CreateAccessKey", cancel, IamCommand.UserName(parsed));
+        var key = (Id: made["AccessKeyId"], Secret: made["SecretAccessKey"]);
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Screen.Line(JsonSerializer.Serialize(new PrintedNewKey(parsed.GetValue(IamCommand.User)!, key.Id, key.Secret), PrintedJson.Default.PrintedNewKey));
@@ -93,23 +93,23 @@ internal static class KeyCommands
             Screen.Line($"export AWS_SECRET_ACCESS_KEY={key.Secret}");
         }
 
-        return Task.FromResult(0);
+        return 0;
     }
 
-    private static Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
         var id = parsed.GetValue(KeyId)!;
-        IamCommand.Change(parsed, record => record.WithoutKey(id));
+        await IamCommand.RunAsync(parsed, "DeleteAccessKey", cancel, ("AccessKeyId", id));
         Screen.Done($"deleted {id}");
-        return Task.FromResult(0);
+        return 0;
     }
 
-    private static Task<int> SetDisabledAsync(ParseResult parsed, bool isDisabled)
+    private static async Task<int> SetDisabledAsync(ParseResult parsed, bool isDisabled, CancellationToken cancel)
     {
         var id = parsed.GetValue(KeyId)!;
-        IamCommand.Change(parsed, record => record.WithKeyDisabled(id, isDisabled));
+        await IamCommand.RunAsync(parsed, "UpdateAccessKey", cancel, ("AccessKeyId", id), ("Status", isDisabled ? "Inactive" : "Active"));
         Screen.Done($"{(isDisabled ? "disabled" : "enabled")} {id}");
-        return Task.FromResult(0);
+        return 0;
     }
 
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)

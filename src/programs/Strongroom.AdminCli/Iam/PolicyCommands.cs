@@ -69,18 +69,16 @@ internal static class PolicyCommands
     {
         var (name, file) = (parsed.GetValue(Name)!, parsed.GetValue(Document)!);
         var document = await PolicyFile.ReadAsync(file, cancel);
-        IamCommand.Change(parsed, record =>
-            PolicyOwner.Change(parsed, record, policies => IdentityChanges.Add(policies, new UserPolicy(name, document), PolicyOwner.NameOf(parsed)))
-        );
+        await PolicyOwner.ChangeAsync(parsed, "Put", name, document, cancel);
         Screen.Done($"{PolicyOwner.NameOf(parsed)} has the policy {name}");
         return 0;
     }
 
-    private static Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        IamCommand.Change(parsed, record => PolicyOwner.Change(parsed, record, policies => IdentityChanges.Remove(policies, parsed.GetValue(Name)!)));
+        await PolicyOwner.ChangeAsync(parsed, "Delete", parsed.GetValue(Name), null, cancel);
         Screen.Done($"{PolicyOwner.NameOf(parsed)} no longer has the policy {parsed.GetValue(Name)}");
-        return Task.FromResult(0);
+        return 0;
     }
 
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)

@@ -1,5 +1,3 @@
-using Strongroom.Aws.Identities;
-
 namespace Strongroom.AdminCli.Iam;
 
 /// <summary>The user, role or group whose policies a command changes. The option --user, --role or --group names it.</summary>
@@ -20,23 +18,20 @@ internal static class PolicyOwner
             _ => throw new RefusalException("Name one user, role or group: --user, --role or --group."),
         };
 
-    /// <summary>Changes the policies of the user, role or group that the option names.</summary>
-    public static IdentityRecord Change(ParseResult parsed, IdentityRecord record, Func<UserPolicy[], UserPolicy[]> change)
+    /// <summary>Runs Put…Policy or Delete…Policy for the user, role or group that the option names.</summary>
+    public static Task ChangeAsync(ParseResult parsed, string verb, string? policy, string? document, CancellationToken cancel)
     {
-        var (account, name) = (record.Account(parsed.GetValue(IamCommand.Account)), NameOf(parsed));
-        if (parsed.GetValue(Role) is not null)
-        {
-            var role = record.FindRole(account, name);
-            return record.WithPolicies(role, change(role.Policies));
-        }
-
-        if (parsed.GetValue(Group) is not null)
-        {
-            var group = record.FindGroup(account, name);
-            return record.With(group, group with { Policies = change(group.Policies) });
-        }
-
-        var user = record.Find(account, name);
-        return record.WithPolicies(user, change(user.Policies));
+        var kind =
+            parsed.GetValue(Role) is not null ? "Role"
+            : parsed.GetValue(Group) is not null ? "Group"
+            : "User";
+        return IamCommand.RunAsync(
+            parsed,
+            $"{verb}{kind}Policy",
+            cancel,
+            ($"{kind}Name", NameOf(parsed)),
+            ("PolicyName", policy),
+            ("PolicyDocument", document)
+        );
     }
 }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Policies;
 
 namespace Strongroom.AdminCli.Iam;
 
@@ -95,12 +94,10 @@ internal static class RoleCommands
 
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (name, trust) = (parsed.GetValue(Role)!, await PolicyFile.ReadAsync(parsed.GetValue(Trust)!, cancel));
-        var (account, seconds) = (parsed.GetValue(IamCommand.Account), parsed.GetValue(MaxSession));
-        var role = Change(parsed, record =>
-            record.WithRole(record.Account(account), name, trust, seconds, TimeProvider.System.GetUtcNow(), parsed.GetValue(IamCommand.Path)!)
+        var trust = await PolicyFile.ReadAsync(parsed.GetValue(Trust)!, cancel);
+        Screen.Done(
+            $"created the role {await ChangeAsync(parsed, "CreateRole", trust, parsed.GetValue(MaxSession), parsed.GetValue(IamCommand.Path), cancel)}"
         );
-        Screen.Done($"created the role {role.Arn}");
         return 0;
     }
 
@@ -113,38 +110,36 @@ internal static class RoleCommands
         }
 
         var trust = file is null ? null : await PolicyFile.ReadAsync(file, cancel);
-        var role = Change(parsed, record =>
-            record.WithTrust(record.FindRole(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(Role)!), trust, longest)
-        );
-        Screen.Done($"changed the role {role.Arn}");
+        Screen.Done($"changed the role {await ChangeAsync(parsed, "UpdateAssumeRolePolicy", trust, longest, null, cancel)}");
         return 0;
     }
 
-    // Changes a role and returns it. Warns of principals that do not exist.
-    private static Role Change(ParseResult parsed, Func<IdentityRecord, IdentityRecord> change)
+    // Changes a role and returns its ARN. Warns of principals that do not exist.
+    private static async Task<string> ChangeAsync(ParseResult parsed, string operation, string? trust, int? seconds, string? path, CancellationToken cancel)
     {
-        Role? role = null;
-        string[] missing = [];
-        IamCommand.Change(parsed, record =>
-        {
-            record = change(record);
-            role = record.FindRole(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(Role)!);
-            missing = [.. ResourcePolicy.ParseTrust(role.Trust).Principals.Where(principal => !record.HasPrincipal(principal))];
-            return record;
-        });
-        foreach (var principal in missing)
+        var longest = seconds?.ToString(CultureInfo.InvariantCulture);
+        var role = await IamCommand.RunAsync(
+            parsed,
+            operation,
+            cancel,
+            ("RoleName", parsed.GetValue(Role)),
+            ("PolicyDocument", trust),
+            ("MaxSessionDuration", longest),
+            ("Path", path)
+        );
+        foreach (var principal in role["UnknownPrincipals"].Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             Screen.Warning($"The trust policy names {principal}, who does not exist here.");
         }
 
-        return role!;
+        return role["Arn"];
     }
 
-    private static Task<int> Delete(ParseResult parsed, CancellationToken cancel)
+    private static async Task<int> Delete(ParseResult parsed, CancellationToken cancel)
     {
-        IamCommand.Change(parsed, record => record.WithoutRole(record.FindRole(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(Role)!)));
+        await IamCommand.RunAsync(parsed, "DeleteRole", cancel, ("RoleName", parsed.GetValue(Role)));
         Screen.Done($"deleted the role {parsed.GetValue(Role)}; its sessions are refused");
-        return Task.FromResult(0);
+        return 0;
     }
 
     private static Task<int> List(ParseResult parsed, CancellationToken cancel)

@@ -10,8 +10,6 @@ namespace Strongroom.Aws.Iam;
 /// <param name="time">The clock for dates of creation.</param>
 public sealed class IamOperations(IdentityStore identities, TimeProvider time)
 {
-    private const int DefaultSession = 3600;
-
     private IdentityRecord Record => identities.Read().Record;
 
     public ConsoleApi CreateApi()
@@ -24,48 +22,29 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
             .With("GetUser", "UserName", UserArn, call => Refusing(() => shown.Of(call, UserOf(Record, call))))
             .With("GetGroup", "GroupName", GroupArn, call => Refusing(() => IdentityDocuments.Of(call, GroupOf(Record, call), GroupArn(call))))
             .With("GetRole", "RoleName", RoleArn, call => Refusing(() => shown.Of(call, RoleOf(Record, call))))
-            .With("CreateAccessKey", "UserName", UserArn, CreateAccessKey)
             .With("SimulatePrincipalPolicy", "KeyArn Current Proposed?", _ => "*", call => KeyPolicyPreview.Of(call, identities.Read(), time.GetUtcNow()));
 
-        Add("CreateUser", "UserName", UserArn, (all, call) => all.WithUser(call.Caller.AccountId, call.Input.Text("UserName"), time.GetUtcNow()));
-        Add("DeleteUser", "UserName", UserArn, (all, call) => all.WithoutUser(UserOf(all, call)));
-        Add("UpdateAccessKey", "UserName AccessKeyId Status", UserArn, (all, call) =>
-            all.WithKeyDisabled(KeyOf(all, call), call.Input.Text("Status") != "Active")
-        );
-        Add("DeleteAccessKey", "UserName AccessKeyId", UserArn, (all, call) => all.WithoutKey(KeyOf(all, call)));
-        AddPolicies("User", UserArn, (all, call, change) => all.WithPolicies(UserOf(all, call), change(UserOf(all, call).Policies)));
+        Add("UserName", UserArn, "CreateUser", "DeleteUser", "CreateAccessKey");
+        Add("UserName AccessKeyId Status", UserArn, "UpdateAccessKey");
+        Add("UserName AccessKeyId", UserArn, "DeleteAccessKey");
+        AddPolicies("User", UserArn);
 
-        Add("CreateGroup", "GroupName", GroupArn, (all, call) => all.WithGroup(call.Caller.AccountId, call.Input.Text("GroupName")));
-        Add("DeleteGroup", "GroupName", GroupArn, (all, call) => all.WithoutGroup(GroupOf(all, call)));
-        Add("AddUserToGroup", "GroupName UserName", GroupArn, (all, call) =>
-            With(all, call, group => group with { Members = [.. group.Members.Union([UserOf(all, call).Name])] })
-        );
-        Add("RemoveUserFromGroup", "GroupName UserName", GroupArn, (all, call) =>
-            With(all, call, group => group with { Members = [.. group.Members.Except([UserOf(all, call).Name])] })
-        );
-        AddPolicies("Group", GroupArn, (all, call, change) => With(all, call, group => group with { Policies = change(group.Policies) }));
+        Add("GroupName", GroupArn, "CreateGroup", "DeleteGroup");
+        Add("GroupName UserName", GroupArn, "AddUserToGroup", "RemoveUserFromGroup");
+        AddPolicies("Group", GroupArn);
 
-        Add("CreateRole", "RoleName PolicyDocument", RoleArn, (all, call) =>
-            all.WithRole(call.Caller.AccountId, call.Input.Text("RoleName"), Document(call), DefaultSession, time.GetUtcNow())
-        );
-        Add("DeleteRole", "RoleName", RoleArn, (all, call) => all.WithoutRole(RoleOf(all, call)));
-        Add("UpdateAssumeRolePolicy", "RoleName PolicyDocument", RoleArn, (all, call) => all.WithTrust(RoleOf(all, call), Document(call), null));
-        AddPolicies("Role", RoleArn, (all, call, change) => all.WithPolicies(RoleOf(all, call), change(RoleOf(all, call).Policies)));
+        Add("RoleName PolicyDocument", RoleArn, "CreateRole", "UpdateAssumeRolePolicy");
+        Add("RoleName", RoleArn, "DeleteRole");
+        AddPolicies("Role", RoleArn);
         return api;
 
-        void Add(string name, string members, Func<AwsCall, string> resource, Func<IdentityRecord, AwsCall, IdentityRecord> change) =>
-            api.With(name, members, resource, call => Change(all => change(all, call)));
+        void Add(string members, Func<AwsCall, string> resource, params string[] names) =>
+            Array.ForEach(names, name => api.With(name, members, resource, call => Run(call, members.Split(' '))));
 
-        void AddPolicies(string kind, Func<AwsCall, string> resource, Func<IdentityRecord, AwsCall, Func<UserPolicy[], UserPolicy[]>, IdentityRecord> change)
+        void AddPolicies(string kind, Func<AwsCall, string> resource)
         {
-            Add($"Put{kind}Policy", $"{kind}Name PolicyName PolicyDocument", resource, (all, call) =>
-                change(all, call, old =>
-                    IdentityChanges.Add(old, new UserPolicy(call.Input.Text("PolicyName"), Document(call)), call.Input.Text($"{kind}Name"))
-                )
-            );
-            Add($"Delete{kind}Policy", $"{kind}Name PolicyName", resource, (all, call) =>
-                change(all, call, old => IdentityChanges.Remove(old, call.Input.Text("PolicyName")))
-            );
+            Add($"{kind}Name PolicyName PolicyDocument", resource, $"Put{kind}Policy");
+            Add($"{kind}Name PolicyName", resource, $"Delete{kind}Policy");
         }
     }
 
@@ -81,20 +60,11 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
 
     private static string GroupArn(AwsCall call) => Arn(call, "group", "GroupName");
 
-    private static string Document(AwsCall call) => call.Input.Text("PolicyDocument");
-
     private static User UserOf(IdentityRecord all, AwsCall call) => all.Find(call.Caller.AccountId, call.Input.Text("UserName"));
 
     private static Group GroupOf(IdentityRecord all, AwsCall call) => all.FindGroup(call.Caller.AccountId, call.Input.Text("GroupName"));
 
     private static Role RoleOf(IdentityRecord all, AwsCall call) => all.FindRole(call.Caller.AccountId, call.Input.Text("RoleName"));
-
-    private static IdentityRecord With(IdentityRecord all, AwsCall call, Func<Group, Group> change) => all.With(GroupOf(all, call), change(GroupOf(all, call)));
-
-    // The permission is for the user, so the key must be one of that user's.
-    private static string KeyOf(IdentityRecord all, AwsCall call) =>
-        Array.Find(UserOf(all, call).Keys, key => key.Id == call.Input.Text("AccessKeyId"))?.Id
-        ?? throw new IdentityException($"The Access Key with id {call.Input.Text("AccessKeyId")} cannot be found.");
 
     private static T Refusing<T>(Func<T> work)
     {
@@ -112,16 +82,9 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
         Array.Find(Record.AllRoles(), role => role.Account == call.Caller.AccountId && role.Name == call.Input.Text("RoleName"))?.Arn
         ?? Arn(call, "role", "RoleName");
 
-    private JsonObject Change(Func<IdentityRecord, IdentityRecord> change)
+    private JsonObject Run(AwsCall call, string[] members)
     {
-        Refusing(() => identities.Change(change));
-        return [];
-    }
-
-    private JsonObject CreateAccessKey(AwsCall call)
-    {
-        var key = UniqueId.AccessKey(time.GetUtcNow());
-        Change(all => all.WithKey(UserOf(all, call), key));
-        return new JsonObject { ["AccessKeyId"] = key.Id, ["SecretAccessKey"] = key.Secret };
+        var operation = new IdentityOperation(call.Operation, call.Caller.AccountId, members.ToDictionary(member => member, member => call.Input.Text(member)));
+        return new(Refusing(() => identities.Run(operation, time.GetUtcNow())).Select(member => KeyValuePair.Create(member.Key, (JsonNode?)member.Value)));
     }
 }

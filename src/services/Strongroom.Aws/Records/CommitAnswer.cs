@@ -1,7 +1,11 @@
 namespace Strongroom.Aws.Records;
 
-/// <param name="Cause">Why the KMS is away, or why the commit has failed.</param>
-public sealed record CommitAnswer(CommitOutcome Outcome, string Cause = "");
+/// <param name="Cause">Why the KMS is away, or why the change has failed.</param>
+public sealed record CommitAnswer(CommitOutcome Outcome, string Cause = "")
+{
+    /// <summary>The output of an <see cref="Identities.IdentityOperation"/>.</summary>
+    public Dictionary<string, string>? Output { get; init; }
+}
 
 public enum CommitOutcome
 {

@@ -177,9 +177,7 @@ public sealed class DeploymentRecords(string folder)
         {
             CommitOutcome.Committed => Look().Current,
             CommitOutcome.Away => TryChangeHere(change),
-            CommitOutcome.Failed => throw new IdentityException(
-                $"The KMS has not confirmed the change: {answer.Cause.TrimEnd('.')}. It may have been made. When `strongroom status` shows that the KMS serves, check that."
-            ),
+            CommitOutcome.Failed => throw new IdentityException(answer.Cause),
             _ => null,
         };
     }

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Strongroom.Aws.Identities;
 using Strongroom.Files;
 
 namespace Strongroom.Aws.Records;
@@ -14,7 +15,13 @@ public sealed class RecordSocket(string path) : IRecordKeeper
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(2);
 
     /// <summary>Answers one connection of a <see cref="UnixSocketServer"/>.</summary>
-    public static async Task AnswerAsync(IRecordKeeper keeper, Socket connection, CancellationToken stop)
+    /// <param name="run">Runs an operation. It may block.</param>
+    public static async Task AnswerAsync(
+        IRecordKeeper keeper,
+        Func<IdentityOperation, Dictionary<string, string>> run,
+        Socket connection,
+        CancellationToken stop
+    )
     {
         using var stream = new NetworkStream(connection);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -23,7 +30,11 @@ public sealed class RecordSocket(string path) : IRecordKeeper
         {
             if (await JsonSerializer.DeserializeAsync(stream, RecordSocketJson.Default.CommitRequest, deadline.Token) is { Writes: not null } request)
             {
-                var answer = await keeper.CommitAsync(request.Version, request.Writes, deadline.Token);
+                var answer = await (
+                    request.Operation is { } operation
+                        ? Task.Factory.StartNew(() => Answer(() => run(operation)), deadline.Token, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                        : keeper.CommitAsync(request.Version, request.Writes, deadline.Token)
+                );
                 await JsonSerializer.SerializeAsync(stream, answer, RecordSocketJson.Default.CommitAnswer, deadline.Token);
             }
         }
@@ -40,7 +51,29 @@ public sealed class RecordSocket(string path) : IRecordKeeper
         return socket is not null;
     }
 
-    public async Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel)
+    public Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel) => AskAsync(new(version, writes, null), cancel);
+
+    /// <summary>Lets the servers run an operation. They have all records in memory, so its time does not depend on the number of users.</summary>
+    /// <returns>The output. Null if the servers do not run.</returns>
+    /// <exception cref="IdentityException">The operation is refused, or was not committed.</exception>
+    public async Task<Dictionary<string, string>?> RunAsync(IdentityOperation operation, CancellationToken cancel) =>
+        await AskAsync(new(0, [], operation), cancel) is var answer && answer.Outcome == CommitOutcome.Failed
+            ? throw new IdentityException(answer.Cause)
+            : answer.Output;
+
+    private static CommitAnswer Answer(Func<Dictionary<string, string>> run)
+    {
+        try
+        {
+            return new(CommitOutcome.Committed) { Output = run() };
+        }
+        catch (Exception refusal) when (refusal is IdentityException or IOException or UnauthorizedAccessException)
+        {
+            return new(CommitOutcome.Failed, refusal.Message);
+        }
+    }
+
+    private async Task<CommitAnswer> AskAsync(CommitRequest request, CancellationToken cancel)
     {
         using var socket = Connect(path);
         if (socket is null)
@@ -53,13 +86,15 @@ public sealed class RecordSocket(string path) : IRecordKeeper
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            await JsonSerializer.SerializeAsync(stream, new CommitRequest(version, writes), RecordSocketJson.Default.CommitRequest, deadline.Token);
+            await JsonSerializer.SerializeAsync(stream, request, RecordSocketJson.Default.CommitRequest, deadline.Token);
             socket.Shutdown(SocketShutdown.Send);
             return (await JsonSerializer.DeserializeAsync(stream, RecordSocketJson.Default.CommitAnswer, deadline.Token))!;
         }
         catch (Exception lost) when (lost is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
-            return new(writes is [] ? CommitOutcome.Away : CommitOutcome.Failed, "the servers of this machine did not answer");
+            return request is { Writes: [], Operation: null }
+                ? new(CommitOutcome.Away, "the servers of this machine did not answer")
+                : new(CommitOutcome.Failed, "The servers of this machine did not answer. The change may have been made: check that when they run.");
         }
     }
 
@@ -84,7 +119,7 @@ public sealed class RecordSocket(string path) : IRecordKeeper
     }
 }
 
-internal sealed record CommitRequest(long Version, RecordWrite[] Writes);
+internal sealed record CommitRequest(long Version, RecordWrite[] Writes, IdentityOperation? Operation);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(CommitRequest))]

@@ -22,8 +22,13 @@ internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : I
         }
         catch (Exception failed) when (IsFailure(failed))
         {
-            var isAway = writes is [] || failed is AwsException { Code: KmsErrors.UnavailableCode };
-            return new(isAway ? CommitOutcome.Away : CommitOutcome.Failed, KmsErrors.CauseOf(failed));
+            var cause = KmsErrors.CauseOf(failed).TrimEnd('.');
+            return writes is [] || failed is AwsException { Code: KmsErrors.UnavailableCode }
+                ? new(CommitOutcome.Away, cause)
+                : new(
+                    CommitOutcome.Failed,
+                    $"The KMS has not confirmed the change: {cause}. Check whether it was made when `strongroom status` shows that the KMS serves."
+                );
         }
     }
 
