@@ -42,6 +42,16 @@ xunit() { # PROJECT [FILTER…]
     short_lived with_own_mounts "artifacts/bin/$name/release/$name" "${options[@]}" "$@"
 }
 
+# Runs the tests of the KMS's API with three servers. They include the sessions of roles. Each request goes to the next server.
+kms_api_behind_a_balancer() {
+    local name classes=()
+    for name in AccessTable Access Algorithm BadInput DryRun Encryption ErrorCode Import KeyGrants KeyState ManagedKey Names Namesake ObservedErrors Paging \
+        Partition Permission Protocol RefusedGrant ReplacedPolicy; do
+        classes+=(-class "Strongroom.Kms.Tests.${name}Tests")
+    done
+    STRONGROOM_TEST_SERVERS=3 xunit Kms -trait- 'Needs=*' "${classes[@]}"
+}
+
 # The build checks names and all other rules of style.
 check_format() {
     sdk tool restore && sdk csharpier check --use-cache bench examples src tests tools

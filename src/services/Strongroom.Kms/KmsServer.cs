@@ -65,7 +65,14 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public DeploymentRecords? Records
     {
         get;
-        init => (field = value)?.Keeper = _keeper = new RecordKeeper(this, value!);
+        init
+        {
+            field = value;
+            if (value is not null)
+            {
+                value.Keeper = _keeper = new RecordKeeper(this, value);
+            }
+        }
     }
 
     internal RecordSync? Sync => _sync;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
@@ -10,6 +11,7 @@ using Strongroom.Client;
 using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
+using Strongroom.Store.Sqlite;
 
 [assembly: AssemblyFixture(typeof(Strongroom.Kms.Tests.KmsWorld))]
 
@@ -29,6 +31,11 @@ public sealed class KmsWorld : IAsyncLifetime
     private IdentityStore _identities = null!;
     private ApiServer _server = null!;
     private Task _running = Task.CompletedTask;
+
+    // With STRONGROOM_TEST_SERVERS=3, two more servers share the records, and each request goes to the next server.
+    private static readonly int Servers = int.Parse(Environment.GetEnvironmentVariable("STRONGROOM_TEST_SERVERS") ?? "1", CultureInfo.InvariantCulture);
+    private readonly List<SharedServer> _others = [];
+    private int _requests;
 
     /// <summary>The KMS's clock. It starts at the real time, which the HSM uses.</summary>
     internal TestClock Clock { get; } = new(DateTimeOffset.UtcNow);
@@ -105,10 +112,20 @@ public sealed class KmsWorld : IAsyncLifetime
             NullLoggerFactory.Instance,
             TimeProvider.System
         );
+        while (_others.Count + 1 < Servers)
+        {
+            _others.Add(await SharedServer.StartAsync(this, "other", new SqliteStoreKind(), SharedDatabase, time: Clock));
+            await Waiting.UntilAsync(() => _others[^1].Kms.Status.IsServing);
+        }
     }
 
     public async ValueTask DisposeAsync()
     {
+        foreach (var other in _others)
+        {
+            await other.DisposeAsync();
+        }
+
         await _server.DisposeAsync();
         await EndAsync();
         await _hsm.DisposeAsync();
@@ -182,7 +199,7 @@ public sealed class KmsWorld : IAsyncLifetime
         _identities.Change(record => policy is null ? record : record.WithPolicies(record.FindRole(Account, name), [new UserPolicy("test", policy)]));
         var (status, text) = await TestRequest
             .Sts(Admin, $"AssumeRole&RoleArn=arn%3Aaws%3Aiam%3A%3A{Account}%3Arole%2F{name}&RoleSessionName=test")
-            .SendAsync(_server.Url);
+            .SendAsync(await NextServerAsync());
         Assert.Equal(200, status);
         string Value(string element) => XDocument.Parse(text).Descendants().First(one => one.Name.LocalName == element).Value;
         _tokens[Value("AccessKeyId")] = Value("SessionToken");
@@ -245,7 +262,7 @@ public sealed class KmsWorld : IAsyncLifetime
             request.Headers["X-Amz-Security-Token"] = token;
         }
 
-        var (status, text) = await request.SendAsync(_server.Url);
+        var (status, text) = await request.SendAsync(await NextServerAsync());
         return new Answer(status, text.Length == 0 ? [] : JsonNode.Parse(text)!.AsObject());
     }
 
@@ -265,8 +282,10 @@ public sealed class KmsWorld : IAsyncLifetime
     /// <summary>Returns the events in the log of calls that contain a text, such as a key's id.</summary>
     internal JsonNode[] EventsOf(string text) =>
         [
-            .. TrailFiles
-                .Read(Path.Combine(_folder, "kms", "trail"))
+            .. _others
+                .Select(other => other.Folder)
+                .Prepend(Path.Combine(_folder, "kms"))
+                .SelectMany(folder => TrailFiles.Read(KmsSetup.TrailIn(folder)))
                 .Where(line => line.Contains(text, StringComparison.Ordinal))
                 .Select(line => JsonNode.Parse(line)!),
         ];
@@ -281,6 +300,22 @@ public sealed class KmsWorld : IAsyncLifetime
 
     private string ProxyAuthorityFile => Path.Combine(_folder, "proxies.pem");
 
+    private string SharedDatabase => Path.Combine(_folder, "shared.db");
+
+    // Servers may need a second to refuse what another one has withdrawn. Reading the store stands for that second.
+    private async Task<Uri> NextServerAsync()
+    {
+        if (_others.Count == 0)
+        {
+            return _server.Url;
+        }
+
+        var next = Interlocked.Increment(ref _requests) % (_others.Count + 1);
+        var (identities, url) = next == 0 ? (_identities, _server.Url) : (_others[next - 1].Identities, _others[next - 1].Url);
+        await identities.Records.Keeper!.CommitAsync(0, [], CancellationToken.None);
+        return url;
+    }
+
     private void Begin()
     {
         Kms = new KmsServer(
@@ -290,6 +325,7 @@ public sealed class KmsWorld : IAsyncLifetime
                     {
                         BootClock = Clock.Boot,
                         Clusters = Clusters,
+                        Shared = Servers > 1 ? new SharedRecords(new SqliteStoreKind(), SharedDatabase) : null,
                         Proxies = (Proxies ?? FakeProxies) with { AnswerWithin = Waiting.Limit }, // a busy machine can exceed the usual limit
                         Seed = new SeedPlan(SeedFile, Account, Region),
                         IsDevelopment = IsDevelopment,
@@ -299,7 +335,10 @@ public sealed class KmsWorld : IAsyncLifetime
                 ),
             NullLogger.Instance,
             Clock
-        );
+        )
+        {
+            Records = Servers > 1 ? _identities.Records : null,
+        };
         _running = Kms.RunAsync(_stop.Token);
     }
 

@@ -20,7 +20,7 @@ internal sealed class SharedServer : IAsyncDisposable, IServerIdentity
     private byte[]? _firstKey;
     private volatile byte[] _instanceKey = [];
 
-    private SharedServer(KmsWorld world, string name, IStoreKind kind, string location)
+    private SharedServer(KmsWorld world, string name, IStoreKind kind, string location, TimeProvider time)
     {
         (_world, Identities) = (world, new IdentityStore(_folder));
         Admin = AddUser(name);
@@ -37,7 +37,7 @@ internal sealed class SharedServer : IAsyncDisposable, IServerIdentity
                     }
                 ),
             NullLogger.Instance,
-            TimeProvider.System
+            time
         )
         {
             Records = Identities.Records,
@@ -65,9 +65,16 @@ internal sealed class SharedServer : IAsyncDisposable, IServerIdentity
 
     public HsmClientOptions Options => _world.Hsm.Options with { InstanceKey = _instanceKey };
 
-    public static async Task<SharedServer> StartAsync(KmsWorld world, string name, IStoreKind kind, string location, Action<SharedServer>? prepare = null)
+    public static async Task<SharedServer> StartAsync(
+        KmsWorld world,
+        string name,
+        IStoreKind kind,
+        string location,
+        Action<SharedServer>? prepare = null,
+        TimeProvider? time = null
+    )
     {
-        var server = new SharedServer(world, name, kind, location);
+        var server = new SharedServer(world, name, kind, location, time ?? TimeProvider.System);
         prepare?.Invoke(server);
         await server.EnrolAsync();
         server.Start();

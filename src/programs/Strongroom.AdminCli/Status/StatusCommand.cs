@@ -56,7 +56,11 @@ internal static class StatusCommand
 
         if (status.Kms is { } kms)
         {
-            Screen.Line($"KMS: {(kms.IsServing ? "" : "not serving: ")}{kms.Text}{(kms.IsServing ? $" in the HSMs of {kms.Cluster}" : "")}");
+            // The text of a KMS that serves has the number of keys, and then any advice.
+            var text = kms.Text.Split("; ", 2);
+            Screen.Line(
+                kms.IsServing ? $"KMS: {string.Join("; ", [$"{text[0]} in the HSMs of {kms.Cluster}", .. text[1..]])}" : $"KMS: not serving: {kms.Text}"
+            );
         }
 
         foreach (var server in status.Servers)

@@ -18,9 +18,11 @@ public sealed class ServedApi : IAsyncLifetime
     public const string Region = "xx-central-1";
     private readonly string _folder = Directory.CreateTempSubdirectory("sr-api-").FullName;
     private IdentityStore? _identities;
-    private ApiServer? _server;
+    private ApiServer[] _servers = [];
+    private int _requests;
 
-    public Uri Url => _server!.Url;
+    /// <summary>The next of two servers, which have only the records in common.</summary>
+    public Uri Url => _servers[Interlocked.Increment(ref _requests) % _servers.Length].Url;
 
     public CallCounters Calls { get; } = new();
 
@@ -40,22 +42,28 @@ public sealed class ServedApi : IAsyncLifetime
             "reader",
             """{"Statement":[{"Effect":"Allow","Action":"cloudhsm:Describe*","Resource":"*"},{"Effect":"Deny","Action":"cloudhsm:DescribeBackups","Resource":"*"}]}"""
         );
-        _server = ApiServer.Start(
-            new IPEndPoint(IPAddress.Loopback, 0),
-            certificate: null,
-            _identities,
-            [new EchoApi()],
-            NullLoggerFactory.Instance,
-            TimeProvider.System,
-            Calls,
-            () => ["https://app.example"]
+        _servers = Array.ConvertAll([_identities, new IdentityStore(_folder)], identities =>
+            ApiServer.Start(
+                new IPEndPoint(IPAddress.Loopback, 0),
+                certificate: null,
+                identities,
+                [new EchoApi()],
+                NullLoggerFactory.Instance,
+                TimeProvider.System,
+                Calls,
+                () => ["https://app.example"]
+            )
         );
         return ValueTask.CompletedTask;
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _server!.DisposeAsync();
+        foreach (var server in _servers)
+        {
+            await server.DisposeAsync();
+        }
+
         Directory.Delete(_folder, recursive: true);
     }
 
