@@ -84,6 +84,8 @@ public sealed class SeveralMachinesTests : IDisposable
         Waiting.Until(() => _first.Run($"{environment} && strongroom status").Output.Contains("it is sealed", StringComparison.Ordinal), "it shows as sealed");
         Assert.Contains("does not serve", _first.Run($"{environment} && strongroom doctor").Errors, StringComparison.Ordinal);
         Waiting.Until(() => _second.Run($"{environmentOfKms} && {createKey}").ExitCode == 0, "the KMS uses the other machine's HSM");
+        var listed = _second.Run($"{environmentOfKms} && aws cloudhsmv2 describe-clusters --query 'length(Clusters[0].Hsms)'").MustSucceed();
+        Assert.Equal("2", listed.Output.Trim());
 
         var lost = Path.GetFileName(Assert.Single(Directory.GetDirectories(Path.Combine(_second["other"], "hsms"))));
         var withdraw = Only(_first.Run($"{environment} && strongroom hsm remove --hsm {lost}", Password));

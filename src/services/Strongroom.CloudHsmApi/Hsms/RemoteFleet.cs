@@ -35,6 +35,12 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
         }
 
         var local = _clusters.Hsms(deployed).Select(hsm => hsm.Hsm).ToHashSet();
+        if (there.All(member => local.Contains(member.Hsm)))
+        {
+            // The HSMs of this machine may be sealed or stopped. Their files list the others.
+            there = await _clusters.DescribeElsewhereAsync(deployed, cancel);
+        }
+
         return
         [
             .. from hsm in made
