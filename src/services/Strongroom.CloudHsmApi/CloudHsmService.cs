@@ -129,15 +129,26 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
             _ => code,
         };
 
-    public void AddConditions(AwsCall call) => TagConditions.Add(call, _records.Current);
+    public void AddConditions(AwsCall call)
+    {
+        _records.FollowSettings();
+        TagConditions.Add(call, _records.Current);
+    }
 
     public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
     {
         _watch.FollowDeployment();
         _backupSteps.FollowFiles();
-        var answer = await _operations[call.Operation](call, cancel);
-        ActivationCodes.HideUnlessPermitted(call, answer, _records.Current);
-        return answer;
+        try
+        {
+            var answer = await _operations[call.Operation](call, cancel);
+            ActivationCodes.HideUnlessPermitted(call, answer, _records.Current);
+            return answer;
+        }
+        catch (IdentityException uncommitted)
+        {
+            throw new AwsException(AwsException.Unavailable, uncommitted.Message);
+        }
     }
 
     public Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
@@ -175,6 +186,8 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     /// <summary>Does everything that is due now.</summary>
     internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(Due, cancel);
 
+    private Task<ApiRecord> ShareSettingsAsync(CancellationToken cancel) => Task.FromResult(_records.ChangeSettings(record => record));
+
     private IEnumerable<BackgroundWork.Step> Due()
     {
         _passed.Look();
@@ -185,6 +198,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
             .Clusters.Select(cluster => (Subject: cluster.Cluster, Run: _clusterSteps.Next(cluster)))
             .Concat(record.Backups.Select(backup => (Subject: backup.Backup, Run: _backupSteps.Next(backup))))
             .Concat(_files.StoredRegions.Select(region => (Subject: region, Run: _regionSteps.Next(region))))
+            .Append((Subject: "the clusters' settings", Run: _records.HasUnsharedSettings ? ShareSettingsAsync : null))
             .Where(step => step.Run is not null)
             .Select(step => new BackgroundWork.Step(step.Subject, step.Run!));
     }

@@ -53,6 +53,9 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     private volatile TaskCompletionSource<(KmsApi Api, KmsWork Work, KmsHealth Health)> _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string _trouble = Starting;
 
+    // Replaced before the setup is read.
+    private volatile TaskCompletionSource _setupChanged = new();
+
     // True if the deployment has no KMS, as far as is known.
     private volatile bool _isAbsent;
 
@@ -171,6 +174,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         {
             try
             {
+                _setupChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
                 var found = await setup(stop);
                 _isAbsent = found is null;
                 if (found is { } known)
@@ -213,6 +217,13 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         {
             _wake.Release();
         }
+    }
+
+    /// <summary>Reads the setup again, and starts again with it. Calls wait meanwhile.</summary>
+    public void Restart()
+    {
+        _setupChanged.TrySetResult();
+        Wake();
     }
 
     public void Dispose() => _wake.Dispose();
@@ -344,7 +355,10 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         );
         try
         {
-            if (await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn, rotation.Outdated).WaitAsync(stop) == records.Stopped)
+            if (
+                await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn, rotation.Outdated, _setupChanged.Task).WaitAsync(stop)
+                == records.Stopped
+            )
             {
                 var cause = await records.Stopped;
                 throw new StoreException(cause.Message, cause);
@@ -357,7 +371,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                 return;
             }
 
-            // The cluster has another TLS key or other HSMs now, or the records must be checked again. So the KMS starts again.
+            // The cluster has another TLS key or other HSMs now, the setup has changed, or the records must be checked again. So the KMS starts again.
             _trouble = Starting;
         }
         finally

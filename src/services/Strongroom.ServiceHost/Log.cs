@@ -20,6 +20,12 @@ internal static partial class Log
     [LoggerMessage(1021, LogLevel.Warning, "a change of the deployment's records was not answered: {Cause}")]
     public static partial void CommitNotAnswered(this ILogger log, string cause);
 
+    [LoggerMessage(1030, LogLevel.Information, "{Setting} has got the deployment's value")]
+    public static partial void SettingFollowed(this ILogger log, string setting);
+
+    [LoggerMessage(1031, LogLevel.Warning, "a setting is not the same on all machines: {Cause}")]
+    public static partial void SettingNotShared(this ILogger log, string cause);
+
     [LoggerMessage(4, LogLevel.Error, "the console's call {Api}:{Operation} failed")]
     public static partial void CallFailed(this ILogger log, Exception failure, string api, string operation);
 }

@@ -91,6 +91,7 @@ public static class ServersProcess
                 )
             ),
             ("following the records", new RecordFollower(layout, time, log).RunAsync),
+            ("sharing settings", new SettingFollower(layout, kms, log).RunAsync),
             ("the endpoint", endpoint.RunAsync),
             ("the KMS", kms.RunAsync),
             ("the external key store proxy", xks.RunAsync),

@@ -5,6 +5,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Sharing;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
 
@@ -16,15 +17,14 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
     private static readonly TimeSpan StartsWithin = TimeSpan.FromSeconds(60);
 
     /// <exception cref="RefusalException">The console is off.</exception>
-    public ConsoleSettings Read() =>
-        new ConsoleFiles(layout).Read() ?? throw new RefusalException($"The console of {layout.Root} is off.", OwnCommand.In(layout, "console enable"));
+    public ConsoleSettings Read() => Find() ?? throw new RefusalException($"The console of {layout.Root} is off.", OwnCommand.In(layout, "console enable"));
 
     /// <param name="change">Gets the present settings, or the defaults if the console is off, and returns the new settings.</param>
     public async Task EnableAsync(Func<ConsoleSettings, ConsoleSettings> change, CancellationToken cancel)
     {
         var endpoint = new EndpointFiles(layout).Read()
             ?? throw new RefusalException($"The console needs an endpoint, and {layout.Root} has none yet.", OwnCommand.In(layout, "endpoint create"));
-        var present = new ConsoleFiles(layout).Read();
+        var present = Find();
         var settings = change(present ?? ConsoleFiles.Default(endpoint));
         if (settings.FindFault() is { } fault)
         {
@@ -38,7 +38,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
 
     public async Task DisableAsync(CancellationToken cancel)
     {
-        new ConsoleFiles(layout).Delete();
+        new SharedSettings(layout).Set(new SharedConsole(layout), null, new ConsoleFiles(layout).Delete);
         await new SupervisorControl(layout, time).DropAsync([ConsoleProgram.Name], cancel);
         progress.Done("the console is off");
     }
@@ -46,7 +46,12 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
     /// <summary>Stores settings, and waits until the console uses them.</summary>
     public async Task ApplyAsync(ConsoleSettings settings, CancellationToken cancel)
     {
-        new ConsoleFiles(layout).Write(settings);
+        if (settings.FindFault() is { } fault)
+        {
+            throw new DeploymentException(fault);
+        }
+
+        new SharedSettings(layout).Set(new SharedConsole(layout), SharedConsole.ValueOf(settings), () => new ConsoleFiles(layout).Write(settings));
         await OwnService.RequireAsync(layout, time, cancel);
         await new SupervisorControl(layout, time).RenewAsync(cancel);
         await new SupervisorControl(layout, time).StartAsync(cancel);
@@ -62,7 +67,15 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
             throw new RefusalException($"{layout.Root} is not started.", OwnService.StartCommand(layout.Root));
         }
 
+        await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel); // The console may have been inherited just now.
         await WaitAsync(settings, cancel);
+    }
+
+    // Without the deployment's settings, a command on a new machine would replace them by the defaults.
+    private ConsoleSettings? Find()
+    {
+        new SharedSettings(layout).Inherit(new SharedConsole(layout));
+        return new ConsoleFiles(layout).Read();
     }
 
     private async Task WaitAsync(ConsoleSettings settings, CancellationToken cancel)

@@ -4,8 +4,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.AwsClients;
 
 /// <summary>A cluster is restored on another machine by the commands of docs/use/cloudhsm-api.md, using only a shared folder and the region's key.</summary>
-[Collection(typeof(SharedDeployment))]
-public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
+public sealed class RegionTests(QuickstartDeployment lost) : IClassFixture<QuickstartDeployment>, IDisposable
 {
     // The user and the key are newer than the backup, so the script copies them: first the user, then the key.
     private const string Replicate = """
@@ -57,7 +56,6 @@ public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
             .MustSucceed();
         Assert.Contains("is restored without its KMS", run.Errors, StringComparison.Ordinal);
 
-        // `status` itself may fail: if another test has left an XKS proxy in the lost deployment, its address is still in use.
         _spare.WaitForKms();
         Waiting.Until(() => !_spare.Status().GetProperty("backups")[0].GetProperty("is_failing").GetBoolean(), "the backups are in order");
         FirstMessage.MustOpen(_spare.Dir, lost.Dir);
@@ -68,8 +66,6 @@ public sealed class RegionTests(QuickstartDeployment lost) : IDisposable
 
     public void Dispose()
     {
-        // The shared deployment has its backups in its own folder again.
-        Directory.Delete(Path.Combine(lost.Dir, "regions", "xx-central-1"), recursive: true);
         _spare.Dispose();
         _scratch.Dispose();
     }

@@ -44,6 +44,7 @@ block 6
 [ "$(grep -ci active out)" -eq 2 ]
 on b
 keys_work
+eventually cmp vault/backups.key "srv/b/regions/$AWS_REGION/region.key"
 
 entry "A KMS server is compromised"
 server=$(jq -r .server srv/b/kms/kms.json)

@@ -4,6 +4,7 @@ using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Sharing;
 using Strongroom.Deployment.Status;
 using Strongroom.Store.Etcd;
 
@@ -106,6 +107,8 @@ public sealed class ManualBackups(Layout layout)
         CancellationToken cancel
     )
     {
+        new SharedSettings(layout).Inherit(new RegionStoreSetting(layout, region));
+
         // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
         var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
         var draft = file + ".made";

@@ -6,14 +6,14 @@ namespace Strongroom.Deployment.Hsms;
 
 /// <summary>
 /// The members of hsm.json that a new HSM takes from the cluster's other HSMs, so that it is not weaker than they are: the settings of the audit log, and
-/// the limit of wrong passphrases. Nothing in them is secret.
+/// the limit of wrong passphrases. Nothing in them is secret. <see cref="HsmSetting"/> shares later changes.
 /// </summary>
 /// <param name="Json">An object with these members.</param>
 /// <param name="ReceiverAuthorities">The CAs of the audit log's receivers in PEM, by the paths in <paramref name="Json"/>.</param>
 public sealed record InheritedSettings(string Json, Dictionary<string, string> ReceiverAuthorities)
 {
-    private const string Audit = "audit";
-    private static readonly string[] Members = [Audit, "zeroizeAfterFailedUnseals"];
+    internal const string Audit = "audit";
+    internal static readonly string[] Members = [Audit, "zeroizeAfterFailedUnseals"];
 
     // The values that `strongroom-hsm create` writes. Nobody has chosen them.
     private static readonly JsonNode Defaults = JsonNode.Parse("""{"mode": "kernel", "capacityMiB": 8192, "segmentMiB": 32, "forward": []}""")!;
@@ -60,6 +60,10 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         }
     }
 
+    /// <summary>Whether a setting of the audit log differs from its default.</summary>
+    internal static bool IsChosen(KeyValuePair<string, JsonNode?> setting) =>
+        setting.Value is not null && !string.Equals(setting.Value.ToJsonString(), Defaults[setting.Key]?.ToJsonString(), StringComparison.OrdinalIgnoreCase);
+
     // Another machine may not have the file, and a file in the folder of an HSM is deleted with that HSM.
     private static bool StaysAvailable(Layout layout, string path, string pem) =>
         !path.StartsWith(layout.Hsms + "/", StringComparison.Ordinal) && File.Exists(path) && SavedText.ReadPemFile(path) == pem;
@@ -76,13 +80,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         return added.Length > 0;
     }
 
-    private static bool IsChosen(JsonNode? member) =>
-        member is JsonObject audit
-            ? audit.Any(setting =>
-                setting.Value is not null
-                && !string.Equals(setting.Value.ToJsonString(), Defaults[setting.Key]?.ToJsonString(), StringComparison.OrdinalIgnoreCase)
-            )
-            : member is not null;
+    private static bool IsChosen(JsonNode? member) => member is JsonObject audit ? audit.Any(IsChosen) : member is not null;
 
     private static IEnumerable<JsonObject> Receivers(JsonNode? settings) =>
         ((settings?[Audit] as JsonObject)?["forward"] as JsonArray ?? []).OfType<JsonObject>();

@@ -36,7 +36,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     public string SeedFile => Path.Combine(Folder, "seed.json");
 
     // Written last. So if this file exists, all other files exist too.
-    private string RecordFile => Path.Combine(Folder, "kms.json");
+    internal string RecordFile => Path.Combine(Folder, "kms.json");
 
     private string IdentityFile => Path.Combine(Folder, "identity.sealed");
 

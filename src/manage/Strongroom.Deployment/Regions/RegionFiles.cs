@@ -3,6 +3,7 @@ using System.Text.Json;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Sharing;
 
 namespace Strongroom.Deployment.Regions;
 
@@ -53,7 +54,7 @@ public sealed class RegionFiles(Layout layout)
             : new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
     }
 
-    /// <summary>Sets a region's store. The servers move the backups that are in DIR there. This method moves those in the region's former store.</summary>
+    /// <summary>Sets a region's store for all machines. The servers move the backups that are in DIR there. This method moves those in the region's former store.</summary>
     /// <param name="keyFile">The file with the region key: 64 hexadecimal digits, which must be the same in all deployments that share the store. Created if it
     /// does not exist.</param>
     /// <exception cref="DeploymentException">The store can't be used, the file does not contain a region key, or backups were not moved.</exception>
@@ -66,22 +67,36 @@ public sealed class RegionFiles(Layout layout)
             PrivateFile.Write(keyFile, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes)) + "\n");
         }
 
-        var key = (await SavedText.ReadFileAsync(keyFile, cancel)).Trim();
-        if (key.Length != 2 * KeyBytes || key.Any(digit => !char.IsAsciiHexDigit(digit)))
-        {
-            throw new DeploymentException($"{keyFile} is not a region key: it must have {2 * KeyBytes} hexadecimal digits.");
-        }
+        var key = CheckKey(await SavedText.ReadFileAsync(keyFile, cancel), keyFile);
+        new SharedSettings(layout).Set(new RegionStoreSetting(layout, region), RegionStoreSetting.ValueOf(record, key), () => Replace(region, record, key));
+        await MoveBackupsAsync(region, record, cancel);
+    }
 
+    /// <exception cref="DeploymentException">The file does not contain a region key.</exception>
+    internal static string CheckKey(string text, string file) =>
+        text.Trim() is { Length: 2 * KeyBytes } key && key.All(char.IsAsciiHexDigit)
+            ? key
+            : throw new DeploymentException($"{file} is not a region key: it must have {2 * KeyBytes} hexadecimal digits.");
+
+    /// <summary>Sets a region's store on this machine. Call <see cref="MoveBackupsAsync"/> afterwards.</summary>
+    internal void Replace(string region, RegionRecord record, string key)
+    {
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
-        var formerStores = new FormerStores(layout, region);
         if (ReadIfIntact(region) is { } former && former != record)
         {
-            formerStores.Add(former);
+            new FormerStores(layout, region).Add(former);
         }
 
         PrivateFile.Write(KeyFile(region), key + "\n");
         PrivateFile.Write(RecordFile(region), JsonSerializer.Serialize(record, DeploymentJson.Default.RegionRecord) + "\n");
-        await formerStores.MoveToAsync(record, cancel);
+    }
+
+    /// <summary>Moves this machine's backups out of the region's former stores.</summary>
+    internal async Task MoveBackupsAsync(string region, RegionRecord record, CancellationToken cancel)
+    {
+        // The servers may be doing this too, if another machine has just set the same store.
+        using var held = FileLock.Take(Path.Combine(layout.Regions, region, "moving.lock"));
+        await new FormerStores(layout, region).MoveToAsync(record, cancel);
 
         // Makes the servers list the store again now, because it has changed since they saw the new record. File times always use the real clock.
         File.SetLastWriteTimeUtc(RecordFile(region), DateTime.UtcNow);

@@ -6,6 +6,7 @@ using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Sharing;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Wire;
@@ -82,6 +83,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         }
 
         var parts = new RestoredParts(layout, _clusters.Find(waiting), progress, time);
+        new SharedSettings(layout).PrepareRestore(isTrial: options.WithoutRegionStore);
         await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
         await parts.InstallStoresAsync(!options.WithoutRegionStore, cancel);
         return parts.Missing;
@@ -185,6 +187,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         }
         else if (withKms && backup.HasKms)
         {
+            new SharedSettings(layout).PrepareRestore(isTrial: options.WithoutRegionStore);
             await parts.InstallKmsAsync(options.Address, options.ReplaceEndpoint, cancel);
         }
         else if (withKms && backup.LacksKms)

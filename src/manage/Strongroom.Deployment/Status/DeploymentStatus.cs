@@ -39,6 +39,9 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>The state of each cluster's backups.</summary>
     public BackupStatus[] Backups { get; init; } = [];
 
+    /// <summary>The settings of the whole deployment that are not in order on this machine.</summary>
+    public DoctorFinding[] Settings { get; init; } = [];
+
     /// <summary>Whether applications can use every HSM.</summary>
     public bool IsServing => Hsms.Length > 0 && Hsms.All(hsm => hsm.IsServing);
 
@@ -59,5 +62,10 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
 
     /// <summary>Whether <c>strongroom status</c> exits with 0.</summary>
     public bool IsHealthy(IEnumerable<Certificates.DatedCertificate> certificates, DateTimeOffset now) =>
-        IsServing && ServersServe && SupervisorPid != 0 && !certificates.Any(one => one.IsInvalid(now)) && !Backups.Any(backups => backups.IsFailing);
+        IsServing
+        && ServersServe
+        && SupervisorPid != 0
+        && !certificates.Any(one => one.IsInvalid(now))
+        && !Backups.Any(backups => backups.IsFailing)
+        && !Settings.Any(setting => setting.IsFault);
 }

@@ -50,6 +50,7 @@ public static class Doctor
             .. OfKmsKeys(status),
             .. OfServers(status),
             .. BackupFindings.Of(status.Directory, status.Backups),
+            .. status.Settings,
             .. OfSupervisor(status),
         ];
 

@@ -4,6 +4,7 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Sharing;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Kms.Machines;
 using Strongroom.Wire;
@@ -19,6 +20,9 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     /// <summary>Whether to wait up to a minute for an HSM that runs but does not answer. Otherwise it counts as down after a few seconds.</summary>
     public bool WaitsForBusyHsms { get; init; }
+
+    /// <summary>Shared settings of other projects, which are checked too.</summary>
+    public SharedSetting[] MoreSettings { get; init; } = [];
 
     public async Task<DeploymentStatus> ReadAsync(CancellationToken cancel)
     {
@@ -80,6 +84,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             ServersVersion = reports.Values.Select(report => report.SenderVersion ?? OlderPrograms.UnreportedVersion).FirstOrDefault(),
             OtherServers = kms is { IsServing: true } ? ReadOtherServers(status) : [],
             Backups = BackupCheck.Run(layout, _time.GetUtcNow()),
+            Settings = new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow()),
             Servers = [.. others, .. isTold ? Array.Empty<ServerStatus>() : [new ServerStatus(ServersProgram.Name, false, trouble!)]],
         };
     }

@@ -37,6 +37,9 @@ internal sealed record PrintedStatus(
     /// <summary>The HSMs and servers that run an older version than the installed programs or than other parts.</summary>
     public string[] VersionWarnings { get; init; } = [];
 
+    /// <summary>The settings that are invalid, not committed, in conflict, or not in effect.</summary>
+    public string[] SettingWarnings { get; init; } = [];
+
     public static PrintedStatus Of(DeploymentStatus status) =>
         new(
             status.Directory,
@@ -53,6 +56,7 @@ internal sealed record PrintedStatus(
         )
         {
             ServersVersion = status.ServersVersion,
+            SettingWarnings = [.. status.Settings.Select(finding => finding.Text)],
             VersionWarnings = [.. OlderPrograms.Find(status, InstalledPrograms.Version).Select(finding => finding.Text)],
         };
 }

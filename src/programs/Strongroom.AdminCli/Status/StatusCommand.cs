@@ -120,7 +120,7 @@ internal static class StatusCommand
             Screen.Warning($"{hsm}: the disk of its {disk} is full. Keys are used and users log in, but changes are refused until there is room.");
         }
 
-        foreach (var finding in OlderPrograms.Find(status, InstalledPrograms.Version).Concat(LaggingKmsServers.Find(status)))
+        foreach (var finding in OlderPrograms.Find(status, InstalledPrograms.Version).Concat(LaggingKmsServers.Find(status)).Concat(status.Settings))
         {
             Screen.Warning($"{finding.Text}. {finding.Remedy}");
         }
@@ -152,7 +152,7 @@ internal static class StatusCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var status = await new StatusReader(parsed.Layout()).ReadAsync(cancel);
+        var status = await new StatusReader(parsed.Layout()) { MoreSettings = [new SharedConsole(parsed.Layout())] }.ReadAsync(cancel);
         var certificates = await new CertificateTable(parsed.Layout(), new ConsoleFiles(parsed.Layout()).Certificates).ReadAsync(status.Hsms, cancel);
         var now = DateTimeOffset.UtcNow;
         if (parsed.GetValue(CommandLineOptions.Json))

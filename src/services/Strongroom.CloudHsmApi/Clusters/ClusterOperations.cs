@@ -30,7 +30,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         var tags = TagList.Read(call.Input);
         TagConditions.Require(call, tags, "cluster");
         ClusterEntry? made = null;
-        records.Change(record =>
+        records.ChangeSettings(record =>
         {
             var source = call.Input.OptionalText("SourceBackupId") is { } backup ? SharedBackups.FindForRestore(record, call, backup) : null;
             made = new ClusterEntry(
@@ -64,7 +64,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         var type = call.Input.OptionalText("HsmType") is { } asked ? HsmTypes.Check(asked) : null;
         var retention = Retention(call.Input);
         var changed = records
-            .Change(record =>
+            .ChangeSettings(record =>
             {
                 var cluster = NotDeleting(record.OwnCluster(call, id));
                 return type is HsmTypes.Oldest && cluster.HsmType != type

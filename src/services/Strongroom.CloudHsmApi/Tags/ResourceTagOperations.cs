@@ -30,15 +30,15 @@ internal sealed class ResourceTagOperations(ApiFile records)
     private Task<JsonObject> ChangeAsync(AwsCall call, Func<ResourceTag[], ResourceTag[]> change)
     {
         var id = call.Input.Text("ResourceId");
-        records.Change(record =>
-            IsBackup(id)
-                ? record.OwnBackup(call, id) is var backup
-                    ? record.With(backup with { Tags = change(backup.Tags) })
-                    : record
-                : record.OwnCluster(call, id) is var cluster
-                    ? record.With(cluster with { Tags = change(cluster.Tags) })
-                    : record
-        );
+        if (IsBackup(id))
+        {
+            records.Change(record => record.OwnBackup(call, id) is var backup ? record.With(backup with { Tags = change(backup.Tags) }) : record);
+        }
+        else
+        {
+            records.ChangeSettings(record => record.OwnCluster(call, id) is var cluster ? record.With(cluster with { Tags = change(cluster.Tags) }) : record);
+        }
+
         return Task.FromResult(new JsonObject());
     }
 

@@ -1,4 +1,7 @@
 using System.Text.Json;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.Deployment.Api.Records;
 
@@ -11,15 +14,20 @@ public sealed class ApiFile : IDisposable
     private const long MaxFileLength = 64 << 20;
 
     private readonly string _path;
+    private readonly DeploymentRecords _shared;
     private readonly FileStream _held;
 
     // Held during a change, so that changes happen one after the other. Readers need no lock: they read the current record, which is replaced as a whole.
     private readonly Lock _changing = new();
     private volatile ApiRecord _current;
 
-    private ApiFile(string path, FileStream held, ApiRecord current) => (_path, _held, _current) = (path, held, current);
+    private ApiFile(Layout layout, FileStream held, ApiRecord current) =>
+        (_path, _shared, _held, _current) = (layout.ApiFile, new EndpointFiles(layout).Records, held, current);
 
     public ApiRecord Current => _current;
+
+    /// <summary>Whether <see cref="ChangeSettings"/> would commit settings that only this machine has, for example after an upgrade.</summary>
+    public bool HasUnsharedSettings => ClusterChoices.Unshared(_current).Any() && ReadShared() is not null;
 
     /// <exception cref="DeploymentException">Another process has the file open, or it can't be read.</exception>
     public static ApiFile Open(Layout layout)
@@ -28,7 +36,7 @@ public sealed class ApiFile : IDisposable
         var held = Hold(layout);
         try
         {
-            return new ApiFile(layout.ApiFile, held, Read(layout.ApiFile));
+            return new ApiFile(layout, held, Read(layout.ApiFile));
         }
         catch
         {
@@ -57,7 +65,52 @@ public sealed class ApiFile : IDisposable
         }
     }
 
+    /// <summary>Like <see cref="Change"/>, but first commits the clusters' types, retentions and tags for all machines.</summary>
+    /// <param name="change">May run several times.</param>
+    /// <exception cref="IdentityException">The change was not committed, or it is not known whether it was.</exception>
+    public ApiRecord ChangeSettings(Func<ApiRecord, ApiRecord> change) =>
+        Change(record =>
+        {
+            if (_shared.Local.Revision == 0)
+            {
+                return ClusterChoices.MarkChanged(record, change(record));
+            }
+
+            var changed = record;
+            _shared.Change(shared =>
+            {
+                var joined = ClusterChoices.Join(record, shared);
+                (changed, shared) = ClusterChoices.Share(ClusterChoices.MarkChanged(joined, change(joined)), shared);
+                return shared;
+            });
+            return changed;
+        });
+
+    /// <summary>Copies the settings that other machines have changed.</summary>
+    public void FollowSettings()
+    {
+        if (_current is var current && !ReferenceEquals(Follow(current), current))
+        {
+            Change(Follow);
+        }
+
+        ApiRecord Follow(ApiRecord record) => ReadShared() is { } shared ? ClusterChoices.Follow(record, shared) : record;
+    }
+
     public void Dispose() => _held.Dispose();
+
+    // Null until a KMS has imported this machine's records. Backups must go on while the copy is damaged.
+    private RecordSet? ReadShared()
+    {
+        try
+        {
+            return _shared.Local.Revision > 0 ? _shared.Read() : null;
+        }
+        catch (IdentityException)
+        {
+            return null;
+        }
+    }
 
     private static FileStream Hold(Layout layout)
     {

@@ -26,6 +26,9 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
 
     public ResourceTag[] Tags { get; init; } = [];
 
+    /// <summary>Whether type, retention and tags are only a copy of the deployment's records, or defaults. If not, they must still be committed.</summary>
+    public bool UsesSharedSettings { get; init; }
+
     public ClusterStage Stage { get; init; }
 
     /// <summary>The code that sets the first admin's password. It is kept until the cluster is active.</summary>

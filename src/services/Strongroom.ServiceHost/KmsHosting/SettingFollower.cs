@@ -1,0 +1,61 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Sharing;
+using Strongroom.Files;
+using Strongroom.Kms;
+using Strongroom.WebConsole;
+
+namespace Strongroom.ServiceHost.KmsHosting;
+
+/// <summary>Updates the <see cref="SharedSettings"/> while the KMS serves, and puts new values into effect.</summary>
+internal sealed class SettingFollower(Layout layout, KmsServer kms, ILogger log)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly SharedSettings _settings = new(layout, new SharedConsole(layout));
+
+    // Each failure is logged once, for as long as it lasts.
+    private string[] _failures = [];
+
+    public Task RunAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(Interval, TimeProvider.System, FollowAsync, stop);
+
+    private async Task FollowAsync(CancellationToken cancel)
+    {
+        if (!kms.Status.IsServing)
+        {
+            return;
+        }
+
+        var failures = new List<string>();
+        try
+        {
+            var (written, causes) = _settings.Update();
+            failures.AddRange(causes);
+            if (written.Any(setting => setting is KmsSetting))
+            {
+                kms.Restart();
+            }
+
+            // Backups can take minutes to move, and the console need not wait for that.
+            await Task.WhenAll(
+                written.Select(setting =>
+                {
+                    log.SettingFollowed(setting.Title);
+                    return setting.ApplyAsync(cancel);
+                })
+            );
+        }
+        catch (Exception failed) when (failed is DeploymentException or IdentityException or IOException or UnauthorizedAccessException)
+        {
+            failures.Add(failed.Message);
+        }
+
+        foreach (var failure in failures.Except(_failures))
+        {
+            log.SettingNotShared(failure);
+        }
+
+        _failures = [.. failures];
+    }
+}

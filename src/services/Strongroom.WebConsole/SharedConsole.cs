@@ -1,0 +1,41 @@
+using System.Text.Json;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.WebConsole;
+
+/// <summary>The console's settings that apply to all machines: whether it is on, the idle time, and single sign-on.</summary>
+public sealed class SharedConsole(Layout layout) : SharedSetting(ConsoleProgram.Name, ConsoleProgram.SettingsFile(layout))
+{
+    private readonly ConsoleFiles _files = new(layout);
+
+    public override string Title => "the console's idle time or single sign-on";
+
+    public override string ConflictRemedy => "To choose the settings of this machine for all, run `strongroom console enable` here.";
+
+    public override JsonNode? Read() => _files.Read() is { } settings ? ValueOf(settings) : null;
+
+    public override void Write(JsonNode? value)
+    {
+        if (value is null)
+        {
+            _files.Delete();
+            return;
+        }
+
+        var own = _files.Read() ?? ConsoleFiles.Default(new EndpointFiles(layout).Read() ?? throw new DeploymentException($"{layout.Root} has no endpoint."));
+        _files.Write(own with { IdleMinutes = (int)value["idle_minutes"]!, Provider = value["provider"].Deserialize(ConsoleJson.Default.ProviderSettings) });
+    }
+
+    // The supervisor starts or stops the console. A running console notices changed settings by itself.
+    public override Task ApplyAsync(CancellationToken cancel) => new SupervisorControl(layout).ReloadAsync(cancel);
+
+    internal static JsonNode ValueOf(ConsoleSettings settings) =>
+        new JsonObject
+        {
+            ["idle_minutes"] = settings.IdleMinutes,
+            ["provider"] = JsonSerializer.SerializeToNode(settings.Provider, ConsoleJson.Default.ProviderSettings!),
+        };
+}
