@@ -99,9 +99,14 @@ public static class StoreCopy
 
     /// <summary>Decrypts every record of a copy, and compares their number and sum with the head.</summary>
     /// <exception cref="StoreDamagedException">The copy differs from what was in the store.</exception>
-    public static async Task<BackedUpStore> VerifyAsync(IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, ClusterKeys keys, CancellationToken cancel)
+    public static Task<BackedUpStore> VerifyAsync(IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, ClusterKeys keys, CancellationToken cancel) =>
+        VerifyAsync(pages, keys, (_, _) => { }, cancel);
+
+    /// <summary>Verifies a copy in the same way, and passes the path and content of each record to <paramref name="check"/>.</summary>
+    public static async Task<BackedUpStore> VerifyAsync(IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, ClusterKeys keys, Action<string, byte[]> check, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(pages);
+        ArgumentNullException.ThrowIfNull(check);
         using var vault = new RecordVault(keys);
         var sum = default(ContentSum);
         var records = 0UL;
@@ -116,7 +121,9 @@ public static class StoreCopy
                     continue;
                 }
 
-                sum += vault.Open(record.Path, record.Value).Tag;
+                var (opened, tag) = vault.Open(record.Path, record.Value);
+                check(record.Path, opened.Content);
+                sum += tag;
                 records++;
             }
         }

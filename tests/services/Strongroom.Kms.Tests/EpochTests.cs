@@ -65,6 +65,8 @@ public sealed class EpochTests : IAsyncLifetime
             ).Result
         );
 
+        Assert.True((await BackUpAsync("good")).KmsRecords > 0);
+
         // The old records, restored with their anchor, still contain the key, but nothing can decrypt it.
         await _world.RestartAsync(() =>
         {
@@ -84,6 +86,18 @@ public sealed class EpochTests : IAsyncLifetime
         Assert.Equal(((string[])[deleted, kept, signer]).Select(key => _world.Arn(key)).Order(), check.Unusable.Select(line => line.Split(": ")[0]).Order());
         Assert.False((await _world.Kms.LookAsync(TestContext.Current.CancellationToken)).IsServing);
         Assert.Equal("kms-test", (await EpochsAsync())[0].WaitsFor);
+
+        // A backup with such keys is not verified. Keys that are scheduled for deletion do not count.
+        Assert.Contains("3 of the KMS's keys", (await Assert.ThrowsAsync<HsmRefusedException>(() => BackUpAsync("bad"))).Cause, StringComparison.Ordinal);
+        Assert.False(File.Exists(_folder.File("bad")));
+        Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = signer })).Result);
+        Assert.Contains("2 of the KMS's keys", (await Assert.ThrowsAsync<HsmRefusedException>(() => BackUpAsync("bad"))).Cause, StringComparison.Ordinal);
+
+        async Task<Wire.BackupWithKmsReply> BackUpAsync(string name)
+        {
+            await using var control = new ControlClient(Path.Combine(_world.Hsm.State, "control.sock"));
+            return await control.BackupAsync(_folder.File(name), Path.Combine(records, "kms.db"), [], TestContext.Current.CancellationToken);
+        }
     }
 
     private static void Copy(string from, string to)

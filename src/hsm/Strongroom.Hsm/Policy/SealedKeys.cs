@@ -44,6 +44,10 @@ internal sealed class SealedKeys : IDisposable
         return KeyEncoding.Open(components.Span);
     }
 
+    /// <summary>Decrypts the key of a token object, only to check it.</summary>
+    /// <exception cref="FormatException">See <see cref="Open"/>.</exception>
+    public void Check(HsmObject item) => _tokenObjects.OpenSecret(PathOf(item.Handle), item.Sealed).Dispose();
+
     /// <summary>Whether two secret keys have the same value. Their key types can differ.</summary>
     public bool HaveSameValue(HsmObject one, HsmObject other) => CryptographicOperations.FixedTimeEquals(FingerprintOf(one), FingerprintOf(other));
 

@@ -106,6 +106,9 @@ public sealed partial class KeyTokenRequests
         return keys;
     }
 
+    /// <summary>Whether the key of a token can be used. This is for this HSM itself, which verifies a copy of the KMS's records.</summary>
+    public bool Opens(KmsKeyId id, ReadOnlyMemory<byte> token) => _secrets.Follow() && _ring.Renew(id, token).IsOk;
+
     /// <summary>Creates a key. For RSA this takes tenths of a second.</summary>
     public Outcome<MadeToken> Make(CallingInstance caller, KmsCall call, string spec, string usage) =>
         Noted(caller, AuditOperation.MakeKeyToken, call, () => _maker.Make(call.Key, spec, usage));

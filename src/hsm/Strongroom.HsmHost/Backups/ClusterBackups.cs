@@ -1,6 +1,8 @@
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Rotation;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.Store;
+using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Backups;
 
@@ -115,6 +117,20 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         return whole;
     }
 
+    private static async Task<BackedUpStore> VerifyAsync(IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, ClusterKeys keys, CancellationToken cancel)
+    {
+        using var copied = new CopiedKeys(keys);
+        return await StoreCopy.VerifyAsync(pages, keys, Check, cancel);
+
+        void Check(string path, byte[] content)
+        {
+            if (!copied.Opens(path, content))
+            {
+                throw new StateException($"the key in the record {path} can't be decrypted. Delete that key, and restore it from an earlier backup");
+            }
+        }
+    }
+
     private void NoteTime()
     {
         try
@@ -194,7 +210,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             throw new StoreException("the cluster key was replaced during the backup");
         }
 
-        var made = await StoreCopy.VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel);
+        var made = await VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel);
         var kmsRecords = kms is not { HasKms: true } ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, cancel);
         writer.Keep();
         return (made, kmsRecords);

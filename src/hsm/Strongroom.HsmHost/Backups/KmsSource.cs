@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text.Json;
 using Strongroom.Hsm;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.Store;
@@ -55,25 +56,40 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
         }
     }
 
-    /// <summary>Decrypts every record of the KMS in the complete file, to verify it.</summary>
+    /// <summary>Decrypts every record and every key token of the KMS in the complete file, to verify it.</summary>
     /// <returns>The number of records.</returns>
-    /// <exception cref="StateException">The KMS did not write these records.</exception>
+    /// <exception cref="StateException">The KMS did not write these records, or one of its keys can't be used.</exception>
     public static async Task<ulong> VerifyAsync(BackupReader reader, BackupSeal seal, Module module, CancellationToken cancel)
     {
-        using var keys = module.KeyTokens.OwnRecordKeys();
-        if (keys is null || !await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel))
+        if (!await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel))
         {
             return 0;
         }
 
+        using var keys = module.KeyTokens.OwnRecordKeys() ?? throw new StateException("the cluster lacks the secret that opens the KMS's records");
+        var (unusable, first) = (0, "");
         try
         {
-            return (await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), keys, cancel)).Records;
+            var records = (await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), keys, Check, cancel)).Records;
+            return unusable == 0
+                ? records
+                : throw new StateException(
+                    $"the HSM can't use {unusable} of the KMS's keys, such as {first}. To keep them, restore a backup in which they work. "
+                        + "Otherwise, schedule their deletion. Until then, back up the cluster with --without-kms"
+                );
         }
-        catch (StoreException damaged)
+        catch (Exception damaged) when (damaged is StoreException or JsonException)
         {
             // Leave out the inner exception: a StoreException there would mean that the copy can be tried again.
             throw new StateException($"the KMS's records are damaged: {damaged.Message}");
+        }
+
+        void Check(string path, byte[] content)
+        {
+            if (!KmsKeyRecord.IsUsable(path, content, module.KeyTokens.Opens) && unusable++ == 0)
+            {
+                first = path;
+            }
         }
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 namespace Strongroom.Kms.Records;
 
 /// <summary>A KMS key as it is stored. The secret key itself is in <see cref="Materials"/>, sealed. Specs, usages and origins have AWS's names.</summary>
+/// <remarks>An HSM reads some of the fields to verify a backup: see its KmsKeyRecord.</remarks>
 internal sealed record KeyRecord
 {
     public const string FromKms = "AWS_KMS",

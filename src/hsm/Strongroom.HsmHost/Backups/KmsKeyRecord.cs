@@ -1,0 +1,27 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Strongroom.Hsm.Identifiers;
+
+namespace Strongroom.HsmHost.Backups;
+
+/// <summary>The fields of the KMS's KeyRecord that an HSM needs to verify a backup.</summary>
+/// <param name="DeletionWait">Null unless the key is scheduled for deletion.</param>
+internal sealed partial record KmsKeyRecord(string Id, string? Origin = null, int? DeletionWait = null, KmsKeyRecord.Material[]? Materials = null)
+{
+    /// <param name="Token">Empty if imported material was deleted.</param>
+    internal sealed record Material(byte[] Token);
+
+    /// <summary>
+    /// Returns false for the record of a key that has a token which does not open. Keys that are scheduled for deletion do not count. A key in a customer's
+    /// cluster has a label in place of its token.
+    /// </summary>
+    /// <exception cref="JsonException">The record has another format.</exception>
+    public static bool IsUsable(string path, byte[] content, Func<KmsKeyId, ReadOnlyMemory<byte>, bool> opens) =>
+        !path.StartsWith("keys/", StringComparison.Ordinal)
+        || JsonSerializer.Deserialize(content, Json.Default.KmsKeyRecord) is not { DeletionWait: null, Origin: not "AWS_CLOUDHSM", Materials: { } materials } key
+        || Array.TrueForAll(materials, material => material.Token is [] || (KmsKeyId.TryParse(key.Id, out var id) && opens(id, material.Token)));
+
+    [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+    [JsonSerializable(typeof(KmsKeyRecord))]
+    private sealed partial class Json : JsonSerializerContext;
+}
