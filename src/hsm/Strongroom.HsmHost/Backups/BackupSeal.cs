@@ -30,9 +30,17 @@ internal sealed class BackupSeal : IDisposable
 
     private BackupSeal(SecretBuffer key, BackupHeader header, byte[] opener)
     {
-        _root = new RootKey(key, header.Hsm);
         _binding = Convert.ToHexString(SHA256.HashData([.. header.Encode(), .. opener]));
-        _pages = _root.Derive($"backup pages {_binding}");
+        _root = new RootKey(key.Move(), header.Hsm);
+        try
+        {
+            _pages = _root.Derive($"backup pages {_binding}");
+        }
+        catch
+        {
+            _root.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Generates the key of a new backup.</summary>
@@ -42,14 +50,17 @@ internal sealed class BackupSeal : IDisposable
     /// <param name="sealedKey">The encrypted key of the backup, which must be written into the file.</param>
     public static BackupSeal Draw(RootKey root, BackupHeader header, byte[] opener, out byte[] sealedKey)
     {
-        var key = SecretBuffer.Random(Aead.KeySize);
+        using var key = SecretBuffer.Random(Aead.KeySize);
         sealedKey = root.Seal(KeyItem, key.Span);
         return new BackupSeal(key, header, opener);
     }
 
     /// <summary>Opens the key of a backup. Returns null if the backup was made with another root of trust.</summary>
-    public static BackupSeal? TryOpen(RootKey root, BackupHeader header, byte[] opener, ReadOnlySpan<byte> sealedKey) =>
-        root.TryOpen(KeyItem, sealedKey) is { Length: Aead.KeySize } key ? new BackupSeal(key, header, opener) : null;
+    public static BackupSeal? TryOpen(RootKey root, BackupHeader header, byte[] opener, ReadOnlySpan<byte> sealedKey)
+    {
+        using var key = root.TryOpen(KeyItem, sealedKey);
+        return key is { Length: Aead.KeySize } ? new BackupSeal(key, header, opener) : null;
+    }
 
     /// <summary>Encrypts one of the cluster's items.</summary>
     public byte[] SealItem(string item, ReadOnlySpan<byte> plaintext) => _root.Seal(Bound(item), plaintext);

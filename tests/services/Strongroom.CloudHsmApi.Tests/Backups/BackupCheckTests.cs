@@ -29,6 +29,7 @@ public sealed class BackupCheckTests
     [InlineData("store, backup, wait, store gone, empty store, wait", false, Kind.Missing, true)]
     [InlineData("store, backup, wait, store gone, empty store, backup, wait", true, Kind.Missing, false)]
     [InlineData("s3, s3 refuses, backup, wait", false, Kind.NotStored, true)]
+    [InlineData("s3, s3 damages, backup, wait", false, Kind.NotStored, true)]
     [InlineData("kms, damaged kms in backup", false, Kind.WithoutKms, true)]
     [InlineData("kms, store, backup, damaged kms in backup, wait", true, Kind.WithoutKms, true)]
     [InlineData("kms, damaged kms in backup, command without kms, wait", false, Kind.WithoutKms, true)]
@@ -114,7 +115,7 @@ public sealed class BackupCheckTests
             default:
                 _ = step switch
                 {
-                    "s3 refuses" => "",
+                    "s3 refuses" or "s3 damages" => "", // The server confirms each upload, and returns other content.
                     "empty store" => world.Folder("store"),
                     "backup" => world.Make(),
                     "no kms in backup" => world.Make(hasKms: false),

@@ -161,7 +161,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         }
 
         var key = _regions.ReadKey(region);
-        using var store = RegionFiles.Open(stored);
+        using var store = new VerifiedRegionStore(RegionFiles.Open(stored));
         foreach (var backup in known.Where(backup => backup.State == BackupState.Ready && File.Exists(BackupFileOf(backup))))
         {
             await RegionUpload.PutAsync(layout, store, backup, BackupFileOf(backup), cancel);
@@ -235,7 +235,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         }
     }
 
-    private async Task<BackupEntry> TakeUpAsync(IRegionStore store, string region, string id, byte[] key, CancellationToken cancel)
+    private async Task<BackupEntry> TakeUpAsync(VerifiedRegionStore store, string region, string id, byte[] key, CancellationToken cancel)
     {
         if (!ResourceName.IsOf(id, "backup-"))
         {
