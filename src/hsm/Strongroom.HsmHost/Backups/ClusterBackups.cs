@@ -109,7 +109,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         await AnchoredStore.FillAsync(state, root, cluster, () => reader.ReadAsync(seal, BackupSeal.Page, cancel), whole.Position.Epoch, cancel);
         if (kms is not null)
         {
-            await kms.TakeAsync(reader, seal, cancel);
+            await kms.TakeAsync(reader, seal, clock.GetUtcNow(), cancel);
         }
 
         state.WriteText(ClusterIdentity.RestoredItem, $"backup by {reader.Header.Hsm} of {reader.Header.Made:u}, {whole.Records} records at {whole.Position}");

@@ -1,5 +1,6 @@
 using Strongroom.Files;
 using Strongroom.HsmHost.Clusters;
+using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Backups;
 
@@ -13,10 +14,13 @@ internal sealed record KmsTarget(string Location, string Folder)
     // The start of the names of the files that are settings of the deployment, and not a part of the KMS.
     private const string Settings = "regions/";
 
+    // Lists the places to which the present records were moved. KmsInBackups reads it.
+    private const string MovedRecords = "moved-records";
+
     private bool TakesKms => Location.Length > 0;
 
     /// <summary>Removes the files that an interrupted restore has left in the folder. Refuses to overwrite anything else.</summary>
-    /// <exception cref="StateException">There are already records at another location.</exception>
+    /// <exception cref="StateException">There is already a database at another location.</exception>
     public async Task PrepareAsync(bool isRepeated, CancellationToken cancel)
     {
         if (!TakesKms)
@@ -33,7 +37,7 @@ internal sealed record KmsTarget(string Location, string Folder)
         }
 
         var place = new StoreLocation(Location);
-        if (!isRepeated && await place.ExistsAsync(cancel))
+        if (!isRepeated && place.Folder is not null && await place.ExistsAsync(cancel))
         {
             throw new StateException(
                 $"a KMS has its records at {place.Name} already. If a restore was interrupted, remove them ({place.Removal}) and try again"
@@ -41,14 +45,15 @@ internal sealed record KmsTarget(string Location, string Folder)
         }
     }
 
-    /// <summary>Writes the records, and then the files in the order in which they were backed up.</summary>
+    /// <summary>Writes the records, and then the files in the order in which they were backed up. Records that are in etcd already are moved aside.</summary>
+    /// <remarks>Call this only after the cluster's store was filled. Then the backup is known to be complete, and no other HSM restores into that etcd.</remarks>
     /// <exception cref="StateException">The backup is damaged, or the files can't be written.</exception>
-    public async Task TakeAsync(BackupReader reader, BackupSeal seal, CancellationToken cancel)
+    public async Task TakeAsync(BackupReader reader, BackupSeal seal, DateTimeOffset now, CancellationToken cancel)
     {
         Directory.CreateDirectory(Folder, OwnerOnly | UnixFileMode.UserExecute);
-        if (TakesKms && await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel))
+        if (TakesKms)
         {
-            await new StoreLocation(Location).FillAsync(() => reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), claim: null, cancel);
+            await TakeRecordsAsync(() => reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), now, cancel);
         }
 
         try
@@ -67,6 +72,29 @@ internal sealed record KmsTarget(string Location, string Folder)
         {
             throw new StateException($"the KMS's files can't be written: {e.Message}", e);
         }
+    }
+
+    private async Task TakeRecordsAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, DateTimeOffset now, CancellationToken cancel)
+    {
+        var place = new StoreLocation(Location);
+        if (!await readPages().AnyAsync(cancel))
+        {
+            // The KMS of the backup had not started yet. It can't begin in a store that exists.
+            if (await place.ExistsAsync(cancel))
+            {
+                throw new StateException($"the backup has no records of the KMS, but there are some at {place.Name}. Restore it with --without-kms");
+            }
+
+            return;
+        }
+
+        if (place.Folder is null)
+        {
+            var aside = new StoreLocation($"{place.Name}-before-restore-{now.ToUnixTimeMilliseconds()}{Location[place.Name.Length..]}");
+            await place.MoveOthersAsync(readPages, aside, () => File.AppendAllLines(Path.Combine(Folder, MovedRecords), [aside.Name]), cancel);
+        }
+
+        await place.FillAsync(readPages, claim: null, cancel);
     }
 
     private void Write(string name, IEnumerable<byte[]> parts)

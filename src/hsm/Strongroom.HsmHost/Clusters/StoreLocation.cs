@@ -63,6 +63,40 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
         await (claim?.EndAsync(store, cancel) ?? Task.CompletedTask);
     }
 
+    /// <summary>Moves all records to an empty store, unless they are the beginning of a backup's records. A record is removed only when all are copied.</summary>
+    /// <param name="copied">Called before the first record is removed.</param>
+    public async Task MoveOthersAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, StoreLocation aside, Action copied, CancellationToken cancel)
+    {
+        await using var store = await OpenOrCreateAsync(cancel);
+        if (await StoreCopy.CountWrittenAsync(store, readPages(), RestoreClaim.Path, cancel) is not null)
+        {
+            return;
+        }
+
+        var moved = new List<StoreCompare>();
+        await using (var copy = await aside.OpenOrCreateAsync(cancel))
+        {
+            await StoreCopy.ReadAsync(
+                store,
+                page =>
+                {
+                    moved.AddRange(page.Select(record => new StoreCompare(record.Path, record.Modified)));
+                    return StoreCopy.WriteAsync(copy, AsyncEnumerable.Repeat(page, 1), cancel);
+                },
+                cancel
+            );
+        }
+
+        copied();
+        foreach (var some in moved.Chunk(StoreLimits.Operations))
+        {
+            if ((await store.CommitAsync(new(some, [.. some.Select(record => StoreOperation.Delete(record.Path))]), cancel)).Status != CommitStatus.Committed)
+            {
+                throw new StateException($"the store at {Name} did not answer, or a KMS server still writes to it. Stop that server, and try again");
+            }
+        }
+    }
+
     /// <summary>Opens the store.</summary>
     public async Task<IStore> OpenAsync(CancellationToken cancel) => await _kind.OpenAsync(location, cancel);
 

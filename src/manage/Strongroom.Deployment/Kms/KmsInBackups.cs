@@ -1,4 +1,5 @@
 using System.Net;
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
@@ -26,9 +27,6 @@ public sealed class KmsInBackups(Layout layout)
     /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>
     public string Arrival { get; } = Path.Combine(layout.Root, "restored-kms");
 
-    /// <summary>Whether a backup's KMS can be restored here. This requires that the deployment has neither a KMS nor an endpoint.</summary>
-    public bool HasRoom => !_endpoint.Exist && !Folders.Any(folder => Directory.Exists(Path.Combine(layout.Root, folder)));
-
     /// <summary>The cluster whose restored KMS is in <see cref="Arrival"/>. Null if there is none.</summary>
     public string? WaitingCluster => File.Exists(ClusterFile) && HasArrived ? File.ReadAllText(ClusterFile).Trim() : null;
 
@@ -40,53 +38,104 @@ public sealed class KmsInBackups(Layout layout)
 
     private string ClusterFile => Path.Combine(Arrival, "cluster");
 
+    // Exists if the waiting KMS replaces the one that the deployment had for the same cluster.
+    private string ReplacesFile => Path.Combine(Arrival, "replaces-kms");
+
+    // The folder kms is moved first. Once it has left, the folders in DIR are those of the backup.
+    private bool IsUntouched => Directory.Exists(Path.Combine(Arrival, "kms"));
+
+    /// <summary>Whether the waiting KMS replaces the deployment's, and none of its folders is in use yet.</summary>
+    internal bool ReplacesKms => IsUntouched && File.Exists(ReplacesFile);
+
+    /// <summary>The places in etcd to which the HSM has moved the records that were in the way.</summary>
+    internal string[] MovedRecords => Path.Combine(Arrival, "moved-records") is var file && File.Exists(file) ? File.ReadAllLines(file) : [];
+
+    /// <summary>Refuses if the KMS of a cluster's backup could not be put into use here. This changes nothing.</summary>
+    /// <param name="replacesEndpoint">Whether an endpoint without a KMS may be replaced.</param>
+    public void RequireRoom(string cluster, bool replacesEndpoint)
+    {
+        const string Otherwise = "To restore only the cluster, add --without-kms.";
+        var own = _kms.Read()?.Cluster;
+        if ((FindOtherWaiting(cluster) ?? own ?? cluster) is var other && other != cluster)
+        {
+            throw new RefusalException(
+                $"Nothing was restored: {layout.Root} has the KMS of {other}, and a deployment can have only one KMS.",
+                $"Restore the backup into another --dir. {Otherwise}"
+            );
+        }
+
+        if (own is null && !replacesEndpoint && !File.Exists(ReplacesFile) && Present() is not [])
+        {
+            throw new RefusalException(
+                $"Nothing was restored: {layout.Root} has its own endpoint, and the backup's KMS brings another one.",
+                $"Add --replace-endpoint. The users and access keys of this endpoint then stop working. {Otherwise}"
+            );
+        }
+    }
+
     /// <summary>Prepares <see cref="Arrival"/> for the KMS of a cluster's backup. The caller must have the deployment's turn.</summary>
-    /// <returns>False if the deployment already has this cluster's KMS, or if the KMS of another cluster waits there.</returns>
-    public bool TryReserve(DeployedCluster cluster)
+    /// <param name="replacesKms">Whether the backup's KMS may replace the one that the deployment has for this cluster.</param>
+    /// <returns>False if the deployment keeps its KMS of this cluster, or if the KMS of another cluster waits there.</returns>
+    public bool TryReserve(DeployedCluster cluster, bool replacesKms = false)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        var other = WaitingCluster is { } waiting && waiting != cluster.Cluster ? waiting : null;
-        if (
-            _kms.Read()?.Cluster == cluster.Cluster
-            || (other is not null && (ListedClusters.Contains(layout, other) || DeploymentFile.Read(layout).Clusters.Any(known => known.Cluster == other)))
-        )
+        var hasOwn = _kms.Read()?.Cluster == cluster.Cluster;
+        if ((hasOwn && !replacesKms) || FindOtherWaiting(cluster.Cluster) is not null)
         {
             return false;
         }
 
-        if (other is not null)
+        if (WaitingCluster is { } waiting && waiting != cluster.Cluster)
         {
             Directory.Delete(Arrival, recursive: true); // Its cluster was deleted.
         }
 
         Directory.CreateDirectory(Arrival, PrivateFile.OwnerOnlyDirectory);
         PrivateFile.Write(ClusterFile, cluster.Cluster + "\n");
+        if (hasOwn)
+        {
+            PrivateFile.Write(ReplacesFile, "");
+        }
+
         return true;
     }
 
-    /// <summary>Moves the deployment's endpoint out of the way of a restored KMS. This can be repeated after an interruption.</summary>
-    /// <returns>The folder that has its files now. Null if nothing was moved.</returns>
-    public string? SetEndpointAside(TimeProvider time)
+    /// <summary>Removes what an earlier restore of a cluster has left waiting, so that the files of two backups don't mix. The cluster must have no HSM.</summary>
+    internal void DiscardWaiting(string cluster)
+    {
+        if (WaitingCluster == cluster)
+        {
+            Directory.Delete(Arrival, recursive: true);
+        }
+    }
+
+    /// <summary>Moves the deployment's endpoint, and a KMS that is replaced, out of the way of a restored KMS. This can be repeated after an interruption.</summary>
+    /// <returns>The folder that has their files now. Null if nothing was moved.</returns>
+    public string? SetAside(TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(time);
-        if (InTheWay() is not [not "kms", ..] taken)
+        if (InTheWay() is not [_, ..] taken || (_kms.Read() is not null && !ReplacesKms))
         {
             return null;
         }
 
-        if (_endpoint.Exist)
+        NoteReplacedAccounts();
+        var aside = Enumerable
+            .InfiniteSequence(time.GetUtcNow().ToUnixTimeSeconds(), 1)
+            .Select(second => Path.Combine(layout.Root, $"before-restore-{second}"))
+            .First(folder => !Path.Exists(folder));
+        Directory.CreateDirectory(aside, PrivateFile.OwnerOnlyDirectory);
+        if (File.Exists(_kms.AnchorCopy))
         {
-            var identities = _endpoint.Identities;
-            PrivateFile.Write(ReplacedAccountsFile, string.Join('\n', identities.Read().Record.Accounts) + "\n");
+            File.Move(_kms.AnchorCopy, Path.Combine(aside, Path.GetFileName(_kms.AnchorCopy)));
         }
 
-        var aside = Path.Combine(layout.Root, $"before-restore-{time.GetUtcNow().ToUnixTimeSeconds()}");
-        Directory.CreateDirectory(aside, PrivateFile.OwnerOnlyDirectory);
         foreach (var folder in taken)
         {
             Directory.Move(Path.Combine(layout.Root, folder), Path.Combine(aside, folder));
         }
 
+        DiskSync.Directory(aside);
         return aside;
     }
 
@@ -180,7 +229,32 @@ public sealed class KmsInBackups(Layout layout)
         return (endpoint, isWhereItWas);
     }
 
-    private string[] InTheWay() => [.. Folders.Where(folder => Path.Exists(Path.Combine(Arrival, folder)) && Path.Exists(Path.Combine(layout.Root, folder)))];
+    private string[] Present() => [.. Folders.Where(folder => Path.Exists(Path.Combine(layout.Root, folder)))];
+
+    // A folder that the backup lacks is in the way too. Otherwise the restored deployment would have a part of another one.
+    private string[] InTheWay() => [.. Present().Where(folder => IsUntouched || Path.Exists(Path.Combine(Arrival, folder)))];
+
+    private string? FindOtherWaiting(string cluster) =>
+        WaitingCluster is { } other
+        && other != cluster
+        && (ListedClusters.Contains(layout, other) || DeploymentFile.Read(layout).Clusters.Any(known => known.Cluster == other))
+            ? other
+            : null;
+
+    private void NoteReplacedAccounts()
+    {
+        try
+        {
+            if (_endpoint.Exist)
+            {
+                PrivateFile.Write(ReplacedAccountsFile, string.Join('\n', _endpoint.Identities.Read().Record.Accounts) + "\n");
+            }
+        }
+        catch (IdentityException)
+        {
+            // Damaged users may be the reason for the restore.
+        }
+    }
 
     // Locks and temporary files are not kept, because they are created again. The same applies to the files that the endpoint writes for shells.
     private bool IsKept(string file) => Path.GetExtension(file) is ".json" or ".sealed" or ".key" or ".crt" or ".pem" && !IsLargeCopy(file);

@@ -34,10 +34,11 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = _clusters.Adopt(backup.Cluster, backup.Mode, time);
+        var begun = new BegunRestore(layout, cluster.Cluster);
+        Prepare(cluster, backup, begun);
         var shares = BackupShares.Read(path);
         var root = _clusters.Hsms(cluster) is [var first, ..] ? first.RootOfTrust : wanted.RootOfTrust ?? DefaultRoot(backup, shares);
         var hsm = await _provisioner.FindOrCreateFirstAsync(cluster, wanted with { RootOfTrust = root, Backup = path }, cancel);
-        var begun = new BegunRestore(layout, cluster.Cluster);
         if (!layout.HasJoined(HsmId.Parse(hsm.Hsm)))
         {
             begun.Record(optionsToContinue);
@@ -87,6 +88,31 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
         await parts.InstallStoresAsync(!options.WithoutRegionStore, cancel);
         return parts.Missing;
+    }
+
+    // Refuses before anything is changed if the backup's KMS could not be put into use.
+    private void Prepare(DeployedCluster cluster, BackupFile backup, BegunRestore begun)
+    {
+        var (kms, hsms) = (new KmsInBackups(layout), _clusters.Hsms(cluster));
+        if (backup.HasKms && !options.WithoutKms)
+        {
+            if (!hsms.Any(hsm => layout.HasJoined(HsmId.Parse(hsm.Hsm))))
+            {
+                kms.RequireRoom(cluster.Cluster, options.ReplaceEndpoint);
+            }
+            else if (begun.Options?.Contains("--without-kms") == true)
+            {
+                throw new RefusalException(
+                    $"{cluster.Cluster} was already restored into {layout.Root} without its KMS.",
+                    "Restore the backup into another --dir, or delete this cluster first."
+                );
+            }
+        }
+
+        if (hsms is [])
+        {
+            kms.DiscardWaiting(cluster.Cluster);
+        }
     }
 
     // A backup must open on another machine, so it does not say whether its HSM had a TPM.
@@ -139,7 +165,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
     {
         var kms = new KmsInBackups(layout);
         string[] parts =
-            backup.HasKms && !options.WithoutKms && kms.TryReserve(cluster)
+            backup.HasKms && !options.WithoutKms && kms.TryReserve(cluster, replacesKms: true)
                 ? ["--kms-store", kms.StoreFor(cluster), "--kms-files", kms.Arrival]
                 : ["--kms-store", "", "--kms-files", new StoresInBackups(layout, cluster).Arrival];
         string[] restore = ["restore", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), "--backup", path, .. options.RootKeyArguments(), .. parts];
@@ -181,14 +207,14 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         var parts = new RestoredParts(layout, cluster, progress, time);
         _clusters.KeepTrust(cluster, (await _clusters.GetCertificatesAsync(cluster, cancel)).TrustAnchor);
         progress.Done($"{cluster.Cluster} is restored into {hsm.Hsm}, which will serve on {hsm.Address}");
-        if (withKms && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
-        {
-            progress.Line($"{layout.Root} already has the cluster's KMS. Its records and its endpoint are kept.");
-        }
-        else if (withKms && backup.HasKms)
+        if (withKms && backup.HasKms)
         {
             new SharedSettings(layout).PrepareRestore(isTrial: options.WithoutRegionStore);
             await parts.InstallKmsAsync(options.Address, options.ReplaceEndpoint, cancel);
+        }
+        else if (new KmsFiles(layout).Read()?.Cluster == cluster.Cluster)
+        {
+            progress.Warning($"No KMS was restored. {layout.Root} keeps the one that it has. Its keys work only if the restored cluster has their epoch keys.");
         }
         else if (withKms && backup.LacksKms)
         {

@@ -31,10 +31,23 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
 
         _stores.TakeFrom(_kms.Arrival);
-        var replaced = replacesEndpoint ? new EndpointFiles(layout).Read() : null;
-        if (replacesEndpoint && _kms.SetEndpointAside(time) is { } aside)
+        var replaced = replacesEndpoint || _kms.ReplacesKms ? new EndpointFiles(layout).Read() : null;
+        foreach (var place in _kms.MovedRecords)
         {
-            progress.Done($"moved this deployment's endpoint, with its users and access keys, to {aside}");
+            progress.Done($"moved the KMS's records that were in etcd to {place}");
+        }
+
+        if (_kms.ReplacesKms)
+        {
+            SetAside("KMS and endpoint");
+
+            // The running KMS has the old records in memory, and would write them into the restored files. It may also have created its folders again.
+            await new SupervisorControl(layout, time).RestartAsync(ServersProgram.Name, cancel);
+            _kms.SetAside(time);
+        }
+        else if (replacesEndpoint)
+        {
+            SetAside("endpoint");
         }
 
         try
@@ -53,6 +66,14 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         catch (DeploymentException refusal) when (refusal.Problem == Problem.KmsInTheWay)
         {
             Missing.Add(new(refusal.Message, BackupFindings.ToUseKms(layout)));
+        }
+    }
+
+    private void SetAside(string what)
+    {
+        if (_kms.SetAside(time) is { } aside)
+        {
+            progress.Done($"moved this deployment's {what}, with its users and access keys, to {aside}");
         }
     }
 

@@ -53,7 +53,7 @@ internal static class RestoreCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "restore",
-            "Restore a cluster from a backup into a new HSM. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
+            "Restore a cluster and its KMS from a backup into a new HSM. If DIR still has that cluster's KMS, it is moved aside. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
             "strongroom restore --dir /srv/strongroom --backup /media/vault/cluster.backup --ceremony /media/vault/roots",
             RunAsync,
             [
