@@ -24,6 +24,9 @@ public sealed class Layout
     /// <summary>The temporary folder into which <c>strongroom backup test</c> restores.</summary>
     internal Layout BackupTest => new(this, "backup-test");
 
+    /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>
+    internal Layout RestoredKms => new(this, "restored-kms");
+
     /// <summary>The audit logs of the HSMs on which a backup has passed its test.</summary>
     public string TestedBackups => Path.Combine(Root, "tested-backups");
 

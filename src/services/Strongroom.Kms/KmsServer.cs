@@ -387,7 +387,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     {
         var orders = await fleet.FollowRotationAsync(0, stop);
         await keys.FetchAsync(orders.Epoch, stop);
-        using var anchorKey = Hkdf.DeriveKey((known.FirstInstanceKey ?? known.Hsms.InstanceKey!.Value).Span, default, "strongroom kms anchor v1"u8, 32);
+        using var anchorKey = RecordOpening.DeriveAnchorKey((known.FirstInstanceKey ?? known.Hsms.InstanceKey!.Value).Span);
         try
         {
             return await RecordStore.OpenAsync(

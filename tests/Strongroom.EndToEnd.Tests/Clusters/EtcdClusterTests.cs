@@ -233,7 +233,7 @@ public sealed class EtcdClusterTests(EtcdClusterTests.Own own) : IClassFixture<E
         own.Strongroom("cluster", "delete", "--yes").MustFail("on another machine");
 
         // This machine's KMS has the same keys and users as the other machine's.
-        other.Strongroom("backup").MustFail($"machine that has the address {own.Address()}");
+        Assert.Contains("of the KMS", other.Strongroom("backup").MustSucceed().Output, StringComparison.Ordinal);
         other.Strongroom("endpoint", "create", "--name", Balancer).MustSucceed();
         other.Strongroom(["kms", "create", .. byAdmin]).MustSucceed();
         other.Strongroom(["kms", "rotate-key", .. byAdmin]).MustSucceed();

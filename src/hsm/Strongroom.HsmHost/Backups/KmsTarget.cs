@@ -54,6 +54,10 @@ internal sealed record KmsTarget(string Location, string Folder)
         if (TakesKms)
         {
             await TakeRecordsAsync(() => reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), now, cancel);
+
+            // This folder shows that a KMS has arrived. The backup of a machine without a KMS server has no file in it.
+            Directory.CreateDirectory(Path.Combine(Folder, "kms"), OwnerOnly | UnixFileMode.UserExecute);
+            DiskSync.Directory(Folder);
         }
 
         try

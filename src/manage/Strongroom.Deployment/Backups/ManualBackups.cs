@@ -2,11 +2,11 @@ using System.Globalization;
 using Strongroom.Aws.Signatures;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Sharing;
 using Strongroom.Deployment.Status;
-using Strongroom.Store.Etcd;
 
 namespace Strongroom.Deployment.Backups;
 
@@ -40,10 +40,13 @@ public sealed class ManualBackups(Layout layout)
             throw new RefusalException($"'{options.Region}' is not a region as AWS names them, e.g. xx-west-1.");
         }
 
-        if (!options.WithoutKms)
+        if (!options.WithoutKms && await LacksKmsAsync(cluster, cancel))
         {
-            await KmsElsewhere.RefuseAsync(layout, cluster, new EtcdStoreKind(), cancel);
-            await KmsElsewhere.RefuseLostAsync(layout, cluster, cancel);
+            var restore = new KmsInBackups(layout).WaitingCluster == cluster.Cluster ? BackupFindings.ToUseKms(layout) + "\n" : "";
+            throw new RefusalException(
+                $"{cluster.Cluster} makes the keys of a KMS that {layout.Root} does not have, so the backup would be without it.",
+                $"{restore}To leave the KMS out, repeat the command with --without-kms."
+            );
         }
 
         return await (progress?.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe()) ?? RunAsync(null));
@@ -131,9 +134,14 @@ public sealed class ManualBackups(Layout layout)
             };
     }
 
-    /// <summary>Whether a KMS server is enrolled in the cluster, on this machine or on another.</summary>
-    public async Task<bool> HasKmsServerAsync(DeployedCluster cluster, CancellationToken cancel)
+    /// <summary>Whether a KMS server is enrolled in the cluster, but the KMS's records are missing, as after a restore without them.</summary>
+    internal async Task<bool> LacksKmsAsync(DeployedCluster cluster, CancellationToken cancel)
     {
+        if (await new KmsInBackups(layout).FindStoreAsync(cluster, cancel) is not null)
+        {
+            return false;
+        }
+
         var described = await _clusters.DescribeHsmAsync(await _clusters.ServingHsmAsync(cluster, null, cancel), cancel);
         return described.Counters.Any(counter => counter is { Name: "strongroom_kms_servers", Value: > 0 });
     }

@@ -268,7 +268,7 @@ public sealed class ClusterControl(Layout layout)
     }
 
     private Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel) =>
-        new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel));
+        new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel), cancel);
 
     private static async Task<BackupDescription> RequestBackupAsync(
         ControlClient control,

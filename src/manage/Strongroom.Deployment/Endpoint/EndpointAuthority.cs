@@ -71,7 +71,8 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
     /// <param name="names">Other DNS names and IP addresses with which clients connect to the endpoint.</param>
     public void Issue(IPAddress address, IEnumerable<string> names, DateTimeOffset now)
     {
-        var text = Text!;
+        // A restored endpoint needs a certificate before its KMS has read the CA. No client trusts this one, and its key is not kept.
+        var text = Text ?? New(AuthorityGeneration.FirstName, now);
         using var authority = X509Certificate2.CreateFromPem(text, text);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={address}", key, HashAlgorithmName.SHA256);

@@ -99,18 +99,21 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             record is not null
             && HsmAddress.TryBind(record.Listens.Address, record.Port) is null
             && (address is null || address.Equals(record.Listens.Address) || !IPAddress.IsLoopback(record.Listens.Address));
-        if (record is null)
-        {
-            return Make(address, EndpointRecord.DefaultPort, EndpointRecord.DefaultRegion, plainHttp: false, names: null);
-        }
+        var moved =
+            isWhereItWas ? record!
+            : record is null ? new(EndpointRecord.CurrentFormat, AddressFor(EndpointRecord.DefaultPort), EndpointRecord.DefaultPort, EndpointRecord.DefaultRegion, PlainHttp: false)
+            : record with { Address = AddressFor(record.Port) };
 
-        // A backup has no copy of very large records. Then the certificate must wait for the KMS.
-        var moved = isWhereItWas ? record : record with { Address = (address ?? ChooseAddress(record.Port)).ToString() };
-        return Change(_ =>
-            moved == record ? record
-            : Authority.Text is null ? moved with { AwaitsCertificate = true }
-            : Issue(moved)
-        );
+        // If the backup has no copy of the records, the right certificate must wait for the KMS.
+        Directory.CreateDirectory(_files.Folder, PrivateFile.OwnerOnlyDirectory);
+        var hasAuthority = Authority.Text is not null;
+        moved = hasAuthority ? moved : moved with { AwaitsCertificate = true };
+        using var turn = _files.TakeTurn();
+        _files.Write(record is null || (hasAuthority && !isWhereItWas) ? Issue(moved) : moved);
+        EndpointEnvironment.Write(layout);
+        return moved;
+
+        string AddressFor(int port) => (address ?? ChooseAddress(port)).ToString();
     }
 
     private IPAddress ChooseAddress(int port) =>

@@ -5,6 +5,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Kms;
+using Strongroom.Kms.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Kms;
@@ -95,6 +96,20 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         return record;
     }
 
+    /// <summary>Creates a server for restored records that came without one. It serves after admins have enrolled it, as a withdrawn server does.</summary>
+    internal void CreateUnenrolled(string cluster)
+    {
+        var publicKey = MakeIdentity(IdentityFile);
+        if (File.Exists(Store))
+        {
+            var key = InstanceKey();
+            RestoredAnchor.Create(Anchor, key, cluster);
+            CryptographicOperations.ZeroMemory(key);
+        }
+
+        Write(new KmsRecord(KmsRecord.CurrentFormat, cluster, NameOf(publicKey)));
+    }
+
     /// <summary>Lets only one command at a time enrol this server. The caller must dispose the result.</summary>
     public IDisposable TakeTurn()
     {
@@ -157,7 +172,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
             return known;
         }
 
-        var name = $"kms-{Convert.ToHexStringLower(publicKey)[..8]}";
+        var name = NameOf(publicKey);
         return new ClusterStore(layout, cluster).IsEtcd && new ClusterControl(layout).Hsms(cluster) is [var hsm, ..] ? $"{name}.{hsm.Hsm}" : name;
     }
 
@@ -177,6 +192,8 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>The server's first instance key; null if it still has this key.</summary>
     /// <exception cref="DeploymentException">The file with the key is damaged.</exception>
     public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? KeyIn(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
+
+    private static string NameOf(byte[] publicKey) => $"kms-{Convert.ToHexStringLower(publicKey)[..8]}";
 
     private async Task UseNextIdentityAsync(CancellationToken cancel)
     {

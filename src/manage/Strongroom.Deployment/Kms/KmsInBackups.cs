@@ -6,13 +6,15 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Regions;
+using Strongroom.Store;
+using Strongroom.Store.Etcd;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Kms;
 
 /// <summary>
-/// The KMS's part in the backups of the cluster that makes its keys. It contains the KMS's records and identity, the endpoint with its accounts, users and
-/// access keys, and the files of the XKS proxy and of the servers for Vault and KMIP clients. It does not contain the log of calls.
+/// The KMS's part in the backups of the cluster that makes its keys. It always contains the KMS's records, which include the deployment's users and secrets.
+/// On a machine with a KMS server, it also contains that server's identity and addresses. It does not contain the log of calls.
 /// </summary>
 public sealed class KmsInBackups(Layout layout)
 {
@@ -25,7 +27,10 @@ public sealed class KmsInBackups(Layout layout)
     private readonly EndpointFiles _endpoint = new(layout);
 
     /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>
-    public string Arrival { get; } = Path.Combine(layout.Root, "restored-kms");
+    public string Arrival { get; } = layout.RestoredKms.Root;
+
+    /// <summary>Finds the records that KMS servers share. Tests replace it.</summary>
+    internal IStoreKind SharedStores { get; init; } = new EtcdStoreKind();
 
     /// <summary>The cluster whose restored KMS is in <see cref="Arrival"/>. Null if there is none.</summary>
     public string? WaitingCluster => File.Exists(ClusterFile) && HasArrived ? File.ReadAllText(ClusterFile).Trim() : null;
@@ -46,6 +51,9 @@ public sealed class KmsInBackups(Layout layout)
 
     /// <summary>Whether the waiting KMS replaces the deployment's, and none of its folders is in use yet.</summary>
     internal bool ReplacesKms => IsUntouched && File.Exists(ReplacesFile);
+
+    /// <summary>Whether the waiting KMS comes from a machine without a KMS server.</summary>
+    internal bool LacksServer => IsUntouched && new KmsFiles(layout.RestoredKms).Read() is null;
 
     /// <summary>The places in etcd to which the HSM has moved the records that were in the way.</summary>
     internal string[] MovedRecords => Path.Combine(Arrival, "moved-records") is var file && File.Exists(file) ? File.ReadAllLines(file) : [];
@@ -139,40 +147,37 @@ public sealed class KmsInBackups(Layout layout)
         return aside;
     }
 
-    /// <summary>The parts of a backup besides the cluster. Null if there are none.</summary>
-    /// <returns>The KMS's store, which is empty if the backup gets no KMS, and the files of the KMS and of the settings.</returns>
-    internal (string Store, WireBackupFile[] Files)? Find(DeployedCluster cluster, bool withKms)
+    /// <summary>Where the records of the cluster's KMS are. Null if this machine can find none.</summary>
+    /// <exception cref="DeploymentException">etcd does not answer.</exception>
+    internal async Task<string?> FindStoreAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        WireBackupFile[] stores = [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
-        if (!withKms || _kms.Read() is not { } kms || kms.Cluster != cluster.Cluster)
+        var store = new ClusterStore(layout, cluster);
+        try
         {
-            return stores.Length == 0 ? null : ("", stores);
+            return _kms.Read() is { } kms && kms.Cluster == cluster.Cluster ? (kms.IsShared ? store.KmsLocation : _kms.Store)
+                : store.IsEtcd && await SharedStores.ExistsAsync(store.KmsLocation, cancel) ? store.KmsLocation
+                : null;
         }
-
-        var files = Folders
-            .Select(folder => Path.Combine(layout.Root, folder))
-            .Where(Directory.Exists)
-            .SelectMany(Directory.EnumerateFiles)
-            .Where(IsKept)
-            .Prepend(_kms.Anchor)
-            .Prepend(_endpoint.Authority)
-            .Where(File.Exists);
-        return (
-            kms.IsShared ? new ClusterStore(layout, cluster).KmsLocation : _kms.Store,
-            [.. files.Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file)), .. stores]
-        );
+        catch (StoreException away)
+        {
+            throw new DeploymentException($"Cannot look for the KMS's records in etcd: {away.Message}", inner: away);
+        }
     }
 
-    /// <summary>Writes a backup with the parts that <see cref="Find"/> returns. Repeats it if the KMS has meanwhile got a file that a restore needs.</summary>
+    /// <summary>Writes a backup with its parts besides the cluster. Repeats it if the KMS has meanwhile got a file that a restore needs.</summary>
     /// <param name="file">The file that <paramref name="write"/> creates.</param>
-    internal async Task<T> WriteAsync<T>(DeployedCluster cluster, bool withKms, string file, Func<(string Store, WireBackupFile[] Files)?, Task<T>> write)
+    /// <param name="write">Gets the KMS's store, which is empty if the backup gets no KMS, and the files. Gets null if there are no such parts.</param>
+    internal async Task<T> WriteAsync<T>(DeployedCluster cluster, bool withKms, string file, Func<(string Store, WireBackupFile[] Files)?, Task<T>> write, CancellationToken cancel)
     {
+        var store = withKms ? await FindStoreAsync(cluster, cancel) : null;
+        var hasServer = store is not null && _kms.Read()?.Cluster == cluster.Cluster;
+
         // The first start creates the anchor, and the first rotation creates first-identity.sealed. Each happens only once, so the loop ends.
         while (true)
         {
-            var parts = Find(cluster, withKms);
-            var written = await write(parts);
-            if (parts is not { Store.Length: > 0, Files: var files } || _kms.LateFiles.Where(File.Exists).All(late => files.Any(one => one.Path == late)))
+            WireBackupFile[] files = [.. hasServer ? FindServerFiles() : [], .. FindSettings(cluster)];
+            var written = await write(store is null && files is [] ? null : (store ?? "", files));
+            if (!hasServer || _kms.LateFiles.Where(File.Exists).All(late => files.Any(one => one.Path == late)))
             {
                 return written;
             }
@@ -209,6 +214,13 @@ public sealed class KmsInBackups(Layout layout)
             );
         }
 
+        // This folder is not moved. So a repeated run finds the arrival until the endpoint has its address.
+        Directory.CreateDirectory(layout.RestoredKms.Client);
+        if (LacksServer)
+        {
+            new KmsFiles(layout.RestoredKms).CreateUnenrolled(cluster.Cluster);
+        }
+
         // Programs trust this CA. It is moved before the endpoint to which it belongs, and never again after that.
         var authority = Path.Combine(Arrival, Path.GetRelativePath(layout.Root, _endpoint.Authority));
         if (File.Exists(authority))
@@ -228,6 +240,19 @@ public sealed class KmsInBackups(Layout layout)
         Directory.Delete(Arrival, recursive: true);
         return (endpoint, isWhereItWas);
     }
+
+    private WireBackupFile[] FindSettings(DeployedCluster cluster) => [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
+
+    private IEnumerable<WireBackupFile> FindServerFiles() =>
+        Folders
+            .Select(folder => Path.Combine(layout.Root, folder))
+            .Where(Directory.Exists)
+            .SelectMany(Directory.EnumerateFiles)
+            .Where(IsKept)
+            .Prepend(_kms.Anchor)
+            .Prepend(_endpoint.Authority)
+            .Where(File.Exists)
+            .Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file));
 
     private string[] Present() => [.. Folders.Where(folder => Path.Exists(Path.Combine(layout.Root, folder)))];
 
@@ -257,11 +282,20 @@ public sealed class KmsInBackups(Layout layout)
     }
 
     // Locks and temporary files are not kept, because they are created again. The same applies to the files that the endpoint writes for shells.
-    private bool IsKept(string file) => Path.GetExtension(file) is ".json" or ".sealed" or ".key" or ".crt" or ".pem" && !IsLargeCopy(file);
+    private bool IsKept(string file) => Path.GetExtension(file) is ".json" or ".sealed" or ".key" or ".crt" or ".pem" && !IsNeedlessCopy(file);
 
-    // A backup has no room for a large file. The KMS's records have the same content, and the KMS writes the copy again.
-    private bool IsLargeCopy(string file) =>
-        Path.GetFileName(file) == DeploymentRecords.FileName
-        && new FileInfo(file).Length > MaxCopyLength
-        && _endpoint.Records.Local is { Revision: > 0, Queue: [] };
+    // A backup has no room for a large copy, and that of a withdrawn server is outdated. The restored KMS writes the copy again from its records.
+    private bool IsNeedlessCopy(string file)
+    {
+        try
+        {
+            return Path.GetFileName(file) == DeploymentRecords.FileName
+                && _endpoint.Records.Local is { Revision: > 0, Queue: [] } copy
+                && (copy.IsWithdrawn || new FileInfo(file).Length > MaxCopyLength);
+        }
+        catch (IdentityException damaged)
+        {
+            throw new DeploymentException(damaged.Message, inner: damaged);
+        }
+    }
 }

@@ -224,6 +224,12 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         await parts.InstallStoresAsync(withKms && !options.WithoutRegionStore, cancel);
         progress.Line("It serves once an admin of the cluster has accepted it:");
         progress.Command(OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster));
+        if (parts.NeedsEnrolment)
+        {
+            progress.Line("The backup is from a machine without a KMS server. So the KMS serves only after an admin has also enrolled this server:");
+            progress.Command(OwnCommand.In(layout, "kms create"));
+        }
+
         progress.Line("Applications keep their keys and passwords; only the HSM's address in their configuration changes.");
         return parts.Missing;
     }

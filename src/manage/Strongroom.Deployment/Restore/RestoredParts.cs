@@ -17,6 +17,9 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
 
     public List<RefusalException> Missing { get; } = [];
 
+    /// <summary>Whether the KMS came without a server, so that admins must enrol the new one.</summary>
+    public bool NeedsEnrolment { get; private set; }
+
     /// <summary>Installs the KMS that the HSM has restored.</summary>
     /// <param name="address">The endpoint's address, if it can't keep the one in the backup. Null: that of the replaced endpoint, or a loopback address.</param>
     /// <param name="replacesEndpoint">Whether the backup's endpoint may replace the deployment's.</param>
@@ -52,6 +55,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
 
         try
         {
+            NeedsEnrolment = _kms.LacksServer;
             if (_kms.Install(cluster, address ?? (replaced is null ? null : IPAddress.Parse(replaced.Address)), time) is var (endpoint, isWhereItWas))
             {
                 await new SupervisorControl(layout, time).StartAsync(cancel);

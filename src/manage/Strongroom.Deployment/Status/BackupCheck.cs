@@ -25,7 +25,7 @@ public sealed class BackupCheck
     private readonly RegionFiles _regions;
     private readonly string _region;
     private readonly string? _store;
-    private readonly bool _isKmsHere;
+    private readonly bool _hasKms;
 
     // The cluster's own backups that can be restored, oldest first.
     private readonly BackupEntry[] _own;
@@ -35,13 +35,15 @@ public sealed class BackupCheck
         (_layout, _cluster, _now, _record, _regions) = (layout, cluster, now, ApiFile.ReadFrom(layout), new RegionFiles(layout));
         _region = _regions.RegionOf(cluster);
         _store = _regions.Read(_region)?.Store;
-        _isKmsHere = new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
         _own = _record.Find(cluster.Cluster) is { Deleted: null } entry
             ? [.. _record.BackupsOf(entry).Where(backup => backup.State == BackupState.Ready && BackupHistory.IsSinceCreation(entry, backup))]
             : [];
-    }
 
-    private bool IsKmsElsewhere => !_isKmsHere && _own.LastOrDefault(backup => !backup.IsFound) is { IsKmsElsewhere: true };
+        // On a machine without a KMS server, the last automatic backup has found out whether the cluster has a KMS.
+        _hasKms =
+            new KmsFiles(layout).Read()?.Cluster == cluster.Cluster
+            || _own.LastOrDefault(backup => !backup.IsFound) is { HasKms: true } or { KmsFault: not null };
+    }
 
     /// <summary>Checks the backups of each cluster of a deployment.</summary>
     public static BackupStatus[] Run(Layout layout, DateTimeOffset now) =>
@@ -63,13 +65,9 @@ public sealed class BackupCheck
     private BackupStatus Run()
     {
         var manual = ReadManual();
-
-        // The machine that has the KMS can share the store with this one.
-        var foreign = _record.Backups.Where(backup => IsKmsElsewhere && backup.IsForeign && backup.Content == _cluster.Cluster && backup.Region == _region);
         var last = new[]
         {
             _own.LastOrDefault(Counts)?.Created,
-            foreign.Where(Counts).Max(backup => (DateTimeOffset?)backup.Created),
             _store is null ? manual.Where(backup => IsComplete(backup.HasKms)).Max(backup => backup.Made) : null,
         }.Max();
         BackupProblem[] problems =
@@ -129,15 +127,8 @@ public sealed class BackupCheck
             return new(BackupProblemKind.KmsNotRestored, $"{_cluster.Cluster} is restored without its KMS, which waits in {kms.Arrival}", true);
         }
 
-        if (IsKmsElsewhere)
-        {
-            return _now - last <= MaxAge
-                ? null
-                : new(BackupProblemKind.KmsElsewhere, $"the backups of {_cluster.Cluster} are without its KMS, which has no server in this deployment", true);
-        }
-
         var text = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
-        return !_isKmsHere ? null
+        return !_hasKms ? null
             : _own.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause }
                 ? new(BackupProblemKind.WithoutKms, $"{text}. The attempt to include it ended with: {cause}", true)
             : manual is { HasKms: false } && !(last?.ToUnixTimeSeconds() > manual.Made?.ToUnixTimeSeconds()) ? new(BackupProblemKind.WithoutKms, text, false)
@@ -147,7 +138,7 @@ public sealed class BackupCheck
     private bool Counts(BackupEntry backup) => IsComplete(backup.HasKms) && !backup.IsMissing && !_regions.IsWaiting(backup);
 
     // Records of earlier releases do not say whether a backup has the KMS.
-    private bool IsComplete(bool? hasKms) => hasKms != false || !(_isKmsHere || IsKmsElsewhere);
+    private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
 
     // The servers start to work on a backup when they are started, or when the deployment gets a store or a KMS. A missing file has a date in 1601.
     private bool HadTime(DateTimeOffset since) =>

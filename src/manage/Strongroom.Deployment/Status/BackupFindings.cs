@@ -71,8 +71,6 @@ public static class BackupFindings
             BackupProblemKind.Unreadable => "Put back a good copy of the file.",
             BackupProblemKind.NotStored => ToReachStore(backup),
             BackupProblemKind.Missing => $"Check that the store is mounted, and that nothing else deletes its files. To make a new backup:\n{backup}",
-            BackupProblemKind.KmsElsewhere =>
-                "If another machine has the KMS, give both machines the same store (`strongroom region store`), or add a server here (`strongroom kms create`). If the KMS is no longer needed, withdraw its server (`strongroom kms withdraw`), and make a backup (`strongroom backup --region`).",
             BackupProblemKind.KmsNotRestored => ToUseKms(layout),
             _ => $"This command makes a complete backup, or says what is wrong:\n{backup}",
         };

@@ -15,11 +15,8 @@ public enum BackupProblemKind
     /// <summary>Backups that had arrived are no longer in the store.</summary>
     Missing,
 
-    /// <summary>The newest backup lacks the KMS of this deployment.</summary>
+    /// <summary>The newest backup lacks the cluster's KMS.</summary>
     WithoutKms,
-
-    /// <summary>The cluster's KMS has no server in this deployment.</summary>
-    KmsElsewhere,
 
     /// <summary>The cluster was restored, but the KMS of its backup is not in use yet.</summary>
     KmsNotRestored,

@@ -173,7 +173,6 @@ internal sealed class BackupSteps(
                 Position = written.Position ?? entry.Position,
                 HasKms = written.HasKms,
                 KmsFault = written.KmsFault,
-                IsKmsElsewhere = written.IsKmsElsewhere,
                 IsMissing = false,
             }
         );
@@ -227,7 +226,7 @@ internal sealed class BackupSteps(
     private bool Replaces(BackupEntry newer, BackupEntry backup) =>
         newer is { State: BackupState.Ready, IsMissing: false }
         && (!files.IsWaiting(newer) || files.IsWaiting(backup))
-        && (newer.HasKms == true || !(backup.HasKms ?? (newer.IsKmsElsewhere || files.HasKms(backup.Content))));
+        && (newer.HasKms == true || !(backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content))));
 
     // People discard the earlier secret, and the new one does not open earlier backups.
     private bool HasNewRoot(ClusterEntry cluster) =>
@@ -236,12 +235,17 @@ internal sealed class BackupSteps(
     // A failure is retried only once. Otherwise a damaged KMS would fill the store with incomplete backups.
     private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>
         last.HasKms == false
-        && files.HasKms(cluster.Cluster)
-        && (last.KmsFault is null || (IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null));
+        && (
+            last.KmsFault is null
+                ? files.HasKms(cluster.Cluster)
+                : IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null
+        );
 
-    // Only automatic backups find out whether the cluster still has a KMS on another machine.
+    // Only automatic backups find out whether the servers of a missing KMS were withdrawn.
     private bool MayHaveLostKms(ClusterEntry cluster, BackupEntry last) =>
-        last.IsFound && records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound) is { IsKmsElsewhere: true };
+        last is { IsFound: true, HasKms: false }
+        && !files.HasKms(cluster.Cluster)
+        && records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound) is { KmsFault: not null };
 
     private bool IsPast(DateTimeOffset then, TimeSpan wait) => (Now - then).Duration() >= wait;
 

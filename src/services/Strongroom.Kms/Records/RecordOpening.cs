@@ -71,6 +71,12 @@ internal sealed class RecordOpening(
         }
     }
 
+    /// <summary>Derives the key of a server's anchor from its first instance key. The caller must dispose it.</summary>
+    public static SecretBuffer DeriveAnchorKey(ReadOnlySpan<byte> instanceKey) => Hkdf.DeriveKey(instanceKey, default, "strongroom kms anchor v1"u8, 32);
+
+    /// <summary>Creates an anchor that remembers nothing.</summary>
+    public static void CreateAnchor(string path, SecretBuffer key, StoreClusterId cluster) => Anchor.Create(path, key, cluster, Server).Dispose();
+
     private static string DatabaseIn(string records) => Path.Combine(records, "kms.db");
 
     private static string AnchorIn(string records) => Path.Combine(records, "anchor");

@@ -36,10 +36,10 @@ public sealed class BackupCheckTests
     [InlineData("kms, damaged kms in backup, command, wait", true, null, false)]
     [InlineData("no kms in backup, kms", false, null, false)]
     [InlineData("kms, backup, 2 days, command without kms, wait", true, Kind.Overdue, true)]
-    [InlineData("kms elsewhere", false, Kind.KmsElsewhere, true)]
-    [InlineData("kms elsewhere, other machine's backup", true, null, false)]
-    [InlineData("other machine's backup, 2 days, kms elsewhere", true, Kind.KmsElsewhere, true)]
-    [InlineData("kms elsewhere, kms", false, null, false)]
+    [InlineData("damaged kms in backup", false, Kind.WithoutKms, true)] // These machines have no KMS server.
+    [InlineData("damaged kms in backup, other machine's backup", false, Kind.WithoutKms, true)]
+    [InlineData("damaged kms in backup, command, wait", true, null, false)]
+    [InlineData("backup, 2 days, command without kms, wait", true, Kind.Overdue, true)]
     [InlineData("backup, 2 days", true, Kind.Overdue, true)]
     [InlineData("backup, 2 days, servers just started", true, Kind.Overdue, false)]
     [InlineData("2 days", false, Kind.Overdue, true)]
@@ -121,7 +121,6 @@ public sealed class BackupCheckTests
                     "no kms in backup" => world.Make(hasKms: false),
                     "old release's backup" => world.Make(change: backup => backup with { HasKms = null }),
                     "damaged kms in backup" => world.Make(hasKms: false, backup => backup with { KmsFault = "damaged" }),
-                    "kms elsewhere" => world.Make(hasKms: false, backup => backup with { IsKmsElsewhere = true }),
                     "other machine's backup" => world.Make(change: backup => backup with { IsForeign = true }),
                     "command" => world.Put(),
                     "command without kms" => world.Put(hasKms: false),

@@ -14,6 +14,8 @@ namespace Strongroom.Deployment.Api.Backups;
 public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 {
     private const string Ending = RegionUpload.Ending;
+    private const string LostKms =
+        "this deployment does not have the KMS's records. If the KMS is no longer needed, withdraw its servers: strongroom kms withdraw";
 
     private readonly RootKeyCopies _rootKeys = new(layout);
     private readonly RegionFiles _regions = new(layout);
@@ -25,11 +27,11 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         _rootKeys.Keep(_clusters.Hsms(deployed));
         var file = BackupFileOf(backup);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
-        var hasKms = HasKms(cluster.Cluster);
-        var isKmsElsewhere = !hasKms && await new ManualBackups(layout).HasKmsServerAsync(deployed, cancel);
+        var hasKms = HasKms(cluster.Cluster) || await new KmsInBackups(layout).FindStoreAsync(deployed, cancel) is not null;
+        var fault = !hasKms && await new ManualBackups(layout).LacksKmsAsync(deployed, cancel) ? LostKms : null;
         try
         {
-            return await WriteAsync(hasKms);
+            return await WriteAsync(hasKms) with { KmsFault = fault };
         }
         catch (Exception refused) when (hasKms && refused is HsmRefusedException or DeploymentException && !cancel.IsCancellationRequested)
         {
@@ -40,7 +42,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         async Task<WrittenBackup> WriteAsync(bool withKms)
         {
             var made = await _clusters.BackupAsync(deployed, file, withKms, report: null, cancel);
-            return Written(file) with { Position = new(made.Epoch, made.Sequence), HasKms = made.KmsRecords is not null, IsKmsElsewhere = isKmsElsewhere };
+            return Written(file) with { Position = new(made.Epoch, made.Sequence), HasKms = made.KmsRecords is not null };
         }
     }
 

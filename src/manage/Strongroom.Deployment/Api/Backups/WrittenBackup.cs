@@ -12,6 +12,4 @@ public readonly record struct WrittenBackup(string Hsm, long Bytes)
     public bool HasKms { get; init; }
 
     public string? KmsFault { get; init; }
-
-    public bool IsKmsElsewhere { get; init; }
 }

@@ -85,9 +85,6 @@ public sealed record BackupEntry(
     /// <summary>Why the deployment's KMS could not be included; null if nothing failed.</summary>
     public string? KmsFault { get; init; }
 
-    /// <summary>Whether its cluster had a KMS without a server in this deployment.</summary>
-    public bool IsKmsElsewhere { get; init; }
-
     public string Arn => Arns.Of(Region, Account, $"backup/{Backup}");
 
     public bool BelongsTo(AwsCall call) => Account == call.Caller.AccountId && Region == call.Region;

@@ -1,5 +1,9 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
+using Strongroom.Store;
+using ClusterId = Strongroom.Deployment.ClusterId;
+using HsmId = Strongroom.Deployment.HsmId;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 
@@ -29,7 +33,7 @@ public sealed class KmsInBackupsTests : IDisposable
             File.Open(backup, FileMode.CreateNew).Dispose();
             File.Create(Path.Combine(Layout.Root, name)).Dispose();
             return Task.FromResult(parts?.Files.Any(file => file.Name == name) == true);
-        });
+        }, TestContext.Current.CancellationToken);
 
         Assert.Equal((expectedAttempts, expectedAttempts > 1), (attempts, hasFile));
     }
@@ -51,10 +55,104 @@ public sealed class KmsInBackupsTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Backup_of_a_machine_without_a_server_has_the_shared_records_and_not_its_own_endpoint(bool hasKms)
+    {
+        var hsm = HsmId.New();
+        Directory.CreateDirectory(Layout.Hsm(hsm));
+        PrivateFile.Write(Layout.HsmSettings(hsm), $$"""{"store":"etcd://10.0.0.1:2379/{{Cluster.Cluster}}?ca=/a"}""");
+        DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [Cluster], Hsms = [new HsmRecord(hsm.Value, Cluster.Cluster, "127.0.0.1", "file", "a")] });
+        new EndpointSetup(Layout, TimeProvider.System).Run();
+        var store = hasKms ? $"etcd://10.0.0.1:2379/{Cluster.Cluster}-kms?ca=/a" : "";
+
+        var kms = new KmsInBackups(Layout) { SharedStores = new OneStore(store) };
+        var parts = await kms.WriteAsync(Cluster, withKms: true, "backup", Task.FromResult, TestContext.Current.CancellationToken);
+
+        Assert.Equal(store, parts?.Store ?? "");
+        Assert.DoesNotContain(parts?.Files ?? [], file => file.Name.StartsWith("endpoint/", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("", false, null)]
+    [InlineData("endpoint", false, "--replace-endpoint")]
+    [InlineData("xks", false, "--replace-endpoint")]
+    [InlineData("endpoint", true, null)]
+    [InlineData("the cluster's KMS", false, null)]
+    [InlineData("another KMS", true, "another --dir")]
+    public void Restore_is_refused_at_once_when_its_KMS_has_no_room(string present, bool replacesEndpoint, string? remedy)
+    {
+        if (present.EndsWith("KMS", StringComparison.Ordinal))
+        {
+            CreateKms(Layout.Root, present == "another KMS" ? ClusterId.New().Value : Cluster.Cluster);
+        }
+        else
+        {
+            Write(Layout.Root, present, "");
+        }
+
+        var refusal = (RefusalException?)Record.Exception(() => Kms.RequireRoom(Cluster.Cluster, replacesEndpoint));
+
+        Assert.Equal(remedy is null, refusal is null);
+        Assert.Contains(remedy ?? "", refusal?.Remedy ?? "", StringComparison.Ordinal);
+        Assert.False(Directory.Exists(Kms.Arrival));
+    }
+
+    [Fact]
+    public void Present_KMS_is_moved_aside_with_its_anchor_and_the_folders_that_the_backup_lacks()
+    {
+        CreateKms(Layout.Root, Cluster.Cluster);
+        Write(Layout.Root, "endpoint", "present users");
+        Write(Layout.Root, "xks", "present proxy");
+        File.WriteAllText(new KmsFiles(Layout).AnchorCopy, "");
+        Assert.False(Kms.TryReserve(Cluster));
+        Assert.True(Kms.TryReserve(Cluster, replacesKms: true));
+        Assert.Null(Kms.SetAside(TimeProvider.System)); // The HSM has not restored anything yet.
+        Write(Kms.Arrival, "kms", "restored records");
+
+        var aside = Kms.SetAside(TimeProvider.System)!;
+        Kms.Install(Cluster, null, TimeProvider.System);
+
+        Assert.Equal(["endpoint", "kms", "kms-anchor", "xks"], Directory.GetFileSystemEntries(aside).Select(Path.GetFileName).Order());
+        Assert.Equal(("present users", "restored records"), (Read(aside, "endpoint"), Read(Layout.Root, "kms")));
+        Assert.Null(Kms.SetAside(TimeProvider.System));
+    }
+
+    [Fact]
+    public void Install_creates_a_server_and_an_endpoint_but_no_user_when_the_backup_has_only_records()
+    {
+        Assert.True(Kms.TryReserve(Cluster));
+        Directory.CreateDirectory(Path.Combine(Kms.Arrival, "kms"));
+
+        Assert.True(Kms.Install(Cluster, null, TimeProvider.System)?.Endpoint.AwaitsCertificate);
+
+        Assert.Equal(Cluster.Cluster, new KmsFiles(Layout).Read()?.Cluster);
+        Assert.Empty(new EndpointFiles(Layout).Records.Read().Folders);
+    }
+
     public void Dispose() => _folder.Dispose();
+
+    private static void CreateKms(string root, string cluster) =>
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(root, "kms")).FullName, "kms.json"), $$"""{"format":1,"cluster":"{{cluster}}","server":"kms-1"}""");
 
     private static void Write(string root, string folder, string text) =>
         File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(root, folder)).FullName, "file"), text);
 
     private static string Read(string root, string folder) => File.ReadAllText(Path.Combine(root, folder, "file"));
+
+    private sealed class OneStore(string there) : IStoreKind
+    {
+        public bool Takes(string location) => true;
+
+        public ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) => ValueTask.FromResult(location == there);
+
+        public string? Folder(string location) => null;
+
+        public string Removal(string location) => "";
+
+        public ValueTask CreateAsync(string location, CancellationToken cancel) => throw new NotSupportedException();
+
+        public ValueTask<IStore> OpenAsync(string location, CancellationToken cancel) => throw new NotSupportedException();
+    }
 }
