@@ -46,6 +46,8 @@ public sealed partial class StoreAcceptance(
 
         if (failed.Length < hsms.Length && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
         {
+            await RequireClientCertificateAsync(hsms, cancel);
+
             // A signature for the cluster's store is wrong for the KMS's statement, and would count like a wrong password.
             await KmsReturn.AwaitAsync(
                 layout,
@@ -69,6 +71,22 @@ public sealed partial class StoreAcceptance(
         if (failed is [var first, ..])
         {
             throw new RefusalException($"{first.Hsm} does not serve.", NextCommand.For(layout.Root, first) is { Length: > 0 } next ? next : null);
+        }
+    }
+
+    // The KMS presents the certificate that the clients' file names. After a restore, that file must exist before a person can set the certificate.
+    private async Task RequireClientCertificateAsync(HsmStatus[] hsms, CancellationToken cancel)
+    {
+        await ClientFiles.WriteMissingAsync(layout, cluster, cancel);
+        if (
+            hsms.Any(hsm => HsmMetrics.TrustAnchors(hsm.Counters).Any())
+            && await MtlsProbe.FindRefusalAsync(await _clusters.ClientOptionsAsync(cluster, cancel), cancel) is { } cause
+        )
+        {
+            throw new RefusalException(
+                $"The KMS does not serve: {cause} Give this machine a certificate, and repeat the command:",
+                $". {ShellEnvironment.Quote(layout.EnvironmentFile)}\nconfigure-cli --client-cert-hsm-tls-file client.crt --client-key-hsm-tls-file client.key\n{OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster)}"
+            );
         }
     }
 

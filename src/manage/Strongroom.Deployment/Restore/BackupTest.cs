@@ -14,8 +14,8 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Restore;
 
 /// <summary>
-/// Restores a cluster's newest backup into a temporary HSM, and uses a key of the cluster and a key of its KMS. It starts no supervisor and no server, because
-/// the backup's settings would connect these to the stores and ports of production.
+/// Restores a cluster's newest backup into a temporary HSM and folder, opens all its keys, and uses a key of the cluster and a key of its KMS. It starts no
+/// supervisor and no server, because the backup's settings would connect these to the stores and ports of production.
 /// </summary>
 /// <param name="ceremony">The folder of the roots that certify the temporary HSM.</param>
 /// <param name="user">The crypto user whose key is used. Null is allowed only if the cluster has no keys of its own.</param>
@@ -65,7 +65,14 @@ public sealed class BackupTest(
             }
 
             progress.Done($"the admins have accepted the copy at epoch {accepted.Epoch}, sequence {accepted.Sequence}");
-            await UseKeysAsync(await hsm.ClientOptionsAsync(cluster, cancel), await control.DescribeAsync(cancel), backup, secrets, cancel);
+            await OpenKeysAsync(control, Path.Combine(hsm.Folder, "check"), backup, cancel);
+            var client = await hsm.ClientOptionsAsync(cluster, secrets.ClientCertificate, cancel);
+            if (await MtlsProbe.FindRefusalAsync(client, cancel) is { } cause)
+            {
+                throw new RefusalException(cause, "Keep a certificate and its key away from the site. Name them with --client-cert and --client-key.");
+            }
+
+            await UseKeysAsync(client, await control.DescribeAsync(cancel), backup, secrets, cancel);
         }
 
         var proof = await hsm.KeepLogAsync(cancel);
@@ -97,13 +104,39 @@ public sealed class BackupTest(
         await hsm.StartAsync(_hsms.Where(own => HsmSettings.HasFipsModule(layout, own)).Select(layout.Hsm).FirstOrDefault(), cancel);
         await HsmCertification.RunAsync(hsm.Socket, new CeremonyRoots(ceremony), secrets.RootsPassphrase, time, cancel);
         string[] key = rootKey is null ? [] : ["--root-key", rootKey];
-        string[] restore = ["restore", "--state", hsm.State, "--backup", file, .. key, "--kms-store", _restoredKms.Store, "--kms-files", hsm.Folder];
-        return await commands.RunAsync(restore, takesPassphrase: true, cancel)
-            ? backup
-            : throw new RefusalException(
+
+        // The copy is on SQLite, whatever the cluster uses.
+        var (kms, copy) = (new KmsInBackups(layout.BackupTest), cluster with { Etcd = null });
+        kms.TryReserve(copy);
+        string[] restore = ["restore", "--state", hsm.State, "--backup", file, .. key, "--kms-store", kms.StoreFor(copy), "--kms-files", kms.Arrival];
+        if (!await commands.RunAsync(restore, takesPassphrase: true, cancel))
+        {
+            throw new RefusalException(
                 $"{newest.Entry.Backup} was not restored.",
                 $"The temporary HSM has printed the cause above. The backup opens with the root of trust that {backup.Hsm} had at that time. If that is lost or the file is damaged, make a new backup now."
             );
+        }
+
+        if (backup.HasKms)
+        {
+            kms.Install(copy, address: null, time);
+        }
+
+        return backup;
+    }
+
+    // An HSM opens every key when it verifies a backup. The HSM that made this one may be of a release that did not.
+    private async Task OpenKeysAsync(ControlClient control, string file, BackupFile backup, CancellationToken cancel)
+    {
+        try
+        {
+            await control.BackupAsync(file, backup.HasKms ? _restoredKms.Store : "", [], cancel);
+            progress.Done("the temporary HSM has opened every key");
+        }
+        catch (HsmRefusedException refused)
+        {
+            throw new RefusalException($"The restored copy has failed its check: {refused.Cause}", "Remove the cause, and make a new backup.", refused);
+        }
     }
 
     private async Task UseKeysAsync(HsmClientOptions client, DescribeHsmReply restored, BackupFile backup, BackupTestSecrets secrets, CancellationToken cancel)
@@ -119,9 +152,14 @@ public sealed class BackupTest(
             progress.Done(await ClusterKeyTrial.RunAsync(client, user, secrets.UserPassword, cancel));
         }
 
-        if (backup.HasKms && await UseKmsAsync(client, cancel) is { } arn)
+        var (arn, isEnrolled) = backup.HasKms ? await UseKmsAsync(client, cancel) : (null, true);
+        if (arn is not null)
         {
             progress.Done($"the KMS has used {arn}");
+        }
+        else if (!isEnrolled)
+        {
+            progress.Warning("The KMS's keys were opened, but not used: the backup has no enrolled KMS server. After a real restore, `strongroom kms create` enrols one.");
         }
         else if (user is null)
         {
@@ -133,11 +171,11 @@ public sealed class BackupTest(
         }
     }
 
-    private async Task<string?> UseKmsAsync(HsmClientOptions client, CancellationToken cancel)
+    private async Task<(string? Arn, bool IsEnrolled)> UseKmsAsync(HsmClientOptions client, CancellationToken cancel)
     {
         try
         {
-            return await KmsKeyTrial.RunAsync(
+            var arn = await KmsKeyTrial.RunAsync(
                 _restoredKms.Folder,
                 client with
                 {
@@ -147,6 +185,11 @@ public sealed class BackupTest(
                 time,
                 cancel
             );
+            return (arn, true);
+        }
+        catch (StoreException failed) when (failed.Message == KmsServer.NotEnrolled)
+        {
+            return (null, false);
         }
         catch (Exception failed) when (failed is StoreException or HsmRefusedException or Aws.AwsException)
         {
@@ -158,7 +201,7 @@ public sealed class BackupTest(
     {
         if (hasClusterKms && !backup.HasKms)
         {
-            throw new RefusalException("The backup does not contain the cluster's KMS.", "Make a backup on a machine with a KMS server, and test it there.");
+            throw new RefusalException("The backup does not contain the cluster's KMS.", "Make a new backup. If it can't have the KMS, the command says why.");
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Security.Cryptography;
 using Strongroom.Wire;
 
@@ -12,6 +13,9 @@ public sealed class BackupTestSecrets : IDisposable
     public List<WireAdminWord> Admins { get; } = [];
 
     public byte[] UserPassword { get; set; } = [];
+
+    /// <summary>For a cluster that enforces mTLS. The certificate of DIR is not used, because it would be lost with the site.</summary>
+    public SslStreamCertificateContext? ClientCertificate { get; set; }
 
     public void Dispose()
     {

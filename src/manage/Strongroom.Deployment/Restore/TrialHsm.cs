@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
@@ -75,7 +76,7 @@ internal sealed class TrialHsm : IAsyncDisposable
     }
 
     /// <summary>Returns how clients connect to the restored cluster.</summary>
-    public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, CancellationToken cancel)
+    public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, SslStreamCertificateContext? clientCertificate, CancellationToken cancel)
     {
         await using var control = new ControlClient(Socket);
         var certificates = await control.GetCertificatesAsync(cancel);
@@ -87,7 +88,7 @@ internal sealed class TrialHsm : IAsyncDisposable
             ClusterId = cluster.Cluster,
             Hsms = [new IPEndPoint(_address, HsmAddress.Port)],
             Trust = ClusterTrust.FromFile(authority, ClusterTrust.KeySha256(certificate)),
-            ClientCertificate = ClientConfiguration.CertificateFor(_layout, cluster.Cluster),
+            ClientCertificate = clientCertificate,
             Application = "strongroom",
         };
     }

@@ -1,8 +1,11 @@
 using System.CommandLine.Parsing;
+using System.Net.Security;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Client;
 using Strongroom.Deployment.Restore;
 
 namespace Strongroom.AdminCli.Backups;
@@ -20,14 +23,24 @@ internal static class BackupTestCommand
         Description = "file whose first line is that user's password",
         HelpName = "FILE",
     };
+    private static readonly Option<string?> ClientCertificate = new("--client-cert")
+    {
+        Description = "client certificate that you keep away from the site; required if the cluster enforces mTLS",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string?> ClientKey = new("--client-key")
+    {
+        Description = "its private key, if that is in another file",
+        HelpName = "FILE",
+    };
 
     public static Command Create() =>
         CommandLineOptions.Command(
             "test",
-            "Restore the newest backup from the region's store into a temporary HSM, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence`.",
+            "Restore the newest backup from the region's store into a temporary HSM, open all its keys, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence`.",
             "strongroom backup test --as alice --as bob --user web",
             RunAsync,
-            [CommandLineOptions.Directory, ClusterCommand.Cluster, .. RootsOption.All, .. AdminCredentialsInput.Options, User, PasswordFile]
+            [CommandLineOptions.Directory, ClusterCommand.Cluster, .. RootsOption.All, .. AdminCredentialsInput.Options, User, PasswordFile, ClientCertificate, ClientKey]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -40,6 +53,7 @@ internal static class BackupTestCommand
         await test.CheckAsync(cancel);
 
         using var secrets = new BackupTestSecrets();
+        secrets.ClientCertificate = ReadClientCertificate(parsed);
         secrets.RootsPassphrase = RootsOption.ReadPassphrase(parsed, ceremony);
         AdminCredentialsInput.Read(parsed, secrets.Admins, "to accept the restored copy");
         secrets.UserPassword = user is null ? [] : SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}");
@@ -63,6 +77,21 @@ internal static class BackupTestCommand
         {
             signal.Cancel = !stop.IsCancellationRequested;
             _ = stop.CancelAsync();
+        }
+    }
+
+    private static SslStreamCertificateContext? ReadClientCertificate(ParseResult parsed)
+    {
+        var (certificate, key) = (parsed.GetValue(ClientCertificate), parsed.GetValue(ClientKey));
+        try
+        {
+            return certificate is not null ? ClientCertificateFile.Read(certificate, key)
+                : key is null ? null
+                : throw new RefusalException("--client-key is for a client certificate.", "Name the certificate with --client-cert.");
+        }
+        catch (Exception wrong) when (wrong is CryptographicException or ArgumentException)
+        {
+            throw new RefusalException($"Cannot read the client certificate {certificate} with its key: {wrong.Message}", "Both must be PEM files.", wrong);
         }
     }
 
