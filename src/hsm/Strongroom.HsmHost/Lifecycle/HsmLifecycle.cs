@@ -135,6 +135,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                     )
                     .Concat(_running.Cluster is { UsesFormerMemberKey: true } ? [new Counter("strongroom_former_root_opens_store", 1, IsGauge: true)] : [])
                     .Concat(_running.Cluster is { Module.KmsServers.IsHolder: false } ? [new Counter("strongroom_kms_keys_missing", 1, IsGauge: true)] : [])
+                    .Concat(AnchorCounters(_running.Unaccepted))
                     .Take(256)
                     .Select(c => new WireCounter(c.Name, c.Value)),
             ]
@@ -202,4 +203,10 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             Tpm = () => _trust.CurrentOrNull?.Described?.Tpm,
         };
     }
+
+    // With these, `store accept` finds the HSM that has seen the most. After a restore or a rollback of the disk, the anchor is not a real position.
+    private static Counter[] AnchorCounters(Store.Anchors.Acceptance? asked) =>
+        asked is { IsOfBackup: false, IsOfDisk: false, Anchor: var anchor }
+            ? [new("strongroom_anchor_epoch", anchor.Epoch, IsGauge: true), new("strongroom_anchor_sequence", anchor.Sequence, IsGauge: true)]
+            : [];
 }

@@ -171,9 +171,10 @@ public sealed partial class StoreAcceptance(
             _ => false,
         };
 
-    // An HSM that does not serve reports its anchor only in this text.
+    // HSMs of release 0.1 report their anchor only in the text.
     private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) =>
-        AnchorText().Match(hsm.Cause) is { Success: true, Groups: var groups }
+        hsm.Counters.TryGetValue("strongroom_anchor_epoch", out var epoch) ? (epoch, hsm.Counters.GetValueOrDefault("strongroom_anchor_sequence"))
+        : AnchorText().Match(hsm.Cause) is { Success: true, Groups: var groups }
             ? (ulong.Parse(groups[1].Value, CultureInfo.InvariantCulture), ulong.Parse(groups[2].Value, CultureInfo.InvariantCulture))
             : default;
 

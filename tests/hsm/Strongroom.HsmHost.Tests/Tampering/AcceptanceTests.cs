@@ -63,6 +63,10 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
         {
             Assert.Equal(HsmState.Unaccepted, state);
             Assert.Contains("rolled back", cause, StringComparison.Ordinal);
+            await using var control = Control();
+            var counters = (await control.DescribeAsync(Cancel)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value);
+            var anchor = $"anchor is at epoch {counters["strongroom_anchor_epoch"]}, sequence {counters["strongroom_anchor_sequence"]},";
+            Assert.Contains(anchor, cause, StringComparison.Ordinal);
         }
     }
 
