@@ -103,7 +103,12 @@ public static class StoreCopy
         VerifyAsync(pages, keys, (_, _) => { }, cancel);
 
     /// <summary>Verifies a copy in the same way, and passes the path and content of each record to <paramref name="check"/>.</summary>
-    public static async Task<BackedUpStore> VerifyAsync(IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, ClusterKeys keys, Action<string, byte[]> check, CancellationToken cancel)
+    public static async Task<BackedUpStore> VerifyAsync(
+        IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages,
+        ClusterKeys keys,
+        Action<string, byte[]> check,
+        CancellationToken cancel
+    )
     {
         ArgumentNullException.ThrowIfNull(pages);
         ArgumentNullException.ThrowIfNull(check);

@@ -18,10 +18,15 @@ internal sealed partial record KmsKeyRecord(string Id, string? Origin = null, in
     /// <exception cref="JsonException">The record has another format.</exception>
     public static bool IsUsable(string path, byte[] content, Func<KmsKeyId, ReadOnlyMemory<byte>, bool> opens) =>
         !path.StartsWith("keys/", StringComparison.Ordinal)
-        || JsonSerializer.Deserialize(content, Json.Default.KmsKeyRecord) is not { DeletionWait: null, Origin: not "AWS_CLOUDHSM", Materials: { } materials } key
+        || JsonSerializer.Deserialize(content, Json.Default.KmsKeyRecord)
+            is not { DeletionWait: null, Origin: not "AWS_CLOUDHSM", Materials: { } materials } key
         || Array.TrueForAll(materials, material => material.Token is [] || (KmsKeyId.TryParse(key.Id, out var id) && opens(id, material.Token)));
 
-    [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+    [JsonSourceGenerationOptions(
+        PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true
+    )]
     [JsonSerializable(typeof(KmsKeyRecord))]
     private sealed partial class Json : JsonSerializerContext;
 }

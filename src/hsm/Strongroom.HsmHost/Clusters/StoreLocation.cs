@@ -65,7 +65,12 @@ internal sealed class StoreLocation(string location, string? membersFile = null)
 
     /// <summary>Moves all records to an empty store, unless they are the beginning of a backup's records. A record is removed only when all are copied.</summary>
     /// <param name="copied">Called before the first record is removed.</param>
-    public async Task MoveOthersAsync(Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages, StoreLocation aside, Action copied, CancellationToken cancel)
+    public async Task MoveOthersAsync(
+        Func<IAsyncEnumerable<IReadOnlyList<StoredRecord>>> readPages,
+        StoreLocation aside,
+        Action copied,
+        CancellationToken cancel
+    )
     {
         await using var store = await OpenOrCreateAsync(cancel);
         if (await StoreCopy.CountWrittenAsync(store, readPages(), RestoreClaim.Path, cancel) is not null)

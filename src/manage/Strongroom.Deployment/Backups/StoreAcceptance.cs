@@ -176,7 +176,7 @@ public sealed partial class StoreAcceptance(
         hsm.Counters.TryGetValue("strongroom_anchor_epoch", out var epoch) ? (epoch, hsm.Counters.GetValueOrDefault("strongroom_anchor_sequence"))
         : AnchorText().Match(hsm.Cause) is { Success: true, Groups: var groups }
             ? (ulong.Parse(groups[1].Value, CultureInfo.InvariantCulture), ulong.Parse(groups[2].Value, CultureInfo.InvariantCulture))
-            : default;
+        : default;
 
     [GeneratedRegex(@"anchor is at epoch (\d{1,19}), sequence (\d{1,19})")]
     private static partial Regex AnchorText();

@@ -101,7 +101,14 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             && (address is null || address.Equals(record.Listens.Address) || !IPAddress.IsLoopback(record.Listens.Address));
         var moved =
             isWhereItWas ? record!
-            : record is null ? new(EndpointRecord.CurrentFormat, AddressFor(EndpointRecord.DefaultPort), EndpointRecord.DefaultPort, EndpointRecord.DefaultRegion, PlainHttp: false)
+            : record is null
+                ? new(
+                    EndpointRecord.CurrentFormat,
+                    AddressFor(EndpointRecord.DefaultPort),
+                    EndpointRecord.DefaultPort,
+                    EndpointRecord.DefaultRegion,
+                    PlainHttp: false
+                )
             : record with { Address = AddressFor(record.Port) };
 
         // If the backup has no copy of the records, the right certificate must wait for the KMS.

@@ -6,6 +6,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Regions;
+using Strongroom.Kms.Records;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
 using Strongroom.Wire;
@@ -72,7 +73,7 @@ public sealed class KmsInBackups(Layout layout)
             );
         }
 
-        if (own is null && !replacesEndpoint && !File.Exists(ReplacesFile) && Present() is not [])
+        if (own is null && !replacesEndpoint && Present() is not [])
         {
             throw new RefusalException(
                 $"Nothing was restored: {layout.Root} has its own endpoint, and the backup's KMS brings another one.",
@@ -104,6 +105,10 @@ public sealed class KmsInBackups(Layout layout)
         {
             PrivateFile.Write(ReplacesFile, "");
         }
+        else
+        {
+            File.Delete(ReplacesFile);
+        }
 
         return true;
     }
@@ -122,7 +127,7 @@ public sealed class KmsInBackups(Layout layout)
     public string? SetAside(TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(time);
-        if (InTheWay() is not [_, ..] taken || (_kms.Read() is not null && !ReplacesKms))
+        if (InTheWay() is not [_, ..] taken || (taken is ["kms", ..] && _kms.Read() is not null && !ReplacesKms))
         {
             return null;
         }
@@ -167,7 +172,13 @@ public sealed class KmsInBackups(Layout layout)
     /// <summary>Writes a backup with its parts besides the cluster. Repeats it if the KMS has meanwhile got a file that a restore needs.</summary>
     /// <param name="file">The file that <paramref name="write"/> creates.</param>
     /// <param name="write">Gets the KMS's store, which is empty if the backup gets no KMS, and the files. Gets null if there are no such parts.</param>
-    internal async Task<T> WriteAsync<T>(DeployedCluster cluster, bool withKms, string file, Func<(string Store, WireBackupFile[] Files)?, Task<T>> write, CancellationToken cancel)
+    internal async Task<T> WriteAsync<T>(
+        DeployedCluster cluster,
+        bool withKms,
+        string file,
+        Func<(string Store, WireBackupFile[] Files)?, Task<T>> write,
+        CancellationToken cancel
+    )
     {
         var store = withKms ? await FindStoreAsync(cluster, cancel) : null;
         var hasServer = store is not null && _kms.Read()?.Cluster == cluster.Cluster;
@@ -241,7 +252,8 @@ public sealed class KmsInBackups(Layout layout)
         return (endpoint, isWhereItWas);
     }
 
-    private WireBackupFile[] FindSettings(DeployedCluster cluster) => [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
+    private WireBackupFile[] FindSettings(DeployedCluster cluster) =>
+        [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
 
     private IEnumerable<WireBackupFile> FindServerFiles() =>
         Folders
@@ -249,6 +261,7 @@ public sealed class KmsInBackups(Layout layout)
             .Where(Directory.Exists)
             .SelectMany(Directory.EnumerateFiles)
             .Where(IsKept)
+            .Prepend(new DamagedRecords(_kms.Folder).SetAsideFile)
             .Prepend(_kms.Anchor)
             .Prepend(_endpoint.Authority)
             .Where(File.Exists)

@@ -159,7 +159,9 @@ public sealed class BackupTest(
         }
         else if (!isEnrolled)
         {
-            progress.Warning("The KMS's keys were opened, but not used: the backup has no enrolled KMS server. After a real restore, `strongroom kms create` enrols one.");
+            progress.Warning(
+                "The KMS's keys were opened, but not used: the backup has no enrolled KMS server. After a real restore, `strongroom kms create` enrols one."
+            );
         }
         else if (user is null)
         {

@@ -28,11 +28,7 @@ internal static class BackupTestCommand
         Description = "client certificate that you keep away from the site; required if the cluster enforces mTLS",
         HelpName = "FILE",
     };
-    private static readonly Option<string?> ClientKey = new("--client-key")
-    {
-        Description = "its private key, if that is in another file",
-        HelpName = "FILE",
-    };
+    private static readonly Option<string?> ClientKey = new("--client-key") { Description = "its private key, if that is in another file", HelpName = "FILE" };
 
     public static Command Create() =>
         CommandLineOptions.Command(
@@ -40,7 +36,16 @@ internal static class BackupTestCommand
             "Restore the newest backup from the region's store into a temporary HSM, open all its keys, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence`.",
             "strongroom backup test --as alice --as bob --user web",
             RunAsync,
-            [CommandLineOptions.Directory, ClusterCommand.Cluster, .. RootsOption.All, .. AdminCredentialsInput.Options, User, PasswordFile, ClientCertificate, ClientKey]
+            [
+                CommandLineOptions.Directory,
+                ClusterCommand.Cluster,
+                .. RootsOption.All,
+                .. AdminCredentialsInput.Options,
+                User,
+                PasswordFile,
+                ClientCertificate,
+                ClientKey,
+            ]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)

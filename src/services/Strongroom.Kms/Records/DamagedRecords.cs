@@ -18,13 +18,15 @@ public sealed class DamagedRecords(string folder)
 
     private readonly string _found = Path.Combine(folder, "records", "damaged");
     private readonly string _approval = Path.Combine(folder, "records", "damaged.approval");
-    private readonly string _setAside = Path.Combine(folder, "records", "set-aside");
+
+    /// <summary>The file with <see cref="SetAside"/>. Backups contain it.</summary>
+    public string SetAsideFile { get; } = Path.Combine(folder, "records", "set-aside");
 
     /// <summary>The damaged records that the KMS has found, in the format of <see cref="Acceptance.Damaged"/>; null if there are none.</summary>
     public string? Found => Read(_found);
 
     /// <summary>The paths of the records that were set aside. The KMS has continued without them.</summary>
-    public IReadOnlyList<string> SetAside => Read(_setAside)?.Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct().ToArray() ?? [];
+    public IReadOnlyList<string> SetAside => Read(SetAsideFile)?.Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct().ToArray() ?? [];
 
     internal bool HasSetKeyAside => SetAside.Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
 
@@ -69,7 +71,7 @@ public sealed class DamagedRecords(string folder)
         File.Delete(_found);
     }
 
-    private void WriteSetAside(IEnumerable<string> paths) => DurableFile.Replace(_setAside, Encoding.UTF8.GetBytes(string.Join('\n', paths)), OwnerOnly);
+    private void WriteSetAside(IEnumerable<string> paths) => DurableFile.Replace(SetAsideFile, Encoding.UTF8.GetBytes(string.Join('\n', paths)), OwnerOnly);
 
     private static string? Read(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
 }

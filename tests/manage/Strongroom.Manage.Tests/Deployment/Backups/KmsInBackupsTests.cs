@@ -27,15 +27,33 @@ public sealed class KmsInBackupsTests : IDisposable
         Directory.CreateDirectory(Path.Combine(Layout.Root, "kms", "records"));
         PrivateFile.Write(Path.Combine(Layout.Root, "kms", "kms.json"), $$"""{"format":1,"cluster":"{{Cluster.Cluster}}","server":"kms-1"}""");
 
-        var hasFile = await Kms.WriteAsync(Cluster, withKms, backup, parts =>
-        {
-            attempts++;
-            File.Open(backup, FileMode.CreateNew).Dispose();
-            File.Create(Path.Combine(Layout.Root, name)).Dispose();
-            return Task.FromResult(parts?.Files.Any(file => file.Name == name) == true);
-        }, TestContext.Current.CancellationToken);
+        var hasFile = await Kms.WriteAsync(
+            Cluster,
+            withKms,
+            backup,
+            parts =>
+            {
+                attempts++;
+                File.Open(backup, FileMode.CreateNew).Dispose();
+                File.Create(Path.Combine(Layout.Root, name)).Dispose();
+                return Task.FromResult(parts?.Files.Any(file => file.Name == name) == true);
+            },
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal((expectedAttempts, expectedAttempts > 1), (attempts, hasFile));
+    }
+
+    [Fact]
+    public async Task Backup_has_the_list_of_records_that_were_set_aside()
+    {
+        CreateKms(Layout.Root, Cluster.Cluster);
+        Directory.CreateDirectory(Path.Combine(Layout.Root, "kms", "records"));
+        PrivateFile.Write(Path.Combine(Layout.Root, "kms", "records", "set-aside"), "keys/xx-central-1/id");
+
+        var parts = await Kms.WriteAsync(Cluster, withKms: true, "backup", Task.FromResult, TestContext.Current.CancellationToken);
+
+        Assert.Contains(parts!.Value.Files, file => file.Name == "kms/records/set-aside");
     }
 
     // A restore was interrupted when the HSM had loaded the backup, but before the KMS's files were in place.
@@ -63,7 +81,13 @@ public sealed class KmsInBackupsTests : IDisposable
         var hsm = HsmId.New();
         Directory.CreateDirectory(Layout.Hsm(hsm));
         PrivateFile.Write(Layout.HsmSettings(hsm), $$"""{"store":"etcd://10.0.0.1:2379/{{Cluster.Cluster}}?ca=/a"}""");
-        DeploymentFile.Change(Layout, deployment => deployment with { Clusters = [Cluster], Hsms = [new HsmRecord(hsm.Value, Cluster.Cluster, "127.0.0.1", "file", "a")] });
+        DeploymentFile.Change(Layout, deployment =>
+            deployment with
+            {
+                Clusters = [Cluster],
+                Hsms = [new HsmRecord(hsm.Value, Cluster.Cluster, "127.0.0.1", "file", "a")],
+            }
+        );
         new EndpointSetup(Layout, TimeProvider.System).Run();
         var store = hasKms ? $"etcd://10.0.0.1:2379/{Cluster.Cluster}-kms?ca=/a" : "";
 
@@ -134,7 +158,10 @@ public sealed class KmsInBackupsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     private static void CreateKms(string root, string cluster) =>
-        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(root, "kms")).FullName, "kms.json"), $$"""{"format":1,"cluster":"{{cluster}}","server":"kms-1"}""");
+        File.WriteAllText(
+            Path.Combine(Directory.CreateDirectory(Path.Combine(root, "kms")).FullName, "kms.json"),
+            $$"""{"format":1,"cluster":"{{cluster}}","server":"kms-1"}"""
+        );
 
     private static void Write(string root, string folder, string text) =>
         File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(root, folder)).FullName, "file"), text);

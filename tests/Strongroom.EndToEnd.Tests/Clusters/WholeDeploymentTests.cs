@@ -1,0 +1,193 @@
+using Strongroom.EndToEnd.Tests.Machine;
+
+namespace Strongroom.EndToEnd.Tests.Clusters;
+
+/// <summary>A backup of any machine restores the whole deployment: in place, at another address, and with mTLS.</summary>
+public sealed class WholeDeploymentTests : IDisposable
+{
+    // A is the first machine, B is a second one, and N replaces the lost site.
+    private const string Functions = """
+        trap 'echo "failed in line $LINENO: $BASH_COMMAND" >&2' ERR
+        a() { "$STRONGROOM" "$@" --dir "$A"; }
+        b() { "$STRONGROOM" "$@" --dir "$B"; }
+        n() { "$STRONGROOM" "$@" --dir "$N"; }
+        refused() { if "${@:2}" >said 2>&1; then echo "this should have failed: ${*:2}" >&2; exit 1; fi; cat said; grep -q -- "$1" said; }
+        eventually() { local end=$((SECONDS + 120)); until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 0.5; done; }
+        kms() (
+            . "$1/env"
+            curl -sS --noproxy '*' --fail-with-body --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:kms" -u "${KEY:-$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY}" \
+                -H 'Content-Type: application/x-amz-json-1.1' -H "X-Amz-Target: TrentService.$2" -d "{$3}" "$AWS_ENDPOINT_URL"
+        )
+        field() { grep -oP "\"$1\": ?\"\K[^\"]+" | sed 's/\\u002B/+/g'; }
+        encrypt() { key=$(kms "$1" CreateKey | field KeyId) && kms "$1" Encrypt "\"KeyId\":\"$key\",\"Plaintext\":\"aGk=\"" | field CiphertextBlob >blob; }
+        decrypts() { kms "$1" Decrypt "\"CiphertextBlob\":\"$(cat blob)\""; }
+        start() { a quickstart "$@" && . "$A/env" && cp -r "$A"/customer/*.password "$A/ceremony" "$A"/hsms/*/root.key . && eventually kms "$A" ListKeys; }
+        admin=(--as-password-file admin.password) keys=(--root-key root.key --ceremony ceremony)
+
+        """;
+
+    private readonly TestDeployment _a = new(),
+        _b = new(),
+        _n = new();
+    private readonly Scratch _safe = new();
+
+    [Fact]
+    public void Restore_in_place_replaces_the_KMS_and_keeps_the_present_one_aside() =>
+        Run(
+            """
+            start
+            encrypt "$A"
+            a backup --out good.backup
+            a iam user create --name late
+            late=$(kms "$A" CreateKey | field KeyId)
+
+            b endpoint create
+            refused --replace-endpoint b restore --backup good.backup "${keys[@]}"
+            [ -z "$(ls "$B/hsms")" ]
+
+            a cluster delete --yes
+            a restore --backup good.backup "${keys[@]}" --without-kms
+            refused "without its KMS" a restore --backup good.backup "${keys[@]}"
+            a cluster delete --yes
+            a restore --backup good.backup "${keys[@]}"
+            a restore --backup good.backup "${keys[@]}"
+            a store accept "${admin[@]}"
+            eventually decrypts "$A"
+            refused NotFound kms "$A" DescribeKey "\"KeyId\":\"$late\""
+            fails a iam user delete --user late
+            ls "$A"/before-restore-*/{kms/records/kms.db,kms-anchor,endpoint/records.sealed}
+            """
+        );
+
+    [Fact]
+    public void Backups_of_a_machine_without_a_KMS_server_and_of_a_withdrawn_one_restore_everything() =>
+        Run(
+            """
+            start --store etcd
+            cluster=$(basename "$A"/clusters/cluster-*) etcd=$(echo "$A"/clusters/cluster-*/etcd)
+            members=$(grep -oP 'etcd://\K[^/]*' "$A"/hsms/*/hsm.json)
+            store=(--etcd-endpoints "$members" --etcd-ca "$etcd/ca.crt" --etcd-cert "$etcd/hsms.crt" --etcd-key "$etcd/hsms.key")
+            etcdctl() { command etcdctl --endpoints "$members" --cacert "$etcd/ca.crt" --cert "$etcd/hsms.crt" --key "$etcd/hsms.key" "$@"; }
+            sum() { sha256sum "$1" | cut -c -64; }
+            b host enroll --cluster "$cluster" --address "$ADDRESS" "${store[@]}" --out application
+            a host admit --application application --sha256 "$(sum application)" --out admission "${admin[@]}"
+            b host join --admission admission --sha256 "$(sum admission)"
+            cp "$B"/hsms/*/root.key root.key
+
+            encrypt "$A"
+            a vault serve
+            a vault add-secret --mount mariadb --id 1 --key "$key"
+            token=$(a vault create-token --user admin --name db)
+            secret() (. "$1/env" && curl -sS --noproxy '*' --fail --cacert "$AWS_CA_BUNDLE" -H "X-Vault-Token: $token" "${AWS_ENDPOINT_URL%:*}:8200/v1/mariadb/data/1" | field data)
+            first=$(eventually secret "$A")
+            b backup --out no-server.backup
+            b backup --region "$AWS_REGION"
+            b backup test "${admin[@]}" --ceremony ceremony --user crypto_user --password-file crypto_user.password
+
+            n restore --backup no-server.backup "${keys[@]}"
+            refused "kms create" n store accept "${admin[@]}"
+            n kms create "${admin[@]}"
+            eventually decrypts "$N"
+            [ "$(eventually secret "$N")" = "$first" ]
+            cmp {"$A","$N"}/client/endpoint-ca.crt
+            [ "$(n iam key list --json | field access_key_id)" = "$(a iam key list --json | field access_key_id)" ]
+            n cluster delete --yes
+
+            b endpoint create
+            b kms create "${admin[@]}"
+            a iam user create --name leaver
+            eventually sh -c '"$STRONGROOM" iam user list --dir "$B" | grep leaver'
+            a kms withdraw --name "$(field server <"$B/kms/kms.json")" "${admin[@]}"
+            is_refused() { ! decrypts "$B"; }
+            eventually is_refused
+            a iam user delete --user leaver
+            b backup --out withdrawn.backup
+
+            # The HSMs are lost. etcd still has the KMS's records, with a key that is newer than the backup.
+            late=$(kms "$A" CreateKey | field KeyId)
+            b stop
+            a hsm zeroize --hsm "$(ls "$A/hsms")" --yes
+            etcdctl del --prefix "$cluster/"
+            n restore --backup withdrawn.backup "${keys[@]}" --store etcd "${store[@]}" | grep "were in etcd to"
+            etcdctl get --keys-only --prefix "$cluster-kms-before-restore-" | grep "$late"
+            refused "kms create" n store accept "${admin[@]}"
+            n kms create "${admin[@]}"
+            eventually decrypts "$N"
+            refused NotFound kms "$N" DescribeKey "\"KeyId\":\"$late\""
+            n iam user list >users
+            fails grep leaver users
+            """
+        );
+
+    [Fact]
+    public void Large_deployment_with_mTLS_is_restored_at_another_address_without_a_new_user() =>
+        Run(
+            """
+            start
+            encrypt "$A"
+            echo '{"Statement":{"Effect":"Allow","Action":"*","Resource":"*"}}' >all.json
+            a iam user create --name web
+            a iam policy put --user web --name all --file all.json
+            a iam key create --user web --json >key.json
+            KEY=$(field access_key_id <key.json):$(field secret_access_key <key.json)
+            a iam user delete --user admin
+
+            new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 365)
+            "${new[@]}" -subj /CN=clients -keyout clients.key -out clients.crt
+            "${new[@]}" -subj /CN=host -keyout client.key -out client.crt -CA clients.crt -CAkey clients.key -addext basicConstraints=CA:FALSE
+            configure() (. "$1/env" && configure-cli --client-cert-hsm-tls-file "$PWD/client.crt" --client-key-hsm-tls-file "$PWD/client.key")
+            export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:$(cat admin.password)
+            cloudhsm-cli cluster mtls register-trust-anchor --path clients.crt
+            configure "$A"
+            cloudhsm-cli cluster mtls set-enforcement --level cluster
+            eventually decrypts "$A"
+
+            # Readers ignore the padding, as they ignore the end of an interrupted write.
+            truncate --size +3M "$A/endpoint/records.sealed"
+            a backup --region "$AWS_REGION"
+            a backup --out large.backup
+            [ "$(stat -c %s large.backup)" -lt 3000000 ]
+            test=(backup test "${admin[@]}" --user crypto_user --password-file crypto_user.password)
+            refused "requires a client certificate" a "${test[@]}"
+            refused "Cannot read the client certificate" a "${test[@]}" --client-cert client.crt
+            a "${test[@]}" --client-cert client.crt --client-key client.key | grep "KMS has used"
+            a stop
+
+            n restore --backup large.backup "${keys[@]}" --address "$ADDRESS"
+            [ ! -e "$N/endpoint/records.sealed" ]
+            refused "requires a client certificate" n store accept "${admin[@]}"
+            configure "$N"
+            n store accept "${admin[@]}"
+            grep "$ADDRESS" "$N/endpoint/env"
+            eventually decrypts "$N"
+            n iam user list >users
+            fails grep -w admin users
+            """
+        );
+
+    public void Dispose()
+    {
+        _n.Dispose();
+        _b.Dispose();
+        _a.Dispose();
+        _safe.Dispose();
+    }
+
+    private void Run(string script) =>
+        Programs
+            .Run(
+                "bash",
+                ["-eE", "-o", "pipefail", "-c", ShellFunctions.Fails + Functions + script],
+                new Dictionary<string, string>
+                {
+                    ["STRONGROOM"] = Path.Combine(Programs.Repository, "strongroom"),
+                    ["A"] = _a.Dir,
+                    ["B"] = _b.Dir,
+                    ["N"] = _n.Dir,
+                    ["ADDRESS"] = LoopbackAddress.Draw(),
+                    ["AWS_EC2_METADATA_DISABLED"] = "true",
+                },
+                folder: _safe.Folder
+            )
+            .MustSucceed();
+}
