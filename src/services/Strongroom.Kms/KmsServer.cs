@@ -4,7 +4,6 @@ using Strongroom.Aws.Records;
 using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
-using Strongroom.Crypto;
 using Strongroom.Files;
 using Strongroom.Kmip;
 using Strongroom.Kms.Access;
