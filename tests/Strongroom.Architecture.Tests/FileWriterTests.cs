@@ -1,0 +1,48 @@
+using System.Text.RegularExpressions;
+
+namespace Strongroom.Architecture.Tests;
+
+/// <summary>
+/// A file is lost with its machine. So a fact about the whole deployment must be one of the deployment's records. Before you add a class here, check that
+/// its file belongs to one of these groups.
+/// </summary>
+public sealed partial class FileWriterTests
+{
+    private static readonly string[] Permitted =
+    [
+        // This machine's identity, root of trust, addresses and certificates.
+        "ActivationCode ClusterControl ClusterFiles ConsoleFiles DeploymentFile DevelopmentFolder DevelopmentRecord EndpointAuthority EndpointFiles",
+        "EtcdCertificates HsmDraft HsmMembership HsmSettings KmsFiles OwnCluster PoolHosts RefusedPassword RemoteJoining SealedFile ServerRoot",
+        // This machine's logs, counters and processes.
+        "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms KmsHealth MachineChecks PidFile ServiceSandbox TrailKeeping TrailLog",
+        "TrailVerification UsageFile UsageMeter",
+        // Copies of records, and anchors.
+        "ApiFile DeploymentPlan EarlierFiles InheritedSettings KmipCertificateDates Ownership RecordFile RecordOpening RegionFiles SettingFile",
+        "SharedSettings WholeFileSetting",
+        // Backups, and the steps of a restore.
+        "BackupPosition BegunRestore ExpiryRequest FailedBackupTest FolderRegionStore FormerStores KmsInBackups LocalBackupFiles LostBackups ManualBackups",
+        "NewestBackup RegionUpload RootKeyCopies SettingsInBackups StoresInBackups TrialHsm",
+        // Files for people and for clients.
+        "AdminApprovals ApplicationAccess ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClientFiles ClusterAdmins",
+        "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder KmipEnrolment ProductionSetup SentFile ShellEnvironment UnfinishedRoots",
+        // Requests and results between a command and this machine's servers. Use a socket for new ones.
+        "ConsoleServer DamagedRecords KeyCheck KmsSeeding LoginAddresses OlderRecords RotationProgress Seeding",
+        // The ways to write a file.
+        "DurableCopy PrivateFile",
+    ];
+
+    [Fact]
+    public void Only_listed_classes_of_the_servers_and_of_the_deployment_write_files()
+    {
+        var writers =
+            from folder in (string[])["services", "manage/Strongroom.Deployment"]
+            from source in Directory.EnumerateFiles(Path.Combine(Repository.Folder, "src", folder), "*.cs", SearchOption.AllDirectories)
+            where Writing().IsMatch(File.ReadAllText(source))
+            select Path.GetFileNameWithoutExtension(source);
+
+        Assert.Equal(Permitted.SelectMany(names => names.Split(' ')).Order(StringComparer.Ordinal), writers.Order(StringComparer.Ordinal));
+    }
+
+    [GeneratedRegex(@"File\.(Write|Create|Append|Move|Copy|OpenWrite)|DurableFile\.|FileAccess\.(Read)?Write")]
+    private static partial Regex Writing();
+}
