@@ -17,7 +17,7 @@ public sealed partial class FileWriterTests
         "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms KmsHealth MachineChecks PidFile ServiceSandbox TrailKeeping TrailLog",
         "TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
-        "ApiFile DeploymentPlan EarlierFiles InheritedSettings KmipCertificateDates Ownership RecordFile RecordOpening RegionFiles SettingFile",
+        "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles SettingFile",
         "SharedSettings WholeFileSetting",
         // Backups, and the steps of a restore.
         "BackupPosition BegunRestore ExpiryRequest FailedBackupTest FolderRegionStore FormerStores KmsInBackups LocalBackupFiles LostBackups ManualBackups",

@@ -45,6 +45,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan CallsWait = TimeSpan.FromSeconds(5);
     private const string Starting = "it is just starting";
+    private const string Reading = "it is reading its records";
 
     private readonly SemaphoreSlim _wake = new(0);
 
@@ -80,6 +81,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     internal RecordSync? Sync => _sync;
 
     internal bool IsAbsent => _isAbsent;
+
+    internal bool IsStarting => _sync is null && _trouble is Starting or Reading;
 
     public ServiceModel Model => ServiceModel.Kms;
 
@@ -266,7 +269,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
         using var keys = new MetadataKeys(fleet, known.Hsms.ClusterId!, metadataKey, stop);
         var passed = new PassedTime(Path.Combine(known.Folder, "time.json"), time, known.BootClock);
-        _trouble = "it is reading its records";
+        _trouble = Reading;
         await using var records = await OpenRecordsAsync(known, fleet, keys, time, stop);
         using var rotation = new RotationWork(known, fleet, keys, records, log);
         var enrolment = new Enrolment(fleet, records.IsShared);
@@ -375,6 +378,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         }
         finally
         {
+            _trouble = stop.IsCancellationRequested ? "it is stopped" : _trouble;
             _sync = null;
             _serving = new TaskCompletionSource<(KmsApi, KmsWork, KmsHealth)>(TaskCreationOptions.RunContinuationsAsynchronously);
             await ending.CancelAsync();

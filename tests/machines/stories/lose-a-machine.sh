@@ -35,5 +35,4 @@ stop_all
 rm -r /srv/{b,c,etcd}
 on restored restore --backup "$(grep -o '/srv/offsite/[^:]*' made)" --root-key root.key --ceremony /srv/site/roots --address "${address[restored]}"
 on restored store accept "${admin[@]}"
-serve_proxy restored
 eventually has_every_feature restored

@@ -119,19 +119,20 @@ public sealed class OlderRecordsTests : IAsyncLifetime
         await Waiting.UntilAsync(() => first.Identities.Read().Record.Users.Length == 1 && second.Identities.Read().Record.Users.Length == 1);
         await first.StopAsync();
         Assert.Equal("OK", (await second.CallAsync(first.Admin, "DisableKey", key)).Result);
+        second.AddUser("late");
         await RestartAsync(() => CopyDatabase(_folder.File("older"), shared));
 
         var older = new OlderRecords(first.Folder);
         await Waiting.UntilAsync(() => older.Found is not null && new OlderRecords(second.Folder).Found is not null);
         older.Approve((await ApproveAsync(OlderRecords.StatementOf(older.Found!))).Span);
-        await Waiting.UntilAsync(() => first.Kms.Status.IsServing);
+        await Waiting.UntilAsync(() => first.Kms.Status.IsServing && second.Kms.Status.IsServing);
         var added = first.AddUser("added");
         key["Plaintext"] = "aGk=";
         foreach (var server in (SharedServer[])[first, second])
         {
             await Waiting.UntilAsync(async () => (await server.CallAsync(added, "DescribeKey", new() { ["KeyId"] = key["KeyId"]!.DeepClone() })).Status == 200);
             Assert.Equal("OK", (await server.CallAsync(first.Admin, "Encrypt", key)).Result);
-            Assert.Equal(["first", "added"], server.Identities.Read().Record.Users.Select(user => user.Name));
+            Assert.Equal(["first", "late", "added"], server.Identities.Read().Record.Users.Select(user => user.Name));
         }
 
         async Task RestartAsync(Action meanwhile)

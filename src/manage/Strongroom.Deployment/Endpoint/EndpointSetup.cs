@@ -2,6 +2,7 @@ using System.Net;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Servers;
 
 namespace Strongroom.Deployment.Endpoint;
 
@@ -110,6 +111,11 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
                     PlainHttp: false
                 )
             : record with { Address = AddressFor(record.Port) };
+
+        if (record is not null && !isWhereItWas)
+        {
+            new XksSetup(layout, time).Move(record.Listens.Address, moved.Listens.Address);
+        }
 
         // If the backup has no copy of the records, the right certificate must wait for the KMS.
         Directory.CreateDirectory(_files.Folder, PrivateFile.OwnerOnlyDirectory);

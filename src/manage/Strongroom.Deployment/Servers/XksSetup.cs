@@ -38,21 +38,27 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
             await client.LoginAsync(UserType.User, user, password, cancel);
         }
 
-        // In release 0.1, this file also has the key stores. They must be records before it is replaced.
-        new EndpointFiles(layout).Records.Update(local => local);
-        var served = FileOf(layout)
-            .Change(old =>
+        var served = Change(old =>
+        {
+            var clients = ClientsOf(old, wanted.ClientAuthority, wanted.ClientName);
+            return new XksRecord(XksRecord.CurrentFormat, cluster.Cluster, listens.ToString(), certificate, key, user, Encoding.UTF8.GetString(password))
             {
-                var clients = ClientsOf(old, wanted.ClientAuthority, wanted.ClientName);
-                return new XksRecord(XksRecord.CurrentFormat, cluster.Cluster, listens.ToString(), certificate, key, user, Encoding.UTF8.GetString(password))
-                {
-                    ClientAuthority = clients.Authority,
-                    ClientName = clients.Name,
-                    Said = time.GetUtcNow(),
-                };
-            });
+                ClientAuthority = clients.Authority,
+                ClientName = clients.Name,
+                Said = time.GetUtcNow(),
+            };
+        });
         await new SupervisorControl(layout, time).StartAsync(cancel);
         return served;
+    }
+
+    /// <summary>Lets a proxy that listens on the endpoint's address follow a restored endpoint to its new one.</summary>
+    internal void Move(IPAddress from, IPAddress to)
+    {
+        if (FileOf(layout).Read() is { } proxy && IPEndPoint.Parse(proxy.Listens) is var listens && listens.Address.Equals(from))
+        {
+            Change(old => old! with { Listens = new IPEndPoint(to, listens.Port).ToString() });
+        }
     }
 
     /// <summary>
@@ -73,6 +79,13 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         return kept is null && called is { Length: > 0 }
             ? throw new RefusalException("--client-name needs --client-authority: without an authority, no client certificate is asked for.")
             : (kept, called is "" ? null : called);
+    }
+
+    private XksRecord Change(Func<XksRecord?, XksRecord> change)
+    {
+        // In release 0.1, this file also has the key stores. They must be records before it is replaced.
+        new EndpointFiles(layout).Records.Update(local => local);
+        return FileOf(layout).Change(change);
     }
 
     private static void CheckCertificates(string certificate, string key, string? authority)

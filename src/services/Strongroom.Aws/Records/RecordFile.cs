@@ -40,6 +40,12 @@ internal sealed class RecordFile(string folder)
     /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
     public LocalRecords? Read()
     {
+        // An idle server asks several times a second, and an exception costs more than the check.
+        if (_seen is null && !Path.Exists(FullName) && !Path.Exists(_root))
+        {
+            return null;
+        }
+
         try
         {
             using var file = File.OpenHandle(FullName, share: FileShare.ReadWrite | FileShare.Delete);

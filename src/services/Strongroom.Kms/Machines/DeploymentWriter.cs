@@ -13,19 +13,19 @@ internal sealed class DeploymentWriter(RecordStore store)
     /// <summary>Commits writes in their order, and completes the head. Writes that exceed a transaction take several commits.</summary>
     /// <param name="basis">The records from which the writes were computed.</param>
     /// <param name="meanwhile">The stage until the last commit.</param>
-    /// <param name="newerThan">A revision that the new one must exceed, besides that of <paramref name="basis"/>.</param>
+    /// <param name="copied">If the store went back: the revision of the copy that the writes come from.</param>
     /// <returns>False if another commit came first.</returns>
     /// <exception cref="AwsException">The store can't be written. With the code of an unavailable key, nothing was written.</exception>
-    public async Task<bool> WriteAsync(StoredDeployment basis, RecordWrite[] writes, DeploymentStage meanwhile, long newerThan, CancellationToken cancel)
+    public async Task<bool> WriteAsync(StoredDeployment basis, RecordWrite[] writes, DeploymentStage meanwhile, long copied, CancellationToken cancel)
     {
         var (expected, portions) = (basis.Head, Portions(writes));
         foreach (var portion in portions)
         {
             var revision = expected?.Revision ?? 0;
             var head =
-                portion == portions[^1]
-                    ? DeploymentHead.New(Math.Max(revision, newerThan) + 1, DeploymentStage.Complete)
-                    : DeploymentHead.New(revision, meanwhile);
+                portion != portions[^1] ? DeploymentHead.New(revision, meanwhile)
+                : meanwhile == DeploymentStage.WentBack ? DeploymentHead.New(Math.Max(revision, copied), DeploymentStage.Recovered)
+                : DeploymentHead.New(revision + 1, DeploymentStage.Complete);
             try
             {
                 if (!await store.ChangeAsync(set => Put(set, basis, expected, head, portion), cancel))
@@ -53,7 +53,7 @@ internal sealed class DeploymentWriter(RecordStore store)
         }
 
         set.Put(head, writes);
-        if (now.Identities is not null && head.Stage == DeploymentStage.Complete)
+        if (now.Identities is not null && head.Stage is DeploymentStage.Complete or DeploymentStage.Recovered)
         {
             set.Delete(IdentitiesRecord.Path);
         }

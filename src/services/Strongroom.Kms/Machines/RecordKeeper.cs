@@ -1,12 +1,15 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
+using Strongroom.Files;
 
 namespace Strongroom.Kms.Machines;
 
 /// <summary>The one place that decides whether this machine's copy of the deployment's records may authenticate a caller. It outlives restarts of the KMS.</summary>
 internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : IRecordKeeper
 {
+    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(20);
+
     // In case the file can't be written. Cleared when the KMS serves again.
     private volatile bool _isWithdrawn;
 
@@ -15,7 +18,7 @@ internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : I
         try
         {
             // A single machine queues the change instead of waiting for its KMS.
-            var sync = kms.Sync ?? (records.Local.Home == RecordHome.SharedKms ? await kms.AwaitSyncAsync(cancel) : null);
+            var sync = kms.Sync ?? (records.Local.Home == RecordHome.SharedKms ? await AwaitStartAsync(cancel) : null);
             return sync is null
                 ? new(CommitOutcome.Away, kms.Status.Text)
                 : new(await sync.CommitAsync(version, writes, cancel) ? CommitOutcome.Committed : CommitOutcome.Outdated);
@@ -82,6 +85,17 @@ internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : I
     }
 
     public void Enrol() => _isWithdrawn = false;
+
+    // A command may follow `strongroom up` at once, and the KMS must first read all its records.
+    private async Task<RecordSync> AwaitStartAsync(CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(StartWithin); kms.IsStarting && !poll.IsOver; )
+        {
+            await poll.PauseAsync(cancel);
+        }
+
+        return await kms.AwaitSyncAsync(cancel);
+    }
 
     // The KMS may stop during a call, and dispose what the call uses.
     private static bool IsFailure(Exception failed) =>

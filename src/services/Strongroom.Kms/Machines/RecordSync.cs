@@ -167,10 +167,10 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
         }
 
         var isImported = stored.Records.Find(Receipt.Imports, records.Machine) is not null;
-        var isAhead = local.Revision > (stored.Head?.Revision ?? 0);
+        var isAhead = local.Revision > (stored.Head?.Revision ?? 0) && IsSameDeployment(stored.Records, local.Committed);
         switch (stored.Head?.Stage)
         {
-            case null or DeploymentStage.WentBack when isAhead:
+            case null or DeploymentStage.WentBack or DeploymentStage.Recovered when isAhead:
             case DeploymentStage.Complete when isAhead && isImported && !store.IsShared:
                 var newer = stored.Records.WritesTo(local.Committed);
                 if (await _writer.WriteAsync(stored, newer, DeploymentStage.WentBack, local.Revision, cancel))
@@ -179,9 +179,9 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
                 }
 
                 return null;
-            case not DeploymentStage.Complete:
+            case null or DeploymentStage.Importing or DeploymentStage.WentBack:
                 var shared = stored.Identities is null ? [] : stored.Records.WritesTo(RecordImport.Of(stored.Identities));
-                await _writer.WriteAsync(stored, shared, DeploymentStage.Importing, 0, cancel);
+                await _writer.WriteAsync(stored, shared, stored.Head?.Stage ?? DeploymentStage.Importing, 0, cancel);
                 return null;
         }
 
@@ -200,6 +200,10 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
         var copied = records.Update(now => now.Version == local.Version ? CopyOf(stored, now, home) : now);
         return copied.Queue is [] && copied.Revision == stored.Head!.Revision && copied.Committed.WritesTo(stored.Records) is [] ? copied : null;
     }
+
+    // A copy has all imports of its store's past. The machine may have belonged to another KMS before.
+    private static bool IsSameDeployment(RecordSet stored, RecordSet copy) =>
+        stored.All(Receipt.Imports).All(receipt => copy.Find(Receipt.Imports, receipt.Id) == receipt);
 
     // Returns equal content if nothing has changed, so that a start needs no room on the disk.
     private static LocalRecords CopyOf(StoredDeployment stored, LocalRecords local, RecordHome home) =>

@@ -15,7 +15,7 @@ internal sealed record DeploymentHead(long Revision, DeploymentStage Stage, stri
     public static DeploymentHead New(long revision, DeploymentStage stage) => new(revision, stage, Guid.NewGuid().ToString("N"));
 }
 
-/// <summary>Only complete records authenticate callers. Any server that finds another stage finishes it. The numbers are stored.</summary>
+/// <summary>Only complete records authenticate callers. Any server that finds incomplete ones finishes them. The numbers are stored.</summary>
 internal enum DeploymentStage
 {
     Complete = 0,
@@ -25,4 +25,7 @@ internal enum DeploymentStage
 
     /// <summary>The store is an older copy, and gets the newer records from a machine's copy.</summary>
     WentBack = 2,
+
+    /// <summary>Complete, and unchanged since the store went back. So a machine with a still newer copy can replace the records again.</summary>
+    Recovered = 3,
 }

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
@@ -20,6 +22,9 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
 
     // OWASP's number for PBKDF2-HMAC-SHA-512.
     private const int Iterations = 210_000;
+
+    // Longer than a commit usually takes.
+    private static readonly TimeSpan RefusalTakes = TimeSpan.FromMilliseconds(250);
 
     private static readonly Login Nobody = new("", new byte[16], Iterations, new byte[32], new byte[20], 0, 0, default);
 
@@ -86,9 +91,29 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     internal bool Check(string? userId, string password, string code) =>
         Find(_records.ReadNewest(), userId).DefaultIfEmpty(Nobody).Any(known => Check(known, password, code));
 
+    // Only attempts with a right factor are written. So neither the time nor a failure of that write may show in a refusal.
     private bool Check(Login known, string password, string code)
     {
         var hash = Hash(password, known.Salt, known.Iterations);
+        var began = Stopwatch.GetTimestamp();
+        try
+        {
+            if (Count(known, hash, code))
+            {
+                return true;
+            }
+        }
+        catch (Exception unwritten) when (unwritten is IdentityException or IOException)
+        {
+            // Right and wrong attempts are both refused.
+        }
+
+        Thread.Sleep(TimeSpan.FromTicks(Math.Max(0, (RefusalTakes - Stopwatch.GetElapsedTime(began)).Ticks)));
+        return false;
+    }
+
+    private bool Count(Login known, byte[] hash, string code)
+    {
         var (now, isRight) = (time.GetUtcNow(), false);
         _records.Change(all =>
         {
