@@ -21,6 +21,8 @@ trap stop_all EXIT
 trap 'echo "failed in line $LINENO of ${BASH_SOURCE[0]##*/}: $BASH_COMMAND" >&2' ERR
 
 on() { strongroom "${@:2}" --dir "/srv/$1"; } # MACHINE ARGUMENT…
+# shellcheck source=/dev/null
+as_admin() { (. "/srv/$1/env" && CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:$(cat password) cloudhsm-cli "${@:2}"); } # MACHINE ARGUMENT…
 sum() { sha256sum "$1" | cut -c -64; }
 
 eventually() {
@@ -63,6 +65,7 @@ first_machine() {
     on a cluster activate --code-file code --password-file password
     serve a --name kms.example.com
     cp /srv/a/client/endpoint-ca.crt .
+    # shellcheck source=/dev/null
     (. /srv/a/env && echo "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY") >admin.key
 }
 
@@ -126,7 +129,7 @@ use_every_feature() { # MACHINE
     on "$1" kmip serve
     on "$1" kmip create-client --user app --name node --days 3600 --out node
     on "$1" endpoint origins --allow https://app.example
-    (. "/srv/$1/env" && CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:$(cat password) cloudhsm-cli user create --username proxy --role crypto-user --password "$(cat proxy.password)")
+    as_admin "$1" user create --username proxy --role crypto-user --password "$(cat proxy.password)"
     serve_proxy "$1"
     on "$1" xks add-store --prefix team --key outer >xks.json
     cloudhsm "$1" ModifyCluster '{"ClusterId": "'"$(cat cluster)"'", "BackupRetentionPolicy": {"Type": "DAYS", "Value": "365"}}'

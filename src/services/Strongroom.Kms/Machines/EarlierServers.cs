@@ -14,14 +14,14 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
     // The record contains the identities in Base64.
     private const int MaxIdentityBytes = (StoreLimits.TransactionBytes - 20_000) / 4 * 3;
 
-    /// <summary>What the import waits for; null if it can begin. Only <see cref="PrepareAsync"/> changes this.</summary>
+    /// <summary>The reason why the import waits; null if it can begin. Only <see cref="PrepareAsync"/> changes this.</summary>
     public string? WaitsFor
     {
         get => Volatile.Read(ref field);
         private set => Volatile.Write(ref field, value);
     } = machine is null ? null : "a backup";
 
-    /// <summary>Makes the backup, tells the other servers that this one is ready, and looks whether they are. This takes as long as a backup.</summary>
+    /// <summary>Makes the backup, announces that this server is ready, and checks whether the others are. This takes as long as a backup.</summary>
     public async Task PrepareAsync(CancellationToken cancel)
     {
         if (machine is null)

@@ -29,7 +29,7 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
 
     private sealed record Synced(StoredDeployment Stored, LocalRecords Local, RecordHome Home);
 
-    /// <summary>What holds up the import; null if nothing does.</summary>
+    /// <summary>Says why the import waits; null if it does not.</summary>
     public string? Advice =>
         store.State.Deployment.Head is null && _earlier.WaitsFor is { } cause ? $"the import of users, tokens and secrets waits for {cause}" : null;
 
