@@ -87,7 +87,7 @@ signed() { ask "$1" 2226 "" --aws-sigv4 "aws:amz:$region:$2" --user "$(cat "$3.k
 kms() { signed "$1" kms "$2" -H 'Content-Type: application/x-amz-json-1.1' -H "X-Amz-Target: TrentService.$3" -d "$4" "${@:5}"; } # MACHINE CALLER OPERATION JSON
 cloudhsm() { signed "$1" cloudhsm admin -H 'Content-Type: application/x-amz-json-1.1' -H "X-Amz-Target: BaldrApiService.$2" -d "$3"; }
 decrypt() { kms "$1" "$2" Decrypt "$(cat ciphertext)" "${@:3}" | jq -er .Plaintext; } # MACHINE CALLER
-secret() { ask "$1" 8200 "v1/mariadb/data/${3:-1}" -H "X-Vault-Token: $(cat "$2.token")" | jq -er .data.data.data; } # MACHINE TOKEN [ID]
+secret() { ask "$1" 8200 "v1/${3:-mariadb}/data/1" -H "X-Vault-Token: $(cat "$2.token")" | jq -er .data.data.data; } # MACHINE TOKEN [MOUNT]
 new_key() { on "$1" iam key create --user app --json | jq -r '.access_key_id + ":" + .secret_access_key' >"$2.key"; } # MACHINE NAME
 
 # Serves a database's data key, which the first read generates.

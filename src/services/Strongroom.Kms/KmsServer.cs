@@ -106,7 +106,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         !Status.IsServing ? Status
         : await FindTroubleAsync(cancel) is { } trouble ? (false, trouble.Text)
         : _serving.Task is { IsCompletedSuccessfully: true, Result.Work.Trouble: { } unusable } ? (false, unusable)
-        : _loops.Trouble is { } failure ? (false, failure)
+        : (_loops.Trouble ?? _sync?.Trouble) is { } failure ? (false, failure)
         : Status;
 
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
@@ -274,7 +274,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         using var rotation = new RotationWork(known, fleet, keys, records, log);
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
-        using var sync = Records is null ? null : new RecordSync(records, Records, known.Machine, time, log);
+        var sync = Records is null ? null : new RecordSync(records, Records, known.Machine, time, log);
         await (sync?.StartAsync(stop) ?? Task.CompletedTask);
         await using var connections = new KeyStoreConnections(records, fleet, known.Clusters, known.Proxies);
         using var connector = new KeyStoreConnector(records, connections, known.Clusters, log);

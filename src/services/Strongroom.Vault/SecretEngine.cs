@@ -71,7 +71,8 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
 
     // A wrong data key would destroy a database. So among several, a token gets only the one of its own machine, at whichever server it asks.
     private VaultSecret Find(RecordSet all, string path) =>
-        VaultSecret.At(all, path) switch
+        all.All(VaultSecret.Kind).FirstOrDefault(secret => secret.FirstPath == path && secret.Machine == token.Machine && token.Created < secret.Separated)
+        ?? VaultSecret.At(all, path) switch
         {
             [] => throw VaultRefusal.NotFound,
             var found when !VaultSecret.AreDifferent(found) => found[0],

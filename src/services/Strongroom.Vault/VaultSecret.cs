@@ -19,6 +19,9 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
     /// <summary>The path in its encryption context, if it was renamed.</summary>
     public string? FirstPath { get; init; }
 
+    /// <summary>When an admin moved it away from another machine's secret at <see cref="FirstPath"/>. Its machine's earlier tokens still read it there.</summary>
+    public DateTimeOffset? Separated { get; init; }
+
     /// <summary>Returns the different data keys at a path. If none was generated yet, returns the secret that will get one.</summary>
     public static VaultSecret[] At(RecordSet records, string path)
     {

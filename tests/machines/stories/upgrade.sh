@@ -13,6 +13,7 @@ eventually says a "waits for $(server_of c)"
 on b iam user create --user meanwhile
 eventually eval 'on a iam user list | grep meanwhile'
 [ "$(secret b other)" = "$(cat other.secret)" ]
+eventually ls /srv/{a,b}/endpoint/identities.sealed.imported
 ls /srv/{a,b}/backups/*-before-import.backup
 
 echo "== the last machine starts"
@@ -25,9 +26,11 @@ for machine in a b c; do
     eventually refused UnrecognizedClient kms $machine unshared ListKeys '{}'
     [ "$(secret $machine other)" = "$(cat other.secret)" ]
 done
-refused "different secrets" on a status
-on b vault rename-secret --mount mariadb --id 1 --new-id 2
-eventually eval '[ "$(secret a other 2)" = "$(cat other.secret)" ]'
+eventually refused "different secrets" on a status
+on b vault rename-secret --mount mariadb --id 1 --new-mount billing
+eventually eval '[ "$(secret a other billing)" = "$(cat other.secret)" ]'
+[ "$(secret a other)" = "$(cat other.secret)" ]
+[ "$(secret a db)" = "$(cat db.secret)" ]
 eventually on a status
 
 echo "== a backup of that release restores through the same import"

@@ -24,7 +24,7 @@ public sealed class DamagedRecordTests : IAsyncLifetime
         var (damaged, other) = (await _world.KeyAsync(), await _world.KeyAsync());
         var blob = (await EncryptAsync(damaged)).Ok["CiphertextBlob"]!;
         byte[] whole = [];
-        await _world.RestartAsync(() => whole = Damage($"keys/{KmsWorld.Region}/{damaged}"), serves: false);
+        await _world.RestartAsync(() => whole = Damage(Path.Combine(KmsFolder, "records", "kms.db"), $"keys/{KmsWorld.Region}/{damaged}"), serves: false);
         var records = new DamagedRecords(KmsFolder);
         var cause = $"'keys/{KmsWorld.Region}/{damaged}' is damaged";
         await Waiting.UntilAsync(() => _world.Kms.Status.Text.Contains(cause, StringComparison.Ordinal));
@@ -60,9 +60,9 @@ public sealed class DamagedRecordTests : IAsyncLifetime
     }
 
     // Changes a byte of a record, and returns the record as it was.
-    private byte[] Damage(string path)
+    internal static byte[] Damage(string database, string path)
     {
-        using var connection = new SqliteConnection($"Data Source={Path.Combine(KmsFolder, "records", "kms.db")};Pooling=False");
+        using var connection = new SqliteConnection($"Data Source={database};Pooling=False");
         connection.Open();
         using var read = connection.CreateCommand();
         read.CommandText = "SELECT value FROM records WHERE path=$path";

@@ -18,5 +18,7 @@ internal sealed class TestMachine(string server) : IMachine
 
     public Task<string?> BackUpAsync(CancellationToken cancel) => Task.FromResult(BackupFault);
 
+    public RecordSet KeepSecrets(RecordSet stored, RecordSet copy) => stored;
+
     public bool IsUnused(RecordSet own) => false;
 }

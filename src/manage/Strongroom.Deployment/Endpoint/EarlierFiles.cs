@@ -68,7 +68,7 @@ public sealed class EarlierFiles(Layout layout) : IEarlierFiles
         if (RecordSocket.Listens(layout.ServersSocket) && !RecordSocket.Listens(layout.RecordsSocket))
         {
             throw new RefusalException(
-                "The servers still run an earlier release, and would miss this change. Restart them, and repeat the command:",
+                "The servers still run an earlier release, and would miss this change. Run the following, and repeat the command. If the new programs are in another folder, run `strongroom stop` first.",
                 OwnCommand.In(layout, "up")
             );
         }

@@ -16,8 +16,12 @@ public sealed class EndpointFiles(Layout layout)
     public string Folder { get; } = Path.Combine(layout.Root, "endpoint");
 
     /// <summary>The facts that belong to all machines. They can exist without an endpoint.</summary>
-    public DeploymentRecords Records =>
-        RecordsOfLayouts.GetValue(layout, _ => new(Folder) { Keeper = new RecordSocket(layout.RecordsSocket), Earlier = new EarlierFiles(layout) });
+    public DeploymentRecords Records => RecordsOfLayouts.GetValue(layout, _ => new(Folder)
+            {
+                Keeper = new RecordSocket(layout.RecordsSocket),
+                Earlier = new EarlierFiles(layout),
+                HasKms = () => Exist && File.Exists(new Kms.KmsFiles(layout).RecordFile),
+            });
 
     public IdentityStore Identities => new(Records);
 

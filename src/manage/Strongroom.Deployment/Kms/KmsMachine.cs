@@ -1,3 +1,4 @@
+using System.Globalization;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Client;
@@ -7,6 +8,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Status;
 using Strongroom.Kms.Machines;
+using Strongroom.Vault;
 
 namespace Strongroom.Deployment.Kms;
 
@@ -54,8 +56,8 @@ public sealed class KmsMachine(Layout layout, DeployedCluster cluster, string se
 
     public async Task<string?> BackUpAsync(CancellationToken cancel)
     {
-        var file = Path.Combine(layout.Backups, $"{cluster.Cluster}-before-import.backup");
-        if (!new EarlierFiles(layout).Exist || File.Exists(file))
+        var earlier = new EarlierFiles(layout);
+        if (!earlier.Exist)
         {
             return null;
         }
@@ -68,8 +70,14 @@ public sealed class KmsMachine(Layout layout, DeployedCluster cluster, string se
         try
         {
             Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+            var name = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}-before-import.backup");
+            var file = Path.Combine(layout.Backups, name);
             var made = await _clusters.BackupAsync(cluster, file, withKms: true, report: null, cancel);
             new BackupPosition(made.Epoch, made.Sequence).Record(layout, file);
+
+            // From now on, only the backup leads back. If release 0.1 ran with these files again, each release would miss the other one's changes.
+            new EndpointFiles(layout).Records.Update(local => local);
+            earlier.Retire();
             return null;
         }
         catch (Exception failed) when (failed is DeploymentException or RefusalException or HsmRefusedException or HsmUnreachableException or IOException)
@@ -77,6 +85,23 @@ public sealed class KmsMachine(Layout layout, DeployedCluster cluster, string se
             _failure = (TimeProvider.System.GetTimestamp(), failed.Message);
             return failed.Message;
         }
+    }
+
+    public RecordSet KeepSecrets(RecordSet stored, RecordSet copy)
+    {
+        if (stored.Shares(VaultSecret.Kind, copy))
+        {
+            return stored;
+        }
+
+        var known = stored.All(VaultSecret.Kind).Select(secret => secret.Ciphertext).Append(null).ToHashSet();
+        return copy.All(VaultSecret.Kind).Where(secret => !known.Contains(secret.Ciphertext)).Aggregate(stored, Add);
+
+        // Another data key may have got the same name since the store went back.
+        static RecordSet Add(RecordSet all, VaultSecret secret) =>
+            all.Find(VaultSecret.Kind, VaultSecret.Kind.NameOf(secret)) is { Ciphertext: not null }
+                ? Add(all, secret with { Machine = secret.Machine + "-earlier" })
+                : all.With(VaultSecret.Kind, secret);
     }
 
     public bool IsUnused(RecordSet own) =>

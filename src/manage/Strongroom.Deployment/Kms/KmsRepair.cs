@@ -56,6 +56,12 @@ public sealed class KmsRepair(
             throw new RefusalException("The KMS has found other damaged records meanwhile.", again);
         }
 
+        if (records.SetAside is [])
+        {
+            progress.Done("the KMS serves, and gets these records from the machines' copies");
+            return;
+        }
+
         progress.Done("the KMS serves without them");
         progress.Line("To restore them, first restore a backup into a folder of its own, for example /srv/rescue:");
         progress.Command(OwnCommand.In(layout, "kms restore-records", "--from", "/srv/rescue"));

@@ -76,9 +76,9 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     public void AddSecret(string mount, string id, string kmsKey) =>
         Change(all => Add(all, new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow(), Records.Machine)));
 
-    /// <summary>Gives a secret another id. Its data key stays the same.</summary>
+    /// <summary>Gives a secret another path. Its data key stays the same.</summary>
     /// <param name="machine">Chooses among several secrets at the path. Null: the only one, or else this machine's.</param>
-    public void RenameSecret(string mount, string id, string? machine, string newId) =>
+    public void RenameSecret(string mount, string id, string? machine, string newMount, string newId) =>
         Change(all =>
         {
             var found = VaultSecret.At(all, $"{mount}/{id}");
@@ -89,7 +89,8 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                         : $"Add --machine with one of these: {string.Join(", ", found.Select(one => one.Machine))}."
                 );
             var others = all.Without(VaultSecret.Kind, one => one.Path == secret.Path && (one.Ciphertext is null || one.Ciphertext == secret.Ciphertext));
-            return Add(others, secret with { Id = newId, FirstPath = secret.FirstPath ?? secret.Path });
+            var separated = secret.Separated ?? (VaultSecret.AreDifferent(found) ? time.GetUtcNow() : null);
+            return Add(others, secret with { Mount = newMount, Id = newId, FirstPath = secret.FirstPath ?? secret.Path, Separated = separated });
         });
 
     private static RecordSet Add(RecordSet all, VaultSecret secret) =>

@@ -1,4 +1,5 @@
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.AdminCli.Iam;
@@ -86,7 +87,16 @@ internal static class IamCommand
     {
         var identities = Open(parsed);
         identities.EndSessions();
-        Screen.Done("all sessions have ended");
+        if (identities.Records.Local is { Home: RecordHome.SharedKms, Revision: 0 })
+        {
+            Screen.Done("all sessions of this machine's endpoint have ended");
+            Screen.Warning("Until all KMS servers are upgraded, each has its own sessions. Run the command on each machine.");
+        }
+        else
+        {
+            Screen.Done("all sessions have ended");
+        }
+
         return Task.FromResult(0);
     }
 }

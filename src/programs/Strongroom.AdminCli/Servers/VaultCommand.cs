@@ -45,12 +45,9 @@ internal static class VaultCommand
         Required = true,
     };
 
-    private static readonly Option<string> NewId = new("--new-id")
-    {
-        Description = "the new last part of the secret's path",
-        HelpName = "ID",
-        Required = true,
-    };
+    private static readonly Option<string?> NewMount = new("--new-mount") { Description = "the new first part of the secret's path", HelpName = "NAME" };
+
+    private static readonly Option<string?> NewId = new("--new-id") { Description = "the new last part of the secret's path", HelpName = "ID" };
 
     private static readonly Option<string?> Machine = new("--machine")
     {
@@ -101,12 +98,13 @@ internal static class VaultCommand
                 ),
                 CommandLineOptions.Command(
                     "rename-secret",
-                    "Give a secret another id, for example if two machines had different secrets at one path. Its data key stays the same.",
-                    "strongroom vault rename-secret --mount mariadb --id 1 --new-id 2",
+                    "Give a secret another path, for example if two machines had different secrets at one path. Its data key stays the same.",
+                    "strongroom vault rename-secret --mount mariadb --id 1 --new-mount billing",
                     RenameSecret,
                     CommandLineOptions.Directory,
                     Mount,
                     Id,
+                    NewMount,
                     NewId,
                     Machine
                 ),
@@ -160,10 +158,16 @@ internal static class VaultCommand
 
     private static Task<int> RenameSecret(ParseResult parsed, CancellationToken cancel)
     {
-        var (mount, id) = (parsed.GetValue(Mount)!, parsed.GetValue(NewId)!);
-        Setup(parsed).RenameSecret(mount, parsed.GetValue(Id)!, parsed.GetValue(Machine), id);
-        Screen.Done($"programs read it at /v1/{mount}/data/{id}");
-        Screen.Warning("Give the new path to the programs that use this data key. The old path no longer has it.");
+        var (mount, id) = (parsed.GetValue(Mount)!, parsed.GetValue(Id)!);
+        var (newMount, newId) = (parsed.GetValue(NewMount) ?? mount, parsed.GetValue(NewId) ?? id);
+        if ((newMount, newId) == (mount, id))
+        {
+            throw new RefusalException("Nothing would change: give another --new-mount, --new-id or both.");
+        }
+
+        Setup(parsed).RenameSecret(mount, id, parsed.GetValue(Machine), newMount, newId);
+        Screen.Done($"programs read it at /v1/{newMount}/data/{newId}");
+        Screen.Warning("Give the new path to the programs that use this data key, before they get a new token.");
         return Task.FromResult(0);
     }
 

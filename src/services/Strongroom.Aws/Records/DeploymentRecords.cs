@@ -36,6 +36,9 @@ public sealed class DeploymentRecords(string folder)
 
     public IEarlierFiles? Earlier { get; init; }
 
+    /// <summary>Whether a KMS has the records. Then a missing file is a lost copy, and not a new deployment.</summary>
+    public Func<bool> HasKms { get; init; } = () => false;
+
     /// <summary>Identifies this machine in records. It is derived from the machine's root.key, so a restored backup keeps it.</summary>
     public string Machine
     {
@@ -48,6 +51,8 @@ public sealed class DeploymentRecords(string folder)
 
     /// <exception cref="IdentityException">The file can't be read, or was changed.</exception>
     public LocalRecords Local => Recent.Local;
+
+    private LocalRecords Missing => HasKms() ? LocalRecords.Lost : LocalRecords.Empty;
 
     private Seen Recent => _seen is { } seen && Environment.TickCount64 - seen.At < Interval.TotalMilliseconds ? seen : Look();
 
@@ -92,7 +97,7 @@ public sealed class DeploymentRecords(string folder)
         {
             var stored = _file.Read();
             var earlier = stored is null ? Earlier?.Read() : null;
-            var before = stored ?? earlier ?? LocalRecords.Empty;
+            var before = stored ?? earlier ?? Missing;
             var after = change(before);
             if (earlier is not null)
             {
@@ -130,7 +135,7 @@ public sealed class DeploymentRecords(string folder)
     {
         lock (_lock)
         {
-            var (now, local) = (Environment.TickCount64, _file.Read() ?? Earlier?.Read() ?? LocalRecords.Empty);
+            var (now, local) = (Environment.TickCount64, _file.Read() ?? Earlier?.Read() ?? Missing);
             return _seen = new Seen(local, _seen is { } seen && ReferenceEquals(seen.Local, local) ? seen.Current : local.WithQueue(), now);
         }
     }
@@ -149,12 +154,12 @@ public sealed class DeploymentRecords(string folder)
 
     private void RequireAlone(string cause)
     {
-        if (Look().Local.Home == RecordHome.SharedKms)
+        if (Look().Local is { Home: RecordHome.SharedKms } local)
         {
-            throw new IdentityException(
-                $"This deployment has several machines, and this one can't use their common records: {cause.TrimEnd('.')}. Nothing was changed. "
-                    + "Use another machine, or run: strongroom status"
-            );
+            var need = local.Committed.Folders.Any()
+                ? "This deployment has several machines, and this one can't use their common records"
+                : "This machine has no copy of the deployment's records yet";
+            throw new IdentityException($"{need}: {cause.TrimEnd('.')}. Nothing was changed. " + "Use another machine, or run: strongroom status");
         }
     }
 

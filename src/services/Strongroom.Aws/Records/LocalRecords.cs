@@ -6,6 +6,9 @@ public sealed record LocalRecords(RecordSet Committed, RecordHome Home)
 {
     public static LocalRecords Empty { get; } = new(RecordSet.Empty, RecordHome.File);
 
+    /// <summary>Stands for a missing copy. Like the copy of one of several machines, it can't be used or changed without the KMS.</summary>
+    public static LocalRecords Lost { get; } = new(RecordSet.Empty, RecordHome.SharedKms);
+
     /// <summary>The revision of the KMS's store that <see cref="Committed"/> is a copy of. 0 until the KMS has imported this machine's records.</summary>
     public long Revision { get; init; }
 

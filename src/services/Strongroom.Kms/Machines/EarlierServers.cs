@@ -47,7 +47,8 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
         {
             null => "an HSM of this machine, which lists the other servers",
             [] => null,
-            var late => $"{string.Join(", ", late)}. Upgrade and start each of these servers, or withdraw it with `strongroom kms withdraw`",
+            var late =>
+                $"{string.Join(", ", late)}. Upgrade and start each of these servers, or withdraw it with `strongroom kms withdraw`. Only its own backups then have its Vault secrets",
         };
 
         string[] Announce(ChangeSet set)

@@ -14,9 +14,12 @@ public interface IMachine
     /// <summary>Returns the names of all enrolled KMS servers. Returns null if no HSM of this machine serves.</summary>
     Task<string[]?> ListServersAsync(CancellationToken cancel);
 
-    /// <summary>Makes a backup that release 0.1 can restore, unless this machine never ran that release or has such a backup.</summary>
+    /// <summary>Makes a backup that release 0.1 can restore, and retires that release's files. Does nothing if there are none.</summary>
     /// <returns>Null if the import can begin; otherwise why there is no backup.</returns>
     Task<string?> BackUpAsync(CancellationToken cancel);
+
+    /// <summary>Returns the store's records together with the data keys that only the copy has. Nothing deletes a data key, so the store has lost these.</summary>
+    RecordSet KeepSecrets(RecordSet stored, RecordSet copy);
 
     /// <summary>Whether the records have only the account that a new endpoint gets, and that account owns nothing. A joining server then drops it.</summary>
     bool IsUnused(RecordSet own);

@@ -12,6 +12,9 @@ internal sealed record Receipt(string Id, DateTimeOffset Time)
     /// <summary>By <see cref="QueuedChange.Id"/>, including changes that were refused.</summary>
     public static RecordKind<Receipt> QueuedChanges { get; } = new("queued-changes", MachineJson.Default.Receipt, receipt => receipt.Id);
 
+    /// <summary>By the name of a KMS server that has announced its upgrade. Its import deletes the record.</summary>
+    public static RecordKind<Receipt> AwaitedImports { get; } = new("awaited-imports", MachineJson.Default.Receipt, receipt => receipt.Id);
+
     public static RecordWrite Write(RecordKind<Receipt> kind, string id, DateTimeOffset now) =>
         RecordSet.Empty.WritesTo(RecordSet.Empty.With(kind, new Receipt(id, now)))[0];
 }

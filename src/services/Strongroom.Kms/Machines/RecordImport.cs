@@ -10,11 +10,11 @@ namespace Strongroom.Kms.Machines;
 /// </summary>
 internal static class RecordImport
 {
-    /// <summary>Returns the identities and the CA that the servers of release 0.1 have shared.</summary>
-    public static RecordSet Of(IdentitiesRecord? shared) =>
-        shared is null
-            ? RecordSet.Empty
-            : Setting.Write(RecordSet.Empty.WithIdentities(IdentityMerge.Read(shared.Content)), Setting.EndpointAuthority, shared.Authority);
+    /// <summary>Returns the identities and the CA that the servers of release 0.1 have shared, and the servers whose own records are still to come.</summary>
+    public static RecordSet Of(IdentitiesRecord shared) =>
+        Setting
+            .Write(RecordSet.Empty.WithIdentities(IdentityMerge.Read(shared.Content)), Setting.EndpointAuthority, shared.Authority)
+            .WithOnly(Receipt.AwaitedImports, [.. (shared.Upgraded ?? []).Select(server => new Receipt(server, default))]);
 
     /// <summary>Returns the store's records together with those of a machine.</summary>
     public static RecordSet Join(RecordSet stored, LocalRecords local, string machine, bool isUnused, DateTimeOffset now)
@@ -32,6 +32,12 @@ internal static class RecordImport
 
         // The machine's key stays valid until its sessions have expired. Every machine has a copy of the current key, so that one is new.
         var current = stored.Find(SessionKey.Kind, SessionKey.Current);
+        if (own.Find(SessionKey.Kind, SessionKey.Current) is { EndedOthers: true } ending && CommonOf(own) is not null)
+        {
+            // An admin has ended all sessions while the import waited.
+            return joined.WithOnly(SessionKey.Kind, [ending]);
+        }
+
         return
             own.Find(SessionKey.Kind, SessionKey.Current) is { } key && current is not { EndedOthers: true } && (current is null || CommonOf(own) is not null)
             ? joined

@@ -9,7 +9,9 @@ namespace Strongroom.Kms.Machines;
 /// Keeps this machine's copy of the deployment's records equal to the KMS's store, and commits changes. The store decides. The copy gives it something only
 /// in three cases: the machine's first import, changes that were queued, and a store that went back.
 /// </summary>
-internal sealed class RecordSync(RecordStore store, DeploymentRecords records, IMachine? machine, TimeProvider time, ILogger log) : IDisposable
+#pragma warning disable CA1001 // Disposing the semaphore would leave its waiters waiting forever, and it holds no handle.
+internal sealed class RecordSync(RecordStore store, DeploymentRecords records, IMachine? machine, TimeProvider time, ILogger log)
+#pragma warning restore CA1001
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200),
         MachinesEvery = TimeSpan.FromSeconds(1),
@@ -25,6 +27,7 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
     private readonly SemaphoreSlim _turn = new(1);
     private volatile Synced? _synced;
     private volatile RecordHome _home = store.IsShared ? RecordHome.SharedKms : RecordHome.OwnKms;
+    private volatile string[] _servers = [];
     private string? _failure;
 
     private sealed record Synced(StoredDeployment Stored, LocalRecords Local, RecordHome Home);
@@ -32,6 +35,12 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
     /// <summary>Says why the import waits; null if it does not.</summary>
     public string? Advice =>
         store.State.Deployment.Head is null && _earlier.WaitsFor is { } cause ? $"the import of users, tokens and secrets waits for {cause}" : null;
+
+    /// <summary>Names the enrolled servers that were ready for the import, but have not done their part. Null if there are none.</summary>
+    public string? Trouble =>
+        _servers.Where(name => store.State.Deployment.Records.Find(Receipt.AwaitedImports, name) is not null).ToArray() is [_, ..] late
+            ? $"the tokens and secrets of {string.Join(", ", late)} are not imported yet, so no other machine or backup has them. Start each of these servers"
+            : null;
 
     private bool IsSynced =>
         _synced is { } last && ReferenceEquals(last.Stored, store.State.Deployment) && last.Home == _home && ReferenceEquals(last.Local, ReadCopy());
@@ -93,8 +102,6 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
             _turn.Release();
         }
     }
-
-    public void Dispose() => _turn.Dispose();
 
     private static async Task<bool> WithLimitAsync(Func<CancellationToken, Task<bool>> write, CancellationToken cancel)
     {
@@ -172,7 +179,7 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
         {
             case null or DeploymentStage.WentBack or DeploymentStage.Recovered when isAhead:
             case DeploymentStage.Complete when isAhead && isImported && !store.IsShared:
-                var newer = stored.Records.WritesTo(local.Committed);
+                var newer = stored.Records.WritesTo(machine?.KeepSecrets(local.Committed, stored.Records) ?? local.Committed);
                 if (await _writer.WriteAsync(stored, newer, DeploymentStage.WentBack, local.Revision, cancel))
                 {
                     log.BroughtForward(newer.Length);
@@ -191,6 +198,17 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
             return null;
         }
 
+        if (IsSameDeployment(local.Committed, stored.Records) && machine?.KeepSecrets(stored.Records, local.Committed) is { } kept && kept != stored.Records)
+        {
+            var lost = stored.Records.WritesTo(kept);
+            if (await WithLimitAsync(limit => _writer.WriteAsync(stored, lost, DeploymentStage.Complete, 0, limit), cancel))
+            {
+                log.BroughtForward(lost.Length);
+            }
+
+            return null;
+        }
+
         if (Array.Find(local.Queue, change => stored.Records.Find(Receipt.QueuedChanges, change.Id) is null) is { } queued)
         {
             await WithLimitAsync(limit => ApplyAsync(stored, queued, limit), cancel);
@@ -201,9 +219,9 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
         return copied.Queue is [] && copied.Revision == stored.Head!.Revision && copied.Committed.WritesTo(stored.Records) is [] ? copied : null;
     }
 
-    // A copy has all imports of its store's past. The machine may have belonged to another KMS before.
-    private static bool IsSameDeployment(RecordSet stored, RecordSet copy) =>
-        stored.All(Receipt.Imports).All(receipt => copy.Find(Receipt.Imports, receipt.Id) == receipt);
+    // The machine may have belonged to another KMS before. Records of the same deployment have an import in common.
+    private static bool IsSameDeployment(RecordSet first, RecordSet second) =>
+        !first.All(Receipt.Imports).Any() || first.All(Receipt.Imports).Any(receipt => second.Find(Receipt.Imports, receipt.Id) == receipt);
 
     // Returns equal content if nothing has changed, so that a start needs no room on the disk.
     private static LocalRecords CopyOf(StoredDeployment stored, LocalRecords local, RecordHome home) =>
@@ -219,7 +237,8 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
     private async Task ImportAsync(StoredDeployment stored, LocalRecords local, CancellationToken cancel)
     {
         var (id, now) = (records.Machine, time.GetUtcNow());
-        var writes = stored.Records.WritesTo(RecordImport.Join(stored.Records, local, id, machine?.IsUnused(local.WithQueue()) == true, now));
+        var joined = RecordImport.Join(stored.Records, local, id, machine?.IsUnused(local.WithQueue()) == true, now);
+        var writes = stored.Records.WritesTo(joined.Without(Receipt.AwaitedImports, awaited => awaited.Id == machine?.Server));
         if (await _writer.WriteAsync(stored, [.. writes, Receipt.Write(Receipt.Imports, id, now)], DeploymentStage.Complete, 0, cancel))
         {
             log.Imported(id, writes.Length);
@@ -272,6 +291,7 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
 
         // Without a list, the copy's last state applies.
         var servers = await machine.ListServersAsync(cancel);
+        _servers = servers ?? _servers;
         var isAlone = !machine.HasOtherMachines && (servers is null ? ReadCopy()?.Home == RecordHome.OwnKms : servers.Length <= 1);
         _home = isAlone ? RecordHome.OwnKms : RecordHome.SharedKms;
     }

@@ -12,6 +12,9 @@ internal sealed record DeploymentHead(long Revision, DeploymentStage Stage, stri
 
     public int Format { get; init; } = RecordJson.Format;
 
+    /// <summary>Whether a path is that of the head or of one of the deployment's records.</summary>
+    public static bool Covers(string path) => path == Path || path.StartsWith(Prefix, StringComparison.Ordinal);
+
     public static DeploymentHead New(long revision, DeploymentStage stage) => new(revision, stage, Guid.NewGuid().ToString("N"));
 }
 

@@ -73,8 +73,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public object? Prepare(string path, ReadOnlyMemory<byte> content) => RecordJson.Read(path, content);
 
-    // The deployment's records can't be set aside. The loss of a group's Deny, for example, would give its members more rights.
-    public bool CanLose(string path) => path != IdentitiesRecord.Path && !path.StartsWith("deployment", StringComparison.Ordinal);
+    // Without the identities of release 0.1, a server with older ones could bring back deleted users. The machines' copies repair the deployment's records.
+    public bool CanLose(string path) => path != IdentitiesRecord.Path;
 
     public void Apply(IReadOnlyList<RecordChange> changes, HeadPosition position)
     {

@@ -44,11 +44,11 @@ internal sealed class RecordOpening(
             if (accepted is not null && (!accepted.IsOfBackup || accepted.Head.Epoch < reachedEpoch) && opened.Newest == (accepted.Head, accepted.HeadHash))
             {
                 opened.SkipPast(accepted.IsOfBackup ? default : accepted.Anchor);
-                await CommitAsync(opened, state, set => GoOn(set, opened.Damaged), cancel);
+                await CommitAsync(opened, state, set => GoOn(set, opened.Damaged, isOlder: true), cancel);
             }
             else if (opened.Damaged.Count > 0)
             {
-                await CommitAsync(opened, state, set => Delete(set, opened.Damaged), cancel);
+                await CommitAsync(opened, state, set => GoOn(set, opened.Damaged, isOlder: false), cancel);
             }
 
             var wentBack = accepted is not null || _older.WentBack;
@@ -59,7 +59,7 @@ internal sealed class RecordOpening(
                 await Task.WhenAll(some.Select(one => CommitAsync(opened, state, set => WaitAgain(set, one.Id), cancel)));
             }
 
-            _damaged.End(opened.Damaged);
+            _damaged.End([.. opened.Damaged.Where(path => !DeploymentHead.Covers(path))]);
             _older.End();
             NoteRecords();
             return opened;
@@ -131,13 +131,14 @@ internal sealed class RecordOpening(
         }
     }
 
-    // This machine's copy has newer users and secrets than the accepted records. Without them, a deleted access key would work again.
-    private static void GoOn(ChangeSet set, IReadOnlyList<string> damaged)
+    // The machines' copies have newer users and secrets than the accepted records. Without them, a deleted access key would work again.
+    // Records that have lost a part count as one revision older, so that a copy replaces them.
+    private static void GoOn(ChangeSet set, IReadOnlyList<string> damaged, bool isOlder)
     {
-        var head = set.Deployment().Head;
-        if (head is not null)
+        var hasLost = damaged.Any(DeploymentHead.Covers);
+        if (set.Deployment().Head is { } head && (isOlder || hasLost))
         {
-            set.Put(DeploymentHead.New(head.Revision, DeploymentStage.WentBack), []);
+            set.Put(DeploymentHead.New(Math.Max(0, head.Revision - (hasLost ? 1 : 0)), DeploymentStage.WentBack), []);
         }
 
         Delete(set, damaged);

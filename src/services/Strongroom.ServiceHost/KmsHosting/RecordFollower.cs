@@ -42,7 +42,7 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
     private LocalRecords Follow()
     {
         var local = _records.Local;
-        if (local is { Version: 0 } && local != LocalRecords.Empty)
+        if (local.Version == 0 && local.Committed.Folders.Any())
         {
             local = _records.Update(earlier => earlier);
         }
@@ -50,7 +50,7 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
         new EndpointSetup(layout, time).Follow();
         var kms = new KmsFiles(layout).Read();
 
-        // Until the import, backups must contain the files that release 0.1 can restore.
+        // With a KMS, its backup before the import must contain these files.
         if (_earlier.Exist && (local.Revision > 0 || (kms is null && local.Version > 0)))
         {
             _earlier.Retire();

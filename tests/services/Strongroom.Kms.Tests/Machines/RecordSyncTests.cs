@@ -1,5 +1,8 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Client;
+using Strongroom.Kms.Machines;
+using Strongroom.Kms.Records;
 using Strongroom.Store.Sqlite;
 
 namespace Strongroom.Kms.Tests.Machines;
@@ -173,6 +176,41 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
 
         Assert.True(server.IsImported);
         Assert.Equal("OK", (await server.CallAsync(added, "ListKeys", [])).Result);
+    }
+
+    [Fact]
+    public async Task Status_fails_until_each_upgraded_server_has_imported_its_records()
+    {
+        await using var first = await StartAsync("first", server => server.Machine = new("first") { Servers = ["first", "second"] });
+        first.Identities.Records.Change(all => all.With(Receipt.AwaitedImports, new Receipt("second", default)));
+        Assert.Contains("of second are not imported", (await first.Kms.LookAsync(TestContext.Current.CancellationToken)).Text, StringComparison.Ordinal);
+
+        await using var second = await StartAsync("second", server => server.Machine = new("second"));
+
+        first.Identities.Records.ReadNewest();
+        Assert.Null(first.Kms.Sync!.Trouble);
+    }
+
+    [Theory]
+    [InlineData("deployment/accounts/all")]
+    [InlineData("deployment-head/current")]
+    public async Task Damaged_record_is_repaired_from_the_copy_when_admins_approve(string path)
+    {
+        await using var server = await StartAsync("first");
+        await server.StopAsync();
+        DamagedRecordTests.Damage(_folder.File("kms.db"), path);
+        server.Start();
+        var damaged = new DamagedRecords(server.Folder);
+        await Waiting.UntilAsync(() => damaged.Found is not null);
+
+        await using var control = new ControlClient(Path.Combine(world.Hsm.State, "control.sock"));
+        var statement = DamagedRecords.StatementOf(damaged.Found!);
+        var approval = await control.ApproveRepairAsync(statement, [new("admin", "adminpassword"u8.ToArray(), null)], TestContext.Current.CancellationToken);
+        await RestartAsync(server, () => damaged.Approve(approval.Span));
+
+        Assert.Equal("OK", (await server.CallAsync(server.AddUser("added"), "ListKeys", [])).Result);
+        Assert.Equal("OK", (await server.CallAsync(server.Admin, "ListKeys", [])).Result);
+        Assert.Empty(damaged.SetAside);
     }
 
     private static string CopyOf(SharedServer server) => Path.Combine(server.Identities.Records.Folder, DeploymentRecords.FileName);
