@@ -80,6 +80,9 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     internal RecordSync? Sync => _sync;
 
+    /// <inheritdoc cref="RecordSync.Trouble"/>
+    public string? TroubleOfImport => _sync?.Trouble;
+
     internal bool IsAbsent => _isAbsent;
 
     internal bool IsStarting => _sync is null && _trouble is Starting or Reading;
@@ -106,7 +109,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         !Status.IsServing ? Status
         : await FindTroubleAsync(cancel) is { } trouble ? (false, trouble.Text)
         : _serving.Task is { IsCompletedSuccessfully: true, Result.Work.Trouble: { } unusable } ? (false, unusable)
-        : (_loops.Trouble ?? _sync?.Trouble) is { } failure ? (false, failure)
+        : _loops.Trouble is { } failure ? (false, failure)
         : Status;
 
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)

@@ -63,6 +63,12 @@ public sealed class EarlierFiles(Layout layout) : IEarlierFiles
             : new(WithServices(WithEndpoint(records), root.Id), Has(Common) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = Has(Frozen) };
     }
 
+    /// <summary>
+    /// Whether a copy has nothing but the content of these files. Backups leave such a copy out: release 0.1 would restore and ignore it, and after the next
+    /// upgrade it would hide what was changed meanwhile.
+    /// </summary>
+    public bool HaveAllOf(LocalRecords copy) => Exist && Read()?.Committed.WritesTo(copy.WithQueue()) is [];
+
     public void RequireUnused()
     {
         if (RecordSocket.Listens(layout.ServersSocket) && !RecordSocket.Listens(layout.RecordsSocket))

@@ -303,8 +303,8 @@ public sealed class KmsInBackups(Layout layout)
         try
         {
             return Path.GetFileName(file) == DeploymentRecords.FileName
-                && _endpoint.Records.Local is { Revision: > 0, Queue: [] } copy
-                && (copy.IsWithdrawn || new FileInfo(file).Length > MaxCopyLength);
+                && _endpoint.Records.Local is { Queue: [] } copy
+                && (copy.Revision > 0 ? copy.IsWithdrawn || new FileInfo(file).Length > MaxCopyLength : new EarlierFiles(layout).HaveAllOf(copy));
         }
         catch (IdentityException damaged)
         {

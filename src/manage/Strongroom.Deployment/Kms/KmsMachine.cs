@@ -23,8 +23,9 @@ public sealed class KmsMachine(Layout layout, DeployedCluster cluster, string se
 
     private readonly ClusterControl _clusters = new(layout);
 
-    // Only the KMS's loop for the import uses this.
+    // Only the KMS's loop for the import uses these.
     private (long When, string Cause)? _failure;
+    private bool _isBackedUp;
 
     public string Server => server;
 
@@ -69,18 +70,31 @@ public sealed class KmsMachine(Layout layout, DeployedCluster cluster, string se
 
         try
         {
-            Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
-            var name = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}-before-import.backup");
-            var file = Path.Combine(layout.Backups, name);
-            var made = await _clusters.BackupAsync(cluster, file, withKms: true, report: null, cancel);
-            new BackupPosition(made.Epoch, made.Sequence).Record(layout, file);
+            if (!_isBackedUp)
+            {
+                Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+                var name = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}-before-import.backup");
+                var file = Path.Combine(layout.Backups, name);
+                var made = await _clusters.BackupAsync(cluster, file, withKms: true, report: null, cancel);
+                _isBackedUp = true;
+                new BackupPosition(made.Epoch, made.Sequence).Record(layout, file);
+            }
 
             // From now on, only the backup leads back. If release 0.1 ran with these files again, each release would miss the other one's changes.
             new EndpointFiles(layout).Records.Update(local => local);
             earlier.Retire();
             return null;
         }
-        catch (Exception failed) when (failed is DeploymentException or RefusalException or HsmRefusedException or HsmUnreachableException or IOException)
+        catch (Exception failed)
+            when (failed
+                    is DeploymentException
+                        or RefusalException
+                        or HsmRefusedException
+                        or HsmUnreachableException
+                        or IdentityException
+                        or IOException
+                        or UnauthorizedAccessException
+            )
         {
             _failure = (TimeProvider.System.GetTimestamp(), failed.Message);
             return failed.Message;

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Kms.Records;
@@ -56,9 +58,18 @@ public sealed class KmsRepair(
             throw new RefusalException("The KMS has found other damaged records meanwhile.", again);
         }
 
+        var current = DamagedRecords.OfDeployment(damaged).Any() ? new EndpointFiles(layout).Records.ReadNewest() : RecordSet.Empty;
+        if (DamagedRecords.OfDeployment(damaged).Where(path => current.ContentOf(path) is null).ToArray() is [_, ..] lost)
+        {
+            throw new RefusalException(
+                $"The KMS serves without {string.Join(", ", lost)}, because no running server had a current copy. "
+                    + "Start the other KMS servers before you change users, roles or tokens. If there are none, create these again, or restore a backup."
+            );
+        }
+
         if (records.SetAside is [])
         {
-            progress.Done("the KMS serves, and gets these records from the machines' copies");
+            progress.Done("the KMS serves, and has these records from a machine's copy");
             return;
         }
 

@@ -90,7 +90,12 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                 );
             var others = all.Without(VaultSecret.Kind, one => one.Path == secret.Path && (one.Ciphertext is null || one.Ciphertext == secret.Ciphertext));
             var separated = secret.Separated ?? (VaultSecret.AreDifferent(found) ? time.GetUtcNow() : null);
-            return Add(others, secret with { Mount = newMount, Id = newId, FirstPath = secret.FirstPath ?? secret.Path, Separated = separated });
+            var moved = secret with { Mount = newMount, Id = newId, FirstPath = secret.FirstPath ?? secret.Path, Separated = separated };
+
+            // Other machines may have had the same data key. Their tokens must keep it too.
+            return found
+                .Where(one => one.Ciphertext == secret.Ciphertext)
+                .Aggregate(Add(others, moved), (next, one) => next.With(VaultSecret.Kind, moved with { Machine = one.Machine }));
         });
 
     private static RecordSet Add(RecordSet all, VaultSecret secret) =>

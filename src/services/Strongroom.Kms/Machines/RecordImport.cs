@@ -32,7 +32,7 @@ internal static class RecordImport
 
         // The machine's key stays valid until its sessions have expired. Every machine has a copy of the current key, so that one is new.
         var current = stored.Find(SessionKey.Kind, SessionKey.Current);
-        if (own.Find(SessionKey.Kind, SessionKey.Current) is { EndedOthers: true } ending && CommonOf(own) is not null)
+        if (own.Find(SessionKey.Kind, SessionKey.Current) is { EndedOthers: true } ending && current is not { EndedOthers: true } && CommonOf(own) is not null)
         {
             // An admin has ended all sessions while the import waited.
             return joined.WithOnly(SessionKey.Kind, [ending]);

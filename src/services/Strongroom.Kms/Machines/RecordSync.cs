@@ -39,7 +39,7 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
     /// <summary>Names the enrolled servers that were ready for the import, but have not done their part. Null if there are none.</summary>
     public string? Trouble =>
         _servers.Where(name => store.State.Deployment.Records.Find(Receipt.AwaitedImports, name) is not null).ToArray() is [_, ..] late
-            ? $"the tokens and secrets of {string.Join(", ", late)} are not imported yet, so no other machine or backup has them. Start each of these servers"
+            ? $"the tokens and secrets of {string.Join(", ", late)} are not imported yet, so no other machine or backup has them. Start each of these servers, or withdraw a lost one with `strongroom kms withdraw`"
             : null;
 
     private bool IsSynced =>

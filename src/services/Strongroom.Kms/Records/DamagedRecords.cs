@@ -44,6 +44,12 @@ public sealed class DamagedRecords(string folder)
     /// <summary>Returns the statement that admins approve so that the KMS continues without these records.</summary>
     public static string StatementOf(string damaged) => StatementOf("go on without the damaged KMS records", damaged);
 
+    /// <summary>Returns the damaged records that belong to the deployment's records, by their paths in a machine's copy.</summary>
+    public static IEnumerable<string> OfDeployment(string damaged) =>
+        from path in Acceptance.OfDamage(damaged).DamagedPaths
+        where path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal)
+        select path[DeploymentHead.Prefix.Length..];
+
     /// <summary>Stores the admins' approval. The KMS reads it the next time that it tries to start.</summary>
     public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approval, approval.ToArray(), OwnerOnly);
 

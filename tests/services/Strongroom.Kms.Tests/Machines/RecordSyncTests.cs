@@ -183,12 +183,12 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
     {
         await using var first = await StartAsync("first", server => server.Machine = new("first") { Servers = ["first", "second"] });
         first.Identities.Records.Change(all => all.With(Receipt.AwaitedImports, new Receipt("second", default)));
-        Assert.Contains("of second are not imported", (await first.Kms.LookAsync(TestContext.Current.CancellationToken)).Text, StringComparison.Ordinal);
+        Assert.Contains("of second are not imported", first.Kms.TroubleOfImport, StringComparison.Ordinal);
 
         await using var second = await StartAsync("second", server => server.Machine = new("second"));
 
         first.Identities.Records.ReadNewest();
-        Assert.Null(first.Kms.Sync!.Trouble);
+        Assert.Null(first.Kms.TroubleOfImport);
     }
 
     [Theory]
