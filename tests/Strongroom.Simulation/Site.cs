@@ -14,9 +14,11 @@ internal sealed class Site
     // A fixed date, so that a story passes the same ends of days and years in each run.
     private static readonly DateTimeOffset Start = new(2045, 3, 1, 9, 0, 0, TimeSpan.Zero);
 
+    private readonly string _root;
+
     public Site(Layout layout, IMachine machine)
     {
-        (Layout, Machine) = (layout, machine);
+        (_root, Machine) = (layout.Root, machine);
         (Admins, Operator, Programs, Aws, Backups, Passphrases) = (new(this), new(this), new(this), new(this), new(this), new(machine));
         Kmip = new(this);
     }
@@ -31,7 +33,8 @@ internal sealed class Site
     /// <summary>A folder that no fault affects.</summary>
     public static string Scratch => Disk.Root + ".scratch";
 
-    public Layout Layout { get; }
+    /// <summary>A new one each time, because each has its own view of the deployment's records, as a process has.</summary>
+    public Layout Layout => new(_root);
 
     public IMachine Machine { get; }
 

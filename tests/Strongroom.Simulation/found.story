@@ -10,8 +10,13 @@ register-object 0
 register-object 0 PowerLoss 30
 destroy-object 0
 
-# An accepted older store must keep the newer epoch keys. A store that fails while it is closed must release its lock.
+# A deleted access key must stay deleted, whichever folder goes back.
+create-access-key 0
 copy-disk 0
+delete-access-key 0
+old-endpoint-folder 0
+
+# An accepted older store must keep the newer epoch keys. A store that fails while it is closed must release its lock.
 rotate-metadata-key 0
 old-cluster-store 0 StoreFails 1
 

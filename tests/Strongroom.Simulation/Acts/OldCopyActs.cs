@@ -119,8 +119,7 @@ internal static class OldCopyActs
         return PutBack(site, copy, site.FolderOf(hsm)) with { MayNeedRestore = site.UnsealedHsms.All(other => other.Hsm == hsm) };
     }
 
-    private static Plan EndpointFolder(Site site, OldCopy copy) =>
-        PutBack(site, copy, new EndpointFiles(site.Layout).Folder, site.Machine.Etcd is null ? [Model.Iam] : []);
+    private static Plan EndpointFolder(Site site, OldCopy copy) => PutBack(site, copy, new EndpointFiles(site.Layout).Folder);
 
     private static Plan RegionStore(Site site, OldCopy copy)
     {

@@ -106,7 +106,7 @@ internal sealed partial class OneProcess(Layout layout) : IMachine
             foreach (var name in wanted.Except(_children.Keys).ToArray())
             {
                 _children[name] = new(name, stop =>
-                    name == ServersProgram.Name ? ServersProcess.RunAsync(layout, new Transcript(name), TimeProvider.System, stop) : RunHsmAsync(name, stop)
+                    name == ServersProgram.Name ? RunServersAsync(stop) : RunHsmAsync(name, stop)
                 );
             }
 
@@ -118,6 +118,10 @@ internal sealed partial class OneProcess(Layout layout) : IMachine
 
         return [.. _children.Values.Select(child => child.Report)];
     }
+
+    // Each Layout has its own view of the deployment's records. With a new one, commands reach the servers through their socket, as another process would.
+    private Task RunServersAsync(CancellationToken stop) =>
+        ServersProcess.RunAsync(new Layout(layout.Root), new Transcript(ServersProgram.Name), TimeProvider.System, stop);
 
     // RunCommand does the same, but also handles signals and ends the process.
     private async Task RunHsmAsync(string id, CancellationToken stop)
