@@ -44,3 +44,6 @@ back-up 0
 lose-machine 0 PowerLoss 150
 restore-object 0
 collect-evidence 0
+
+# The HSMs must destroy their old keys.
+thief 0

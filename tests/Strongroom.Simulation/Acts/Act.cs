@@ -15,6 +15,7 @@ internal sealed record Act(string Name, int Weight, int Writes, Func<Site, int, 
         .. HsmActs.All,
         .. TrustActs.All,
         .. BackupActs.All,
+        .. ThiefActs.All,
         .. OldCopyActs.All.Concat(TimeActs.All).Select(act => act with { RunsAlone = true }),
     ];
 

@@ -6,7 +6,8 @@ namespace Strongroom.Simulation.Acts;
 /// <summary>The life of keys in the cluster. A key's name says its type.</summary>
 internal static class ClusterKeyActs
 {
-    private const string Keys = $"{Model.Cluster}/keys";
+    public const string Keys = $"{Model.Cluster}/keys";
+
     private const int MaxKeys = 4,
         NonceSize = 12;
 

@@ -39,7 +39,7 @@ internal static class TimeActs
             await SettleAsync(site, TimeSpan.FromMinutes(5));
         });
 
-    private static async Task SettleAsync(Site site, TimeSpan first)
+    public static async Task SettleAsync(Site site, TimeSpan first)
     {
         foreach (var time in Settling.Prepend(first))
         {

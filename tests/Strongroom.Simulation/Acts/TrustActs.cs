@@ -118,7 +118,7 @@ internal static class TrustActs
             : new($"rotate the metadata key every {days ?? 0} days", cancel => KmsAsync(site, rotation => rotation.ScheduleAsync(days, cancel)));
     }
 
-    private static async Task ClusterAsync(Site site, Func<ClusterKeyRotation, Task> act)
+    public static async Task ClusterAsync(Site site, Func<ClusterKeyRotation, Task> act)
     {
         await using var admin = await site.Admins.LoginAsync();
         await act(

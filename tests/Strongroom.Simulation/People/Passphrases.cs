@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Provisioning;
+using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.Simulation.People;
 
@@ -44,6 +45,20 @@ internal sealed class Passphrases(IMachine machine) : IHsmCommands
 
         string Option(string name) => arguments.SkipWhile(word => word != name).ElementAt(1);
 
-        string Line(int number) => $"passphrase {number} of {hsm}\n";
+        string Line(int number) => Passphrase(hsm, number) + "\n";
     }
+
+    /// <summary>Opens a root of trust without its HSM.</summary>
+    public async Task<RootKey> OpenAsync(RootOfTrust trust, string hsm)
+    {
+        var root = trust.OpenUnattended();
+        for (var number = _changes.GetValueOrDefault(hsm); root is null && number >= 0; number--)
+        {
+            root = await trust.UnsealAsync(Encoding.UTF8.GetBytes(Passphrase(hsm, number)), CancellationToken.None);
+        }
+
+        return root ?? throw new BrokenRuleException("no passphrase opens an HSM's folder", hsm);
+    }
+
+    private static string Passphrase(string hsm, int number) => $"passphrase {number} of {hsm}";
 }

@@ -24,6 +24,6 @@ internal static class WaitingPeriods
     }
 
     // The time between two boots is counted gradually, and delays deletions: docs/internals/decisions/0027-time-that-passed.md.
-    private static TimeSpan Uncounted(Site site) =>
+    public static TimeSpan Uncounted(Site site) =>
         Directory.GetFiles(site.Layout.Root, "time.json", SearchOption.AllDirectories).Max(file => Files.PassedTime.Read(file)?.Owed) ?? TimeSpan.Zero;
 }
