@@ -56,4 +56,16 @@ public enum Problem
 
     /// <summary>One of Strongroom's own programs is missing.</summary>
     ProgramMissing,
+
+    /// <summary>The KMS does not serve until admins enrol its server.</summary>
+    KmsNotEnrolled,
+
+    /// <summary>The KMS does not serve until admins accept its older records.</summary>
+    KmsRecordsOlder,
+
+    /// <summary>The HSMs lack keys that the KMS's records need.</summary>
+    KmsKeysMissing,
+
+    /// <summary>The cluster enforces mTLS, and this machine has no certificate that it accepts.</summary>
+    ClientCertificateNeeded,
 }

@@ -8,4 +8,7 @@ public sealed class RefusalException(string message, string? remedy = null, Exce
 {
     /// <summary>What the user can do about the error. Null if there is no advice.</summary>
     public string? Remedy { get; } = remedy;
+
+    /// <summary>The cause, for callers that can take the next step themselves.</summary>
+    public Problem Problem { get; init; }
 }

@@ -80,14 +80,15 @@ internal static class BackupActs
         {
             await new StoreAcceptance(site.Layout, site.Cluster, () => site.Admins.Credentials, Transcript.Commands, TimeProvider.System).RunAsync(cancel);
         }
-        catch (RefusalException refusal) when (NamesNextStep(refusal.Message))
+        catch (RefusalException refusal)
         {
+            // The operator enrols the server or renews the certificates next.
             Transcript.Add(refusal.Message);
+            if (refusal.Problem != Problem.KmsNotEnrolled && !(refusal.Problem == Problem.Other && await site.Operator.SeesInvalidCertificateAsync()))
+            {
+                throw;
+            }
         }
-
-        // The operator does these steps next.
-        static bool NamesNextStep(string message) =>
-            message.Contains(Kms.KmsServer.NotEnrolled, StringComparison.Ordinal) || message.Contains("expired", StringComparison.Ordinal);
     }
 
     /// <summary>An older state may lack a cancellation, so every waiting period begins again: docs/operate/kms-servers.md.</summary>

@@ -83,7 +83,7 @@ internal static class TrustActs
         {
             await (enrolled.Contains(own) ? KmsAsync(site, rotation => rotation.BeginAsync(cancel)) : enrolment.RunAsync(null, cancel));
         }
-        catch (RefusalException next) when (next.Message.Contains("store accept", StringComparison.Ordinal))
+        catch (RefusalException next) when (next.Problem == Problem.KmsRecordsOlder)
         {
             Transcript.Add(next.Message);
         }

@@ -60,7 +60,7 @@ internal sealed class AwsPrograms(Site site)
         using var response = await _http.SendAsync(request);
         var answer = await response.Content.ReadAsStringAsync();
         return response.IsSuccessStatusCode ? JsonNode.Parse(answer.Length == 0 ? "{}" : answer)
-            : refusals.Any(answer.Contains) ? null
+            : refusals.Contains((string?)JsonNode.Parse(answer)!["__type"]) ? null
             : throw new HttpRequestException($"{operation}: {answer}");
     }
 

@@ -9,6 +9,8 @@ namespace Strongroom.Simulation.People;
 /// <summary>Reads <c>strongroom status</c>, and does what the manual says. A repair that no fault explains counts as a defect.</summary>
 internal sealed class Operator(Site site)
 {
+    public const string NoRecovery = "the deployment does not recover";
+
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
 
     private DateTimeOffset _withoutWarning;
@@ -62,13 +64,16 @@ internal sealed class Operator(Site site)
             var expired = certificates.Where(one => one.IsInvalid(now)).Select(one => one.Describe(now)).ToArray();
             var problems = string.Join("; ", Problems(status).Concat(expired));
             Transcript.Add($"status: {problems}");
-            BrokenRuleException.ThrowIf(pause > MaxPause, "the deployment does not recover", problems);
+            BrokenRuleException.ThrowIf(pause > MaxPause, NoRecovery, problems);
             var hasEnded = certificates.Any(one => one.Expires < now);
             BrokenRuleException.ThrowIf(hasEnded && !HasOldFiles && _withoutWarning.AddDays(89) > now, "a certificate expires unannounced", problems);
             await TakeNextStepAsync(status, expired.Length > 0);
             await site.Machine.PassAsync(pause);
         }
     }
+
+    public async Task<bool> SeesInvalidCertificateAsync() =>
+        (await ReadCertificatesAsync(await new StatusReader(site.Layout).ReadHsmsAsync(CancellationToken.None))).Any(one => one.IsInvalid(DateTimeOffset.UtcNow));
 
     private async Task TakeNextStepAsync(DeploymentStatus status, bool hasExpired)
     {

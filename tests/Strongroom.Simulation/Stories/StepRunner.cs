@@ -1,3 +1,4 @@
+using Strongroom.Pkcs11;
 using Strongroom.Simulation.Acts;
 
 namespace Strongroom.Simulation.Stories;
@@ -7,9 +8,6 @@ internal sealed class StepRunner(Site site)
 {
     // The default of the setting revocation-within.
     private static readonly TimeSpan KnownEverywhere = TimeSpan.FromSeconds(1.1);
-
-    // Parts of the errors for an old copy that needs keys that no longer exist, or lacks newer ones.
-    private static readonly string[] CopyIsTooOld = ["restore a backup", "the HSMs can't use", "does not have the cluster key", "epoch keys"];
 
     private readonly Model _model = site.Model;
 
@@ -35,9 +33,14 @@ internal sealed class StepRunner(Site site)
                 await FinishAsync(plan, isRepeated: step.Fault is not (Fault.None or Fault.TogetherWithNext));
             }
         }
-        catch (Exception failed) when (plan.MayNeedRestore && CopyIsTooOld.Any((failed.Message + Transcript.LastLines).Contains))
+        catch (Exception failed) when (plan.MayNeedRestore)
         {
             Transcript.Add(failed.Message);
+            if (!await MissingKeys.ExplainAsync(site, failed))
+            {
+                throw;
+            }
+
             await RunAsync(step with { Fault = Fault.None, Write = 0 }, BackupActs.Restore(site));
         }
 
@@ -129,7 +132,7 @@ internal sealed class StepRunner(Site site)
         {
             await plan.RunAsync(CancellationToken.None);
         }
-        catch (Exception refusal) when (refusal.Message.Contains("approval", StringComparison.OrdinalIgnoreCase))
+        catch (Exception refusal) when (refusal.GetBaseException() is HsmRefusedException { Rv: Ckr.FunctionRejected })
         {
             site.Admins.AreTooFew = false;
             return;

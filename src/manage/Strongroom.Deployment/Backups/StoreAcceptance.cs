@@ -86,7 +86,10 @@ public sealed partial class StoreAcceptance(
             throw new RefusalException(
                 $"The KMS does not serve: {cause} Give this machine a certificate, and repeat the command:",
                 $". {ShellEnvironment.Quote(layout.EnvironmentFile)}\nconfigure-cli --client-cert-hsm-tls-file client.crt --client-key-hsm-tls-file client.key\n{OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster)}"
-            );
+            )
+            {
+                Problem = Problem.ClientCertificateNeeded,
+            };
         }
     }
 

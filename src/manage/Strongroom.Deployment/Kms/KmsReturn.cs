@@ -88,14 +88,25 @@ internal static class KmsReturn
                         "The KMS serves, but has not finished checking its keys. To see the result later, run:",
                         OwnCommand.In(layout, "status")
                     )
-                    : new RefusalException($"The KMS does not serve: {status.Text}");
+                    : new RefusalException($"The KMS does not serve: {status.Text}") { Problem = ProblemOf(status, older) };
             }
         }
     }
+
+    private static Problem ProblemOf(KmsStatus status, OlderRecords older) =>
+        status.Text switch
+        {
+            KmsServer.NotEnrolled => Problem.KmsNotEnrolled,
+            KmsServer.KeyMissing => Problem.KmsKeysMissing,
+            _ => older.Found is null ? Problem.Other : Problem.KmsRecordsOlder,
+        };
 
     private static RefusalException Unusable(IReadOnlyList<string> keys, string file) =>
         new(
             $"The KMS serves, but the HSMs can't use {keys.Count} of its keys. {file} lists them:\n  {string.Join("\n  ", keys.Take(MaxKeysShown))}",
             "Start all HSMs of the cluster. If the keys stay unusable, restore a backup from the time of these KMS records, or schedule the deletion of these keys."
-        );
+        )
+        {
+            Problem = Problem.KmsKeysMissing,
+        };
 }
