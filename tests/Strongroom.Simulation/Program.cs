@@ -10,7 +10,7 @@ var (folder, store) = (args[0], args is [_, "--processes", var named, ..] ? name
 string[] stories = [.. args.Skip(store is null ? 1 : 3).Where(word => word is not ("--verbose" or "--no-shrink"))];
 if (store is not (null or "sqlite" or "etcd") || stories.Length == 0 || !stories.All(story => File.Exists(story) || Generated(story) is not null))
 {
-    Console.WriteLine("usage: run [--processes sqlite|etcd] [--verbose] [--no-shrink] FILE|SEED:ACTS…");
+    Console.WriteLine("usage: run [--processes sqlite|etcd] [--verbose] [--no-shrink] FILE|SEED:ACTS[:3]…");
     return 2;
 }
 
@@ -31,8 +31,10 @@ if (store is null)
     Clock.SkipIdleTime();
 }
 
-var layout = new Layout(Path.Combine(Disk.Root, "d"));
-var runner = new StoryRunner(layout, store is null ? new OneProcess(layout) : new RealProcesses(layout, store == "etcd" ? new EtcdServer(folder) : null));
+var etcd = store == "etcd" ? new EtcdServer(folder) : null;
+var shared = store is null ? new SharedStores(new EtcdServer(folder).Access) : null;
+Strongroom.Store.Etcd.EtcdStoreKind.Simulated = shared;
+var runner = new StoryRunner(layout => store is null ? new OneProcess(layout) : new RealProcesses(layout, etcd), shared);
 var failures = 0;
 foreach (var story in stories)
 {
@@ -44,7 +46,9 @@ foreach (var story in stories)
     }
 
     var (real, simulated) = (Clock.Real, Clock.Passed);
-    var result = await (Generated(story) is var (seed, acts) ? runner.RunAsync(Step.Generate(seed), acts) : runner.RunAsync(Step.Read(story)));
+    var result = await (
+        Generated(story) is var (seed, acts, hasMachines) ? runner.RunAsync(Step.Generate(seed, hasMachines), acts) : runner.RunAsync(Step.Read(story))
+    );
     var summary =
         $"{Path.GetFileName(story)}: {result.Steps.Count} acts and {(Clock.Passed - simulated).TotalDays / 365:0.0} years in {(Clock.Real - real).TotalSeconds:0} s";
     if (result.Failure is null && File.Exists(story) && Step.Read(story).Length != result.Steps.Count)
@@ -70,9 +74,9 @@ foreach (var story in stories)
 Console.WriteLine($"{stories.Length - failures} passed, {failures} failed");
 return failures == 0 ? 0 : 1;
 
-static (uint Seed, int Acts)? Generated(string story) =>
-    story.Split(':') is [var seed, var acts]
+static (uint Seed, int Acts, bool HasMachines)? Generated(string story) =>
+    story.Split(':') is [var seed, var acts, .. ([] or ["3"]) and var machines]
     && uint.TryParse(seed, CultureInfo.InvariantCulture, out var number)
     && int.TryParse(acts, CultureInfo.InvariantCulture, out var count)
-        ? (number, count)
+        ? (number, count, machines is not [])
         : null;

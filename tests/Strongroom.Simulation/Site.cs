@@ -2,25 +2,32 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Init;
 using Strongroom.Deployment.Users;
 
 namespace Strongroom.Simulation;
 
-/// <summary>One deployment with its people and its model, for one story. It begins as <c>strongroom init</c> leaves it.</summary>
+/// <summary>
+/// One deployment with its people and its model, for one story. It begins as <c>strongroom init</c> leaves it. With shared stores, two more machines have
+/// joined. <see cref="Layout"/> and all members that use it mean the machine <see cref="Here"/>.
+/// </summary>
 internal sealed class Site
 {
     // A fixed date, so that a story passes the same ends of days and years in each run.
     private static readonly DateTimeOffset Start = new(2045, 3, 1, 9, 0, 0, TimeSpan.Zero);
 
-    private readonly string _root;
+    private readonly Func<Layout, IMachine> _newMachine;
+    private readonly SharedStores? _shared;
+    private readonly AsyncLocal<Host> _here = new();
+    private int _hostNames;
 
-    public Site(Layout layout, IMachine machine)
+    public Site(Func<Layout, IMachine> newMachine, SharedStores? shared)
     {
-        (_root, Machine) = (layout.Root, machine);
-        (Admins, Operator, Programs, Aws, Backups, Passphrases) = (new(this), new(this), new(this), new(this), new(this), new(machine));
-        Kmip = new(this);
+        (_newMachine, _shared) = (newMachine, shared);
+        Hosts = [NewHost()];
+        (Admins, Operator, Aws, Backups, Passphrases) = (new(this), new(this), new(this), new(this), new(Machine));
     }
 
     /// <summary>The folder for everything that people keep away from the machine.</summary>
@@ -33,10 +40,32 @@ internal sealed class Site
     /// <summary>A folder that no fault affects.</summary>
     public static string Scratch => Disk.Root + ".scratch";
 
-    /// <summary>A new one each time, because each has its own view of the deployment's records, as a process has.</summary>
-    public Layout Layout => new(_root);
+    /// <summary>The machines that are not lost.</summary>
+    public List<Host> Hosts { get; }
 
-    public IMachine Machine { get; }
+    public Host[] Serving => [.. Hosts.Where(host => !host.IsStopped && !host.IsCutOff)];
+
+    public bool IsAnyAway => Serving.Length < Hosts.Count;
+
+    public bool AreAllHsmsServing => !IsAnyAway && Model.LeftSealed.Count == 0;
+
+    /// <summary>The machine of the present act or check. If that one is stopped or lost, people go to another one.</summary>
+    public Host Here
+    {
+        get => _here.Value is { IsStopped: false } host ? host : Serving.FirstOrDefault() ?? Hosts[0];
+        set => _here.Value = value;
+    }
+
+    public bool HasSharedStores => _shared is not null;
+
+    /// <summary>Null if the stores are in DIR.</summary>
+    public EtcdAccess? Etcd => _shared?.AccessOf(Here) ?? Machine.Etcd?.Access;
+
+    public Layout Layout => Here.Layout;
+
+    public IMachine Machine => Here.Machine;
+
+    public string ClusterId { get; private set; } = "";
 
     public Model Model { get; } = new();
 
@@ -46,11 +75,11 @@ internal sealed class Site
 
     public Passphrases Passphrases { get; }
 
-    public HsmPrograms Programs { get; }
+    public HsmPrograms Programs => Here.Programs;
 
     public AwsPrograms Aws { get; }
 
-    public KmipDatabase Kmip { get; }
+    public KmipDatabase Kmip => Here.Kmip;
 
     public BackupRules Backups { get; }
 
@@ -67,6 +96,35 @@ internal sealed class Site
     public bool IsRegionAway => !Directory.Exists(RegionStore);
 
     public string FolderOf(string hsm) => Layout.Hsm(HsmId.Parse(hsm));
+
+    /// <summary>Returns a machine that is not yet one of <see cref="Hosts"/>.</summary>
+    public Host NewHost()
+    {
+        var root = Path.Combine(Disk.Root, $"m{++_hostNames}");
+        return new(this, root, _newMachine(new(root)));
+    }
+
+    /// <summary>Runs something on each of the machines, one after the other.</summary>
+    public async Task AtAsync(IEnumerable<Host> hosts, Func<Task> act)
+    {
+        foreach (var host in hosts.ToArray())
+        {
+            Here = host;
+            await act();
+        }
+    }
+
+    /// <summary>Runs a command on this machine, unless it has succeeded before. The note of that is a file, so a crash can take it back.</summary>
+    public async Task<string> OnceAsync(string command, Func<Task<string>> run)
+    {
+        var note = Path.Combine(Layout.Root, $"{command}.succeeded");
+        if (!File.Exists(note))
+        {
+            PrivateFile.Write(note, await run());
+        }
+
+        return await File.ReadAllTextAsync(note);
+    }
 
     public async Task CreateAsync()
     {
@@ -88,12 +146,12 @@ internal sealed class Site
             AdminKeys = Safe,
             Mode = "NON_FIPS",
             RootOfTrust = RootsOfTrust.InFile,
-            Hsms = [InitAnswers.Local, InitAnswers.Local],
+            Hsms = HasSharedStores ? [InitAnswers.Local] : [InitAnswers.Local, InitAnswers.Local],
             Admins = Admins.Names,
             Applications = [],
             Kms = InitAnswers.Local,
             Backups = RegionStore,
-            Etcd = Machine.Etcd?.Access,
+            Etcd = Etcd,
         };
         var setup = new ProductionSetup(Layout, Passphrases, Transcript.Commands, TimeProvider.System, answers, (_, _, _) => [Admins.Password]);
         await Machine.StartAsync();
@@ -107,6 +165,14 @@ internal sealed class Site
 
         Aws.CreateUsers();
         Kmip.StartServer();
+        ClusterId = Cluster.Cluster;
+        while (HasSharedStores && Hosts.Count < Acts.MachineActs.MaxHosts)
+        {
+            var joining = Acts.MachineActs.Add(this);
+            await joining.BeforeAsync!();
+            await joining.RunAsync(CancellationToken.None);
+        }
+
         await setup.BackUpAsync(CancellationToken.None);
         Model.Set(Admins.Quorum, "2");
         Model.Set(Acts.UserActs.Retention, "30d");
@@ -114,17 +180,14 @@ internal sealed class Site
     }
 
     /// <summary>Makes all programs connect again, as after their restart.</summary>
-    public async Task ReconnectAsync()
-    {
-        await Programs.DisconnectAsync();
-        Aws.Disconnect();
-        Kmip.Disconnect();
-    }
+    public Task ReconnectAsync() => Task.WhenAll(Hosts.Select(host => host.DisconnectAsync()));
+
+    public Task StartAsync() => Task.WhenAll(Hosts.Where(host => !host.IsStopped).Select(host => host.Machine.StartAsync()));
 
     public async Task StopAsync()
     {
         await ReconnectAsync();
-        await Machine.StopAsync();
+        await Task.WhenAll(Hosts.Select(host => host.Machine.StopAsync()));
     }
 
     // Every connection checks this CA's signature, which is ten times faster on P-256 than on the default curve. It expires early, so that stories see that.

@@ -21,6 +21,12 @@ internal sealed class Transcript(string source) : TextWriter, ILoggerFactory, IL
 
     public static void Add(string text)
     {
+        // Each look at the status logs this.
+        if (text.Contains("GetCertificates done", StringComparison.Ordinal))
+        {
+            return;
+        }
+
         var line = $"    {DateTimeOffset.UtcNow:yyyy-MM-dd HH:mm:ss} {text}";
         Lines.Enqueue(line);
         _ = Lines.Count > KeptLines && Lines.TryDequeue(out _);

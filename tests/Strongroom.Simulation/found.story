@@ -45,5 +45,8 @@ lose-machine 0 PowerLoss 150
 restore-object 0
 collect-evidence 0
 
+# An older backup must replace the KMS that DIR has.
+restore-in-place 1
+
 # The HSMs must destroy their old keys.
 thief 0

@@ -6,20 +6,23 @@ public sealed class EtcdStoreKind(string? membersFile = null) : IStoreKind
 {
     private readonly EtcdStoreOptions _options = new() { MembersFile = membersFile };
 
+    /// <summary>Has the stores in place of etcd. Only the simulation sets it, because it runs several machines in one process.</summary>
+    internal static IStoreKind? Simulated { get; set; }
+
     /// <summary>Also accepts http:// and https:// addresses. Opening them fails with a message that shows the correct form.</summary>
     public bool Takes(string location) =>
         Array.Exists([EtcdLocation.Scheme, "http://", "https://"], scheme => location.StartsWith(scheme, StringComparison.Ordinal));
 
     public async ValueTask<bool> ExistsAsync(string location, CancellationToken cancel) =>
-        await EtcdStore.ExistsAsync(EtcdLocation.Parse(location), _options, cancel);
+        Simulated is { } kind ? await kind.ExistsAsync(location, cancel) : await EtcdStore.ExistsAsync(EtcdLocation.Parse(location), _options, cancel);
 
     public string? Folder(string location) => null;
 
     public string Removal(string location) => $"etcdctl del --prefix {EtcdLocation.Parse(location).Name}/, see docs/operate/etcd.md";
 
     public async ValueTask CreateAsync(string location, CancellationToken cancel) =>
-        await EtcdStore.CreateAsync(EtcdLocation.Parse(location), _options, cancel);
+        await (Simulated?.CreateAsync(location, cancel).AsTask() ?? EtcdStore.CreateAsync(EtcdLocation.Parse(location), _options, cancel));
 
     public async ValueTask<IStore> OpenAsync(string location, CancellationToken cancel) =>
-        await EtcdStore.OpenAsync(EtcdLocation.Parse(location), _options, cancel);
+        Simulated is { } kind ? await kind.OpenAsync(location, cancel) : await EtcdStore.OpenAsync(EtcdLocation.Parse(location), _options, cancel);
 }

@@ -8,15 +8,11 @@ namespace Strongroom.Simulation.Acts;
 /// <summary>The life of the cluster's HSMs.</summary>
 internal static class HsmActs
 {
-    private const int MaxHsms = 3;
     private const string DurableAudit = $"{Model.Host}/durable-audit";
 
     public static Act[] All =>
         [
-            new("add-hsm", 8, 250, (site, _) => site.Hsms.Length < MaxHsms ? new("add an HSM", cancel => AddAsync(site, cancel)) : null)
-            {
-                NeedsApprovals = true,
-            },
+            new("add-hsm", 8, 250, (site, _) => HasRoom(site) ? new("add an HSM", cancel => AddAsync(site, cancel)) : null) { NeedsApprovals = true },
             new("remove-hsm", 5, 200, (site, number) => Act.On(Spare(site), number, hsm => Remove(site, hsm.Hsm))) { NeedsApprovals = true },
             new("restart-hsm", 4, 40, (site, number) => Act.On(site.Hsms.Length == 1 ? site.Hsms : Spare(site), number, hsm => Restart(site, hsm.Hsm))),
             new("seal-hsm", 4, 0, (site, number) =>
@@ -24,8 +20,8 @@ internal static class HsmActs
             ),
             new("unseal-hsms", 12, 40, (site, _) => site.Model.LeftSealed.Count > 0 ? new("unseal all HSMs", _ => UnsealAllAsync(site)) : null),
             new("zeroize-hsm", 2, 20, (site, number) => Act.On(Spare(site), number, hsm => Zeroize(site, hsm.Hsm))) { RunsAlone = true },
-            new("replace-hsms", 1, 0, (site, _) => site.Hsms.Length < MaxHsms ? ReplaceAll(site) : null),
-            new("make-audit-durable", 3, 0, (site, _) => site.Model.Is(DurableAudit, Facts.Absent) ? MakeAuditDurable(site) : null),
+            new("replace-hsms", 1, 0, (site, _) => HasRoom(site) ? ReplaceAll(site) : null),
+            new("make-audit-durable", 3, 0, (site, _) => !site.HasSharedStores && site.Model.Is(DurableAudit, Facts.Absent) ? MakeAuditDurable(site) : null),
         ];
 
     public static async Task CheckAsync(Site site)
@@ -77,7 +73,9 @@ internal static class HsmActs
         return site.Operator.UnsealAsync();
     }
 
-    // The HSMs without which another one still serves.
+    private static bool HasRoom(Site site) => site.Hsms.Length < (site.HasSharedStores ? 2 : 3);
+
+    // The HSMs without which another one of this machine still serves.
     private static IEnumerable<HsmRecord> Spare(Site site) => site.Hsms.Where(hsm => site.UnsealedHsms.Any(other => other.Hsm != hsm.Hsm));
 
     private static Plan Remove(Site site, string hsm)

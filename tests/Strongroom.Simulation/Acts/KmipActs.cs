@@ -43,6 +43,8 @@ internal static class KmipActs
         }
     }
 
+    public static bool HasKey(Site site) => KmsKeyActs.Kept(site) is { } key && KmsKeyActs.Rotates(key) && site.Model.Is(key, Model.Enabled);
+
     private static async Task FetchAsync(Site site, string subject)
     {
         var isDestroyed = site.Model.Is(subject, Destroyed);
@@ -95,8 +97,6 @@ internal static class KmipActs
 
     private static Plan Restore(Site site, string subject) =>
         new($"restore {subject}", _ => site.Aws.CallAsync("RestoreKmipObject", new { ObjectId = IdOf(site, subject).Text })) { Change = (subject, Stored) };
-
-    private static bool HasKey(Site site) => KmsKeyActs.Kept(site) is { } key && KmsKeyActs.Rotates(key) && site.Model.Is(key, Model.Enabled);
 
     private static IEnumerable<string> In(Site site, string state) => site.Model.Facts.In(Objects).Where(subject => site.Model.Is(subject, state));
 

@@ -13,18 +13,20 @@ internal static class OldCopyActs
         [
             new("copy-disk", 10, 0, (site, _) => site.IsRegionAway ? null : Plan.Event("copy the disk", () => CopyAsync(site))),
             OnCopy("old-cluster-store", 5, 150, (site, copy, _) => ClusterStore(site, copy)),
-            OnCopy("old-kms-store", 2, 80, (site, copy, _) => site.Machine.Etcd is null ? KmsStore(site, copy) : null),
-            OnCopy("old-kms-folder", 1, 0, (site, copy, _) => site.Machine.Etcd is null ? KmsFolder(site, copy) : null),
+            OnCopy("old-kms-store", 2, 80, (site, copy, _) => site.Etcd is null ? KmsStore(site, copy) : null),
+            OnCopy("old-kms-folder", 1, 0, (site, copy, _) => site.Etcd is null ? KmsFolder(site, copy) : null),
             OnCopy("old-hsm-folder", 2, 0, (site, copy, number) =>
-                Act.On(site.Hsms.Where(hsm => Directory.Exists(copy.Of(site.FolderOf(hsm.Hsm)))), number, hsm => HsmFolder(site, copy, hsm.Hsm))
+                site.HasSharedStores
+                    ? null
+                    : Act.On(site.Hsms.Where(hsm => Directory.Exists(copy.Of(site.FolderOf(hsm.Hsm)))), number, hsm => HsmFolder(site, copy, hsm.Hsm))
             ),
-            OnCopy("old-endpoint-folder", 1, 0, (site, copy, _) => EndpointFolder(site, copy)),
-            OnCopy("old-region-store", 1, 0, (site, copy, _) => site.IsRegionAway ? null : RegionStore(site, copy)),
+            OnCopy("old-endpoint-folder", 1, 0, (site, copy, _) => Directory.Exists(copy.Of(site.Layout.Root)) ? EndpointFolder(site, copy) : null),
+            OnCopy("old-region-store", 1, 0, (site, copy, _) => site.IsRegionAway || site.HasSharedStores ? null : RegionStore(site, copy)),
             OnCopy("old-backup", 3, 0, (site, copy, _) => Backup(site, copy)),
         ];
 
     private static Act OnCopy(string name, int weight, int writes, Func<Site, OldCopy, int, Plan?> plan) =>
-        new(name, weight, writes, (site, number) => Act.On(site.Copies, number, copy => plan(site, copy, number / MaxCopies)));
+        new(name, weight, writes, (site, number) => site.IsAnyAway ? null : Act.On(site.Copies, number, copy => plan(site, copy, number / MaxCopies)));
 
     private static async Task CopyAsync(Site site)
     {
@@ -44,13 +46,13 @@ internal static class OldCopyActs
 
     private static Plan ClusterStore(Site site, OldCopy copy)
     {
-        var plan = site.Machine.Etcd is null
+        var plan = site.Etcd is null
             ? PutBack(site, copy, site.Layout.Cluster(ClusterId.Parse(site.Cluster.Cluster)), Model.Cluster)
             : PutBack(site, copy, EtcdServer.Data, Model.Cluster, Model.Kms);
         site.Model.Scheduled.Clear();
         return WithAcceptance(site, copy, plan, Model.Cluster) with
         {
-            MayNeedRestore = site.Machine.Etcd is null ? copy.IsPastRetention && copy.Epoch < site.Model.Epoch : MayHaveUnusableKeys(copy),
+            MayNeedRestore = site.Etcd is null ? copy.IsPastRetention && copy.Epoch < site.Model.Epoch : MayHaveUnusableKeys(copy),
         };
     }
 
@@ -98,7 +100,7 @@ internal static class OldCopyActs
                 var serves = path == Model.Kms ? status.ServersServe : status.Hsms.Any(hsm => hsm.IsServing && informed.Contains(hsm.Hsm));
                 BrokenRuleException.ThrowIf(isOlder && serves, "an older state serves without an acceptance", path);
             },
-            RunAsync = cancel => BackupActs.AcceptAsync(site, cancel),
+            RunAsync = cancel => RestoreActs.AcceptAsync(site, cancel),
             CheckAsync = isOlder ? EvidenceRules.ExpectAcceptance(site) : null,
         };
     }
@@ -149,7 +151,7 @@ internal static class OldCopyActs
         change();
         Disk.SyncAll();
         site.Model.MayLackLogs = site.Operator.HasOldFiles = true;
-        await site.Machine.StartAsync();
+        await site.StartAsync();
         await HsmActs.UnsealAllAsync(site);
     }
 }

@@ -15,7 +15,7 @@ internal static class ThiefActs
     public static Act[] All => [new("thief", 2, 0, (site, _) => HasKeys(site) ? new("a thief's copy gets old", cancel => RobAsync(site, cancel)) : null)];
 
     private static bool HasKeys(Site site) =>
-        site.Model.LeftSealed.Count == 0
+        site.AreAllHsmsServing
         && site.Model.Facts.In(ClusterKeyActs.Keys).Length > 0
         && site.Model.Facts.In(KmsKeyActs.Keys).Any(key => site.Model.Is(key, Model.Enabled));
 
@@ -23,8 +23,9 @@ internal static class ThiefActs
     {
         var thief = new Thief(site);
         await thief.CopyAsync();
-        BrokenRuleException.ThrowIf(await thief.CountAsync(site.Hsms[0]) is not ( > 0, > 0), "the thief can't open a new copy", "so the check shows nothing");
+        BrokenRuleException.ThrowIf(await thief.CountAsync(site.Hsms[0]) is not (> 0, > 0), "the thief can't open a new copy", "so the check shows nothing");
 
+        await TrustActs.WithdrawLostServersAsync(site, cancel);
         await TrustActs.ClusterAsync(site, rotation => rotation.RunAsync(cancel));
         for (var periods = Periods + Math.Ceiling(WaitingPeriods.Uncounted(site) / Period); periods > 0; periods--)
         {
@@ -34,11 +35,13 @@ internal static class ThiefActs
             await TimeActs.SettleAsync(site, TimeSpan.FromMinutes(1));
         }
 
-        foreach (var hsm in site.Hsms)
-        {
-            var (ofCluster, ofKms) = await thief.CountAsync(hsm);
-            BrokenRuleException.ThrowIf(ofCluster > 0, "an old copy opens keys of the cluster after the retention", $"{hsm.Hsm} opens {ofCluster}");
-            BrokenRuleException.ThrowIf(ofKms > 0, "an old copy opens KMS keys after the retention", $"{hsm.Hsm} opens {ofKms}");
-        }
+        await site.AtAsync(site.Hosts, () => Task.WhenAll(site.Hsms.Select(hsm => RequireNothingOpensAsync(thief, hsm))));
+    }
+
+    private static async Task RequireNothingOpensAsync(Thief thief, HsmRecord hsm)
+    {
+        var (ofCluster, ofKms) = await thief.CountAsync(hsm);
+        BrokenRuleException.ThrowIf(ofCluster > 0, "an old copy opens keys of the cluster after the retention", $"{hsm.Hsm} opens {ofCluster}");
+        BrokenRuleException.ThrowIf(ofKms > 0, "an old copy opens KMS keys after the retention", $"{hsm.Hsm} opens {ofKms}");
     }
 }

@@ -64,24 +64,10 @@ internal static class TrustActs
     /// <summary>Enrols the KMS server again, as docs/operate/kms-servers.md says.</summary>
     public static async Task EnrolKmsAsync(Site site, CancellationToken cancel)
     {
-        await using var admin = await site.Admins.LoginAsync();
-        var own = new KmsFiles(site.Layout).Require().Server;
-        var enrolment = new KmsEnrolment(
-            site.Layout,
-            site.Admins.LoginAsync,
-            (client, name, enrol) => site.Admins.ApproveAsync(client, new(ApprovedOperation.EnrolKmsServer, name), enrol),
-            Transcript.Commands,
-            TimeProvider.System
-        );
-        var enrolled = (await admin.ListKmsServersAsync(cancel)).Select(server => server.Name).ToArray();
-        foreach (var earlier in enrolled.Except([own]))
-        {
-            await site.Admins.ApproveAsync(admin, new(ApprovedOperation.WithdrawKmsServer, earlier), () => admin.WithdrawKmsServerAsync(earlier, cancel));
-        }
-
+        var isEnrolled = (await WithdrawLostServersAsync(site, cancel)).Contains(new KmsFiles(site.Layout).Require().Server);
         try
         {
-            await (enrolled.Contains(own) ? KmsAsync(site, rotation => rotation.BeginAsync(cancel)) : enrolment.RunAsync(null, cancel));
+            await (isEnrolled ? KmsAsync(site, rotation => rotation.BeginAsync(cancel)) : EnrolmentOf(site).RunAsync(null, cancel));
         }
         catch (RefusalException next) when (next.Problem == Problem.KmsRecordsOlder)
         {
@@ -89,10 +75,33 @@ internal static class TrustActs
         }
     }
 
+    public static KmsEnrolment EnrolmentOf(Site site) =>
+        new(
+            site.Layout,
+            site.Admins.LoginAsync,
+            (client, name, enrol) => site.Admins.ApproveAsync(client, new(ApprovedOperation.EnrolKmsServer, name), enrol),
+            Transcript.Commands,
+            TimeProvider.System
+        );
+
+    /// <summary>Withdraws the enrolled servers that no machine has, and returns the others.</summary>
+    public static async Task<string[]> WithdrawLostServersAsync(Site site, CancellationToken cancel)
+    {
+        await using var admin = await site.Admins.LoginAsync();
+        string[] enrolled = [.. (await admin.ListKmsServersAsync(cancel)).Select(server => server.Name)];
+        string[] present = [.. enrolled.Intersect(site.Hosts.Select(host => new KmsFiles(host.Layout).Require().Server))];
+        foreach (var lost in enrolled.Except(present))
+        {
+            await site.Admins.ApproveAsync(admin, new(ApprovedOperation.WithdrawKmsServer, lost), () => admin.WithdrawKmsServerAsync(lost, cancel));
+        }
+
+        return present;
+    }
+
     // A rotation ends only when all HSMs serve.
     private static Plan RotateClusterKey(Site site) =>
         new("rotate the cluster key", cancel =>
-            ClusterAsync(site, rotation => site.Model.LeftSealed.Count > 0 ? rotation.BeginAsync(cancel) : rotation.RunAsync(cancel))
+            ClusterAsync(site, rotation => !site.AreAllHsmsServing ? rotation.BeginAsync(cancel) : rotation.RunAsync(cancel))
         )
         {
             Logs = AuditOperation.AdvanceEpoch,
@@ -102,7 +111,7 @@ internal static class TrustActs
     private static Plan RotateMetadataKey(Site site)
     {
         var identity = new KmsFiles(site.Layout).InstanceKey();
-        return site.Model.LeftSealed.Count > 0
+        return !site.AreAllHsmsServing
             ? new("begin to rotate the KMS's metadata key", cancel => KmsAsync(site, rotation => rotation.BeginAsync(cancel)))
             : new("rotate the KMS's metadata key", cancel => KmsAsync(site, rotation => rotation.RunAsync(cancel)))
             {
@@ -173,7 +182,7 @@ internal static class TrustActs
 
     private static async Task<bool> IsRefusedAsync(Site site, byte[] identity)
     {
-        await using var server = new HsmClient(await site.Clusters.ClientOptionsAsync(site.Cluster, CancellationToken.None) with { InstanceKey = identity });
+        await using var server = new HsmClient(await site.Programs.OptionsAsync() with { InstanceKey = identity });
         try
         {
             await server.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0));

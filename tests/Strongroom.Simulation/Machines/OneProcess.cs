@@ -105,9 +105,7 @@ internal sealed partial class OneProcess(Layout layout) : IMachine
             string[] wanted = [.. DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm), ServersProgram.Name];
             foreach (var name in wanted.Except(_children.Keys).ToArray())
             {
-                _children[name] = new(name, stop =>
-                    name == ServersProgram.Name ? RunServersAsync(stop) : RunHsmAsync(name, stop)
-                );
+                _children[name] = new(name, stop => name == ServersProgram.Name ? RunServersAsync(stop) : RunHsmAsync(name, stop));
             }
 
             foreach (var name in _children.Keys.Except(wanted).Where(name => _children[name].StopAsync().IsCompleted).ToArray())
@@ -121,7 +119,7 @@ internal sealed partial class OneProcess(Layout layout) : IMachine
 
     // Each Layout has its own view of the deployment's records. With a new one, commands reach the servers through their socket, as another process would.
     private Task RunServersAsync(CancellationToken stop) =>
-        ServersProcess.RunAsync(new Layout(layout.Root), new Transcript(ServersProgram.Name), TimeProvider.System, stop);
+        ServersProcess.RunAsync(new Layout(layout.Root), new Transcript($"servers of {Path.GetFileName(layout.Root)}"), TimeProvider.System, stop);
 
     // RunCommand does the same, but also handles signals and ends the process.
     private async Task RunHsmAsync(string id, CancellationToken stop)

@@ -31,16 +31,7 @@ internal sealed class Admins(Site site)
         }
     }
 
-    public Task<HsmClient> LoginAsync() =>
-        UserLogin.LoginAsync(
-            site.Clusters,
-            site.Cluster,
-            Role.Admin,
-            Names[Interlocked.Increment(ref _logins) % Names.Length],
-            [Password],
-            Task.FromResult,
-            CancellationToken.None
-        );
+    public Task<HsmClient> LoginAsync() => LoginAsync(Names[Interlocked.Increment(ref _logins) % Names.Length]);
 
     public async Task ChangeAsync(ApprovedChange change, Func<HsmClient, Task> act)
     {
@@ -48,9 +39,10 @@ internal sealed class Admins(Site site)
         await ApproveAsync(admin, change, () => act(admin));
     }
 
-    public async Task ChangeAsync(QuorumService service, Func<HsmClient, Task> act)
+    /// <param name="name">The admin who acts. Null: the next one.</param>
+    public async Task ChangeAsync(QuorumService service, Func<HsmClient, Task> act, string? name = null)
     {
-        await using var admin = await LoginAsync();
+        await using var admin = await (name is null ? LoginAsync() : LoginAsync(name));
         await SignAsync(admin, service, () => admin.GenerateQuorumTokenAsync(service, key: null));
         await act(admin);
     }
@@ -61,6 +53,9 @@ internal sealed class Admins(Site site)
         await SignAsync(admin, service, () => admin.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role));
         await act();
     }
+
+    private Task<HsmClient> LoginAsync(string name) =>
+        UserLogin.LoginAsync(site.Clusters, site.Cluster, Role.Admin, name, [Password], Task.FromResult, CancellationToken.None);
 
     private async Task SignAsync(HsmClient admin, QuorumService service, Func<Task<ReadOnlyMemory<byte>>> generate)
     {

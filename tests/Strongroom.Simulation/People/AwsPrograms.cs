@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
@@ -8,13 +7,10 @@ using Strongroom.Files;
 namespace Strongroom.Simulation.People;
 
 /// <summary>Programs that call the KMS over HTTPS, as different IAM users.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "Disconnect disposes the client.")]
 internal sealed class AwsPrograms(Site site)
 {
     /// <summary>The IAM user whose access keys the stories create and delete.</summary>
     public const string Employee = "employee";
-
-    private HttpClient? _http;
 
     public string Account { get; private set; } = "";
 
@@ -27,6 +23,14 @@ internal sealed class AwsPrograms(Site site)
 
     /// <summary>All access keys that <see cref="Employee"/> was ever to get.</summary>
     public List<AccessKey> EmployeeKeys { get; } = [];
+
+    /// <summary>The newest temporary credentials.</summary>
+    public (AccessKey Key, string Token, DateTimeOffset Expires)? Session { get; set; }
+
+    /// <summary>All tokens for Vault's API that were created.</summary>
+    public List<string> VaultTokens { get; } = [];
+
+    private Uri Url => new(new EndpointFiles(site.Layout).Read()!.Url);
 
     public void CreateUsers() =>
         ChangeIdentities(record =>
@@ -49,20 +53,30 @@ internal sealed class AwsPrograms(Site site)
     /// <returns>Null if the KMS answers with one of the <paramref name="refusals"/>.</returns>
     public async Task<JsonNode?> TryAsync(AccessKey caller, string operation, object input, params string[] refusals)
     {
-        var files = new EndpointFiles(site.Layout);
-        _http ??= new HttpClient(PrivateCa.Handler(files.Authority)) { BaseAddress = new(files.Read()!.Url) };
-        using var request = new RequestSigner(caller.Id, caller.Secret, EndpointRecord.DefaultRegion, "kms").Post(
-            _http.BaseAddress!,
+        var token = caller == Session?.Key ? Session?.Token : null;
+        using var request = new RequestSigner(caller.Id, caller.Secret, EndpointRecord.DefaultRegion, "kms", token).Post(
+            Url,
             JsonSerializer.SerializeToUtf8Bytes(input),
             DateTimeOffset.UtcNow,
             $"TrentService.{operation}"
         );
-        using var response = await _http.SendAsync(request);
+        using var response = await site.Here.Http.SendAsync(request);
         var answer = await response.Content.ReadAsStringAsync();
         return response.IsSuccessStatusCode ? JsonNode.Parse(answer.Length == 0 ? "{}" : answer)
             : refusals.Contains((string?)JsonNode.Parse(answer)!["__type"]) ? null
             : throw new HttpRequestException($"{operation}: {answer}");
     }
 
-    public void Disconnect() => Interlocked.Exchange(ref _http, null)?.Dispose();
+    public async Task<string> CallStsAsync(string form)
+    {
+        using var request = new RequestSigner(Admin.Id, Admin.Secret, EndpointRecord.DefaultRegion, "sts").Post(
+            Url,
+            Encoding.UTF8.GetBytes(form),
+            DateTimeOffset.UtcNow
+        );
+        request.Content!.Headers.ContentType = new("application/x-www-form-urlencoded");
+        using var response = await site.Here.Http.SendAsync(request);
+        var answer = await response.Content.ReadAsStringAsync();
+        return response.IsSuccessStatusCode ? answer : throw new HttpRequestException(answer);
+    }
 }

@@ -13,15 +13,20 @@ internal sealed class HsmPrograms(Site site)
 
     public HsmClient Visitor { get; private set; } = null!;
 
+    /// <summary>With several machines, a client stays with the HSMs of this one, so that the checks reach each machine.</summary>
+    public async Task<HsmClientOptions> OptionsAsync() =>
+        await site.Clusters.ClientOptionsAsync(site.Cluster, CancellationToken.None) with
+        {
+            Connections = 1,
+            ReachWithin = TimeSpan.FromSeconds(5),
+            FollowCluster = !site.HasSharedStores,
+        };
+
     public async Task ConnectAsync()
     {
         if (_clients.Count == 0)
         {
-            var options = await site.Clusters.ClientOptionsAsync(site.Cluster, CancellationToken.None) with
-            {
-                Connections = 1,
-                ReachWithin = TimeSpan.FromSeconds(5),
-            };
+            var options = await OptionsAsync();
             _clients.AddRange(new(options), new(options), new(options));
             (Owner, Partner, Visitor) = (await OpenAsync(0), await OpenAsync(1), _clients[2]);
         }

@@ -13,8 +13,8 @@ internal sealed class Operator(Site site)
 
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
 
-    private DateTimeOffset _withoutWarning;
-    private (string Files, DatedCertificate[] Table) _certificates;
+    private readonly Dictionary<Host, DateTimeOffset> _withoutWarning = [];
+    private readonly Dictionary<Host, (string Files, DatedCertificate[] Table)> _certificates = [];
 
     /// <summary>Whether the present step may have left the KMS server without an enrolment.</summary>
     public bool MayEnrolKms { get; set; }
@@ -23,7 +23,30 @@ internal sealed class Operator(Site site)
     public bool HasOldFiles { get; set; }
 
     /// <summary>Waits until every HSM has started, and unseals those that need it.</summary>
-    public async Task UnsealAsync()
+    public Task UnsealAsync() => site.AtAsync(site.Serving, UnsealHereAsync);
+
+    /// <summary>Returns when status reports no other problems than those that the story maintains, on all machines that are not away.</summary>
+    public async Task<List<DeploymentStatus>> RepairAsync()
+    {
+        for (var pause = TimeSpan.FromSeconds(1); ; pause *= 2)
+        {
+            var healthy = new List<DeploymentStatus>();
+            await site.AtAsync(site.Serving, async () => healthy.AddRange(await LookAsync(isLast: pause > MaxPause) is { } status ? [status] : []));
+            if (healthy.Count == site.Serving.Length)
+            {
+                return healthy;
+            }
+
+            await site.Machine.PassAsync(pause);
+        }
+    }
+
+    public async Task<bool> SeesInvalidCertificateAsync() =>
+        (await ReadCertificatesAsync(await new StatusReader(site.Layout).ReadHsmsAsync(CancellationToken.None))).Any(one =>
+            one.IsInvalid(DateTimeOffset.UtcNow)
+        );
+
+    private async Task UnsealHereAsync()
     {
         for (var attempt = 0; attempt < 10; attempt++)
         {
@@ -42,45 +65,39 @@ internal sealed class Operator(Site site)
         }
     }
 
-    /// <summary>Returns when status reports no other problems than those that the story maintains.</summary>
-    public async Task<DeploymentStatus> RepairAsync()
+    // Returns the status if this machine is healthy. Otherwise takes the next step.
+    private async Task<DeploymentStatus?> LookAsync(bool isLast)
     {
-        for (var pause = TimeSpan.FromSeconds(1); ; pause *= 2)
+        var (status, now) = (await new StatusReader(site.Layout).ReadAsync(CancellationToken.None), DateTimeOffset.UtcNow);
+        var certificates = await ReadCertificatesAsync(status);
+
+        // Stories disable the KMIP client's key on purpose. KmipActs checks the effect.
+        status = status with
         {
-            var (status, now) = (await new StatusReader(site.Layout).ReadAsync(CancellationToken.None), DateTimeOffset.UtcNow);
-            var certificates = await ReadCertificatesAsync(status);
-
-            // Stories disable the KMIP client's key on purpose. KmipActs checks the effect.
-            status = status with
-            {
-                Servers = [.. status.Servers.Where(server => !server.Text.EndsWith($" {KmipActs.ClientName} is Disabled", StringComparison.Ordinal))],
-            };
-            if ((status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }).IsHealthy(certificates, now))
-            {
-                _withoutWarning = certificates.Any(one => one.NeedsAttention(now)) ? default : now;
-                return status;
-            }
-
-            var expired = certificates.Where(one => one.IsInvalid(now)).Select(one => one.Describe(now)).ToArray();
-            var problems = string.Join("; ", Problems(status).Concat(expired));
-            Transcript.Add($"status: {problems}");
-            BrokenRuleException.ThrowIf(pause > MaxPause, NoRecovery, problems);
-            var hasEnded = certificates.Any(one => one.Expires < now);
-            BrokenRuleException.ThrowIf(hasEnded && !HasOldFiles && _withoutWarning.AddDays(89) > now, "a certificate expires unannounced", problems);
-            await TakeNextStepAsync(status, expired.Length > 0);
-            await site.Machine.PassAsync(pause);
+            Servers = [.. status.Servers.Where(server => !server.Text.EndsWith($" {KmipActs.ClientName} is Disabled", StringComparison.Ordinal))],
+        };
+        if ((status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }).IsHealthy(certificates, now))
+        {
+            _withoutWarning[site.Here] = certificates.Any(one => one.NeedsAttention(now)) ? default : now;
+            return status;
         }
-    }
 
-    public async Task<bool> SeesInvalidCertificateAsync() =>
-        (await ReadCertificatesAsync(await new StatusReader(site.Layout).ReadHsmsAsync(CancellationToken.None))).Any(one => one.IsInvalid(DateTimeOffset.UtcNow));
+        var expired = certificates.Where(one => one.IsInvalid(now)).Select(one => one.Describe(now)).ToArray();
+        var problems = $"{site.Here.Name}: {string.Join("; ", Problems(status).Concat(expired))}";
+        Transcript.Add($"status of {problems}");
+        BrokenRuleException.ThrowIf(isLast, NoRecovery, problems);
+        var hadNoWarning = _withoutWarning.GetValueOrDefault(site.Here).AddDays(89) > now;
+        BrokenRuleException.ThrowIf(certificates.Any(one => one.Expires < now) && !HasOldFiles && hadNoWarning, "a certificate expires unannounced", problems);
+        await TakeNextStepAsync(status, expired.Length > 0);
+        return null;
+    }
 
     private async Task TakeNextStepAsync(DeploymentStatus status, bool hasExpired)
     {
         var hsms = Wanted(status);
         if (hsms.Any(hsm => hsm.State == HsmRunState.Sealed))
         {
-            await UnsealAsync();
+            await UnsealHereAsync();
         }
         else if (hsms.Any(hsm => hsm.IsServing) && hsms.FirstOrDefault(hsm => !hsm.IsServing && site.Model.Expendable.Contains(hsm.Hsm)) is { } dead)
         {
@@ -104,7 +121,7 @@ internal sealed class Operator(Site site)
         }
         else if (HasOldFiles && new Kms.Records.OlderRecords(new Deployment.Kms.KmsFiles(site.Layout).Folder).Found is not null)
         {
-            await BackupActs.AcceptAsync(site, CancellationToken.None);
+            await RestoreActs.AcceptAsync(site, CancellationToken.None);
         }
         else if (
             !site.IsRegionAway
@@ -120,11 +137,12 @@ internal sealed class Operator(Site site)
     {
         string[] folders = [site.Layout.Client, new EndpointFiles(site.Layout).Folder, .. status.Hsms.Select(hsm => site.FolderOf(hsm.Hsm))];
         var files = string.Join(' ', folders.SelectMany(folder => Directory.GetFiles(folder, "*.crt")).Select(file => File.GetLastWriteTimeUtc(file).Ticks));
-        _certificates =
-            files == _certificates.Files
-                ? _certificates
-                : (files, await new CertificateTable(site.Layout, () => []).ReadAsync(status.Hsms, CancellationToken.None));
-        return _certificates.Table;
+        if (files != _certificates.GetValueOrDefault(site.Here).Files)
+        {
+            _certificates[site.Here] = (files, await new CertificateTable(site.Layout, () => []).ReadAsync(status.Hsms, CancellationToken.None));
+        }
+
+        return _certificates[site.Here].Table;
     }
 
     private HsmStatus[] Wanted(DeploymentStatus status) => [.. status.Hsms.Where(hsm => !site.Model.LeftSealed.Contains(hsm.Hsm))];
@@ -134,6 +152,7 @@ internal sealed class Operator(Site site)
             .. Wanted(status).Where(hsm => !hsm.IsServing).Select(hsm => $"{hsm.Hsm} is {hsm.State}: {hsm.Cause}"),
             .. status.ServersServe ? [] : new[] { $"KMS: {status.Kms?.Text}", $"endpoint: {status.Endpoint?.Cause}" },
             .. status.Servers.Where(server => !server.IsServing).Select(server => server.Text),
+            .. status.Settings.Where(setting => setting.IsFault).Select(setting => $"{setting}"),
             .. status.Backups.SelectMany(backups => backups.Problems).Where(problem => problem.IsFault).Select(problem => problem.Text),
         ];
 }

@@ -12,26 +12,52 @@ internal sealed class BackupRules(Site site)
 
     private readonly Dictionary<string, Backup> _known = [];
 
+    // The newest complete backup that each machine has reported, and all that once were the newest.
+    private readonly Dictionary<Host, Backup> _newest = [];
+    private readonly List<string> _complete = [];
+
+    // When the cluster was restored. At that moment, its backup had everything.
+    private TimeSpan? _restored;
+
     /// <param name="Seen">When the backup was first listed, by <see cref="Clock.Passed"/>.</param>
     public sealed record Backup(string Id, TimeSpan Seen, Facts Facts, bool IsFinished = false);
 
     /// <summary>The last backup that the deployment has reported as complete.</summary>
     public Backup? Last { get; private set; }
 
-    /// <summary>When the cluster was restored. At that moment, its backup had everything.</summary>
-    public TimeSpan? Restored { get; set; }
+    /// <summary>The complete backups of all machines that are still in the region's store, the newest first.</summary>
+    public IEnumerable<Backup> Restorable => _complete.Select(id => _known[id]).Where(backup => File.Exists(FileOf(backup))).Reverse();
 
     public string FileOf(Backup backup) => Path.Combine(site.IsRegionAway ? Site.UnmountedRegionStore : Site.RegionStore, $"{backup.Id}.backup");
 
     public void AddCopy(Backup original, string id) => _known[id] = original with { Id = id };
 
     /// <summary>Call this when the region's store has lost files.</summary>
-    public void ForgetLast() => Last = null;
+    public void ForgetLast()
+    {
+        Last = null;
+        _newest.Clear();
+    }
+
+    public void NoteRestore(Backup backup) => (_restored, _newest[site.Here]) = (Clock.Passed, backup);
 
     /// <param name="possible">All states since the last call.</param>
     public void Follow(Facts possible)
     {
-        var record = ApiFile.ReadFrom(site.Layout);
+        site.Hosts.ForEach(host => Follow(host, possible));
+        BrokenRuleException.ThrowIf(Last is not null && !File.Exists(FileOf(Last)), "the newest complete backup is deleted", $"{Last?.Id}");
+    }
+
+    public void Check(DeploymentStatus status) =>
+        BrokenRuleException.ThrowIf(
+            !status.Backups.Any(backups => backups.IsFailing) && !(Clock.Passed - Last?.Seen < MaxAge || Clock.Passed - _restored < MaxAge),
+            "status is ok although no backup arrives",
+            Last is null ? "the region's store has no complete backup" : $"the newest complete one is {(Clock.Passed - Last.Seen).TotalDays:0.#} days old"
+        );
+
+    private void Follow(Host host, Facts possible)
+    {
+        var record = ApiFile.ReadFrom(host.Layout);
         foreach (var entry in record.Backups)
         {
             var backup = _known.GetValueOrDefault(entry.Backup) ?? new(entry.Backup, Clock.Passed, possible);
@@ -44,23 +70,23 @@ internal sealed class BackupRules(Site site)
                 };
         }
 
-        var newest = (record.Find(site.Cluster.Cluster) is { } cluster ? record.BackupsOf(cluster) : [])
+        var newest = (record.Find(site.ClusterId) is { } cluster ? record.BackupsOf(cluster) : [])
             .Where(entry => entry.State == BackupState.Ready)
             .Select(entry => _known[entry.Backup])
             .LastOrDefault(backup => File.Exists(FileOf(backup)) && BackupFile.Read(FileOf(backup)).HasKms);
-        BrokenRuleException.ThrowIf(
-            newest?.Seen < Last?.Seen && !newest!.Facts.States.Keys.SequenceEqual(Last!.Facts.States.Keys),
-            "an older backup counts as the newest",
-            $"{newest?.Id} instead of {Last?.Id}"
-        );
-        Last = newest?.Seen < Last?.Seen ? Last : newest ?? Last;
-        BrokenRuleException.ThrowIf(Last is not null && !File.Exists(FileOf(Last)), "the newest complete backup is deleted", $"{Last?.Id}");
-    }
+        if (newest is null)
+        {
+            return;
+        }
 
-    public void Check(DeploymentStatus status) =>
+        var before = _newest.GetValueOrDefault(host, newest);
         BrokenRuleException.ThrowIf(
-            !status.Backups.Any(backups => backups.IsFailing) && !(Clock.Passed - Last?.Seen < MaxAge || Clock.Passed - Restored < MaxAge),
-            "status is ok although no backup arrives",
-            Last is null ? "the region's store has no complete backup" : $"the newest complete one is {(Clock.Passed - Last.Seen).TotalDays:0.#} days old"
+            newest.Seen < before.Seen && !newest.Facts.States.Keys.SequenceEqual(before.Facts.States.Keys),
+            "an older backup counts as the newest",
+            $"{newest.Id} instead of {before.Id}"
         );
+        _newest[host] = newest.Seen < before.Seen ? before : newest;
+        _complete.AddRange(_complete.Contains(newest.Id) ? [] : [newest.Id]);
+        Last = newest.Seen < Last?.Seen ? Last : newest;
+    }
 }

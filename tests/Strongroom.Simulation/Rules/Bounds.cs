@@ -9,18 +9,19 @@ internal static class Bounds
 
     public static (string What, long Value, long Max)[] Measure(Site site)
     {
-        var files = FilesIn(new DirectoryInfo(site.Layout.Root)).ToArray();
+        var files = site.Hosts.SelectMany(host => FilesIn(new DirectoryInfo(host.Layout.Root))).ToArray();
+        var machines = site.HasSharedStores ? Acts.MachineActs.MaxHosts : 1;
         var backups = new DirectoryInfo(site.IsRegionAway ? Site.UnmountedRegionStore : Site.RegionStore).GetFiles("*.backup");
         using var process = Process.GetCurrentProcess();
         return
         [
-            ("files", files.Length, 400),
-            ("MiB of files", files.Sum(SizeOf) >> 20, 100),
-            ("backups", backups.Length, 300),
+            ("files", files.Length, 400 * machines),
+            ("MiB of files", files.Sum(SizeOf) >> 20, 100 * machines),
+            ("backups", backups.Length, 300 * machines),
             ("KiB in a backup", backups.Select(SizeOf).DefaultIfEmpty().Max() >> 10, 300),
             ("MiB of objects", GC.GetTotalMemory(forceFullCollection: true) >> 20, 200),
-            ("threads", process.Threads.Count, 100),
-            ("open files", process.HandleCount, 800),
+            ("threads", process.Threads.Count, 100 * machines),
+            ("open files", process.HandleCount, 800 * machines),
         ];
     }
 

@@ -25,5 +25,7 @@ internal static class WaitingPeriods
 
     // The time between two boots is counted gradually, and delays deletions: docs/internals/decisions/0027-time-that-passed.md.
     public static TimeSpan Uncounted(Site site) =>
-        Directory.GetFiles(site.Layout.Root, "time.json", SearchOption.AllDirectories).Max(file => Files.PassedTime.Read(file)?.Owed) ?? TimeSpan.Zero;
+        site.Hosts.SelectMany(host => Directory.GetFiles(host.Layout.Root, "time.json", SearchOption.AllDirectories))
+            .Max(file => Files.PassedTime.Read(file)?.Owed)
+        ?? TimeSpan.Zero;
 }

@@ -38,7 +38,7 @@ internal sealed class Shrinker(StoryRunner runner, StoryResult failed)
     private static bool EndsLike(StoryResult one, StoryResult other) =>
         one.Failure?.Rule == other.Failure!.Rule && one.Steps.Count > 0 && one.Steps[^1].Step.Act == other.Steps[^1].Step.Act;
 
-    private static Step WithoutFault(Step step) => new(step.Act, step.Number);
+    private static Step WithoutFault(Step step) => step with { Fault = Fault.None, Write = 0 };
 
     private async Task<bool> TryAsync(Step[] story)
     {

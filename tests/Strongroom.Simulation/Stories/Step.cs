@@ -9,8 +9,29 @@ namespace Strongroom.Simulation.Stories;
 /// <param name="Write">The write at which the fault begins.</param>
 internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int Write = 0)
 {
+    /// <summary>Chooses the machine among those that serve, such as <c>@2</c> at the end of a line. Null in a story with one machine.</summary>
+    public int? Machine { get; init; }
+
     /// <summary>Generates an endless story. An even seed gives everyday life. An odd seed gives few uses of keys, and makes a third of the other acts frequent.</summary>
-    public static IEnumerable<Step> Generate(uint seed)
+    public static IEnumerable<Step> Generate(uint seed, bool hasMachines)
+    {
+        var machines = new PCG(seed + 1, seed);
+        return Generate(seed).Select(step => hasMachines ? step with { Machine = (int)machines.Next(MachineActs.MaxHosts) } : step);
+    }
+
+    /// <summary>Reads a story. <c>#</c> begins a comment.</summary>
+    public static Step[] Read(string file) =>
+        [
+            .. File.ReadLines(file)
+                .Select(line => line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Where(words => words.Length > 0)
+                .Select(Parse),
+        ];
+
+    public override string ToString() =>
+        $"{Act.Name} {Number}{(Fault == Fault.None ? "" : $" {Fault}")}{(Write == 0 ? "" : $" {Write}")}{(Machine is null ? "" : $" @{Machine}")}";
+
+    private static IEnumerable<Step> Generate(uint seed)
     {
         var random = new PCG(seed, seed);
         var any = Any([
@@ -43,17 +64,6 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
         }
     }
 
-    /// <summary>Reads a story. <c>#</c> begins a comment.</summary>
-    public static Step[] Read(string file) =>
-        [
-            .. File.ReadLines(file)
-                .Select(line => line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                .Where(words => words.Length > 0)
-                .Select(Parse),
-        ];
-
-    public override string ToString() => $"{Act.Name} {Number}{(Fault == Fault.None ? "" : $" {Fault}")}{(Write == 0 ? "" : $" {Write}")}";
-
     // Acts with many writes are rare, and have the most ways to fail. So more of them get a fault.
     private static Gen<Step> Any((int Weight, Act Act)[] acts) =>
         from act in Gen.Frequency(acts)
@@ -75,12 +85,12 @@ internal sealed record Step(Act Act, int Number, Fault Fault = Fault.None, int W
         : new Step(act, number, fault, fault > Fault.StoreFails ? 0 : write);
 
     private static Step Parse(string[] words) =>
-        words is [_, _, var fault] && Enum.Parse<Fault>(fault) <= Fault.StoreFails
-            ? throw new FormatException($"{fault} needs the number of a write.")
-            : new(
-                Act.All.FirstOrDefault(act => act.Name == words[0]) ?? throw new FormatException($"There is no act {words[0]}."),
-                int.Parse(words.ElementAtOrDefault(1) ?? "0", CultureInfo.InvariantCulture),
-                Enum.Parse<Fault>(words.ElementAtOrDefault(2) ?? nameof(Fault.None)),
-                int.Parse(words.ElementAtOrDefault(3) ?? "0", CultureInfo.InvariantCulture)
-            );
+        words is [.. var act, ['@', .. var machine]] ? Parse(act) with { Machine = int.Parse(machine, CultureInfo.InvariantCulture) }
+        : words is [_, _, var fault] && Enum.Parse<Fault>(fault) <= Fault.StoreFails ? throw new FormatException($"{fault} needs the number of a write.")
+        : new(
+            Act.All.FirstOrDefault(act => act.Name == words[0]) ?? throw new FormatException($"There is no act {words[0]}."),
+            int.Parse(words.ElementAtOrDefault(1) ?? "0", CultureInfo.InvariantCulture),
+            Enum.Parse<Fault>(words.ElementAtOrDefault(2) ?? nameof(Fault.None)),
+            int.Parse(words.ElementAtOrDefault(3) ?? "0", CultureInfo.InvariantCulture)
+        );
 }

@@ -41,7 +41,7 @@ internal sealed class StepRunner(Site site)
                 throw;
             }
 
-            await RunAsync(step with { Fault = Fault.None, Write = 0 }, BackupActs.Restore(site));
+            await RunAsync(step with { Fault = Fault.None, Write = 0 }, RestoreActs.Restore(site));
         }
 
         site.Operator.MayEnrolKms = site.Operator.HasOldFiles = false;
@@ -61,28 +61,32 @@ internal sealed class StepRunner(Site site)
     public async Task CheckAsync(params Plan[] acknowledged)
     {
         await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : site.Machine.PassAsync(KnownEverywhere));
-        var status = await site.Operator.RepairAsync();
-        var epoch = status.Hsms.Max(hsm => hsm.Epoch);
+        await site.AtAsync(site.Hosts.Where(host => host.IsCutOff), () => MachineActs.CheckCutOffAsync(site));
+        var statuses = await site.Operator.RepairAsync();
+        var epoch = statuses.SelectMany(status => status.Hsms).Max(hsm => hsm.Epoch);
         BrokenRuleException.ThrowIf(
             acknowledged.Any(plan => plan.BeginsEpoch) && epoch <= _model.Epoch,
             "the cluster keeps a key that it must replace",
             $"epoch {epoch}"
         );
         _model.Epoch = epoch;
-        try
+        await site.AtAsync(site.Serving, async () =>
         {
-            await ObserveAsync();
-        }
-        catch (Exception lost) when (lost is not BrokenRuleException)
-        {
-            // Logins end, and HSMs get other addresses. A program that starts now must work.
-            await site.ReconnectAsync();
-            await ObserveAsync();
-        }
+            try
+            {
+                await ObserveAsync();
+            }
+            catch (Exception lost) when (lost is not BrokenRuleException)
+            {
+                // Logins end, and HSMs get other addresses. A program that starts now must work.
+                await site.Here.DisconnectAsync();
+                await ObserveAsync();
+            }
 
-        await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : TrustActs.CheckAsync(site));
+            await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : TrustActs.CheckAsync(site));
+        });
         site.Backups.Follow(_possible.Or(_model.Facts));
-        site.Backups.Check(status);
+        statuses.ForEach(site.Backups.Check);
         foreach (var plan in acknowledged)
         {
             await (plan.CheckAsync?.Invoke() ?? Task.CompletedTask);
@@ -105,6 +109,9 @@ internal sealed class StepRunner(Site site)
         await KmipActs.CheckAsync(site);
         await UserActs.CheckAsync(site);
         await HsmActs.CheckAsync(site);
+        await SessionActs.CheckAsync(site);
+        await VaultActs.CheckAsync(site);
+        await MtlsActs.CheckAsync(site);
     }
 
     private async Task FinishAsync(Plan plan, bool isRepeated)
@@ -214,7 +221,7 @@ internal sealed class StepRunner(Site site)
         }
 
         Transcript.Add("the programs start with the disk as the crash has left it");
-        await site.Machine.StartAsync();
+        await site.StartAsync();
     }
 
     private async Task<bool> TryAsync(Plan plan, CancellationToken cancel)

@@ -3,7 +3,8 @@ using Strongroom.Simulation.Acts;
 namespace Strongroom.Simulation.Stories;
 
 /// <summary>Runs stories, each on a new deployment.</summary>
-internal sealed class StoryRunner(Layout layout, IMachine machine)
+/// <param name="shared">The stores for several machines. Null if only one is possible.</param>
+internal sealed class StoryRunner(Func<Layout, IMachine> newMachine, SharedStores? shared)
 {
     private const int MeasureEvery = 250;
 
@@ -15,13 +16,14 @@ internal sealed class StoryRunner(Layout layout, IMachine machine)
 
     public async Task<StoryResult> RunAsync(IEnumerable<Step> story, int maxActs = int.MaxValue)
     {
-        var (site, done) = (new Site(layout, machine), new List<(Step Step, string Text)>());
+        var steps = new Queue<Step>(story.Take((int)Math.Min(int.MaxValue, 5L * maxActs)));
+        var stores = steps.All(step => step.Machine is null) ? null : shared ?? throw new NotSupportedException("Real processes have only one machine.");
+        var (site, done) = (new Site(newMachine, stores), new List<(Step Step, string Text)>());
         try
         {
             await LimitAsync(site.CreateAsync());
             var runner = new StepRunner(site);
             await LimitAsync(runner.CheckAsync());
-            var steps = new Queue<Step>(story.Take((int)Math.Min(int.MaxValue, 5L * maxActs)));
             while (done.Count < maxActs && steps.TryDequeue(out var step))
             {
                 if (Begin(step) is not { } plan)
@@ -59,14 +61,21 @@ internal sealed class StoryRunner(Layout layout, IMachine machine)
 
         Plan? Begin(Step step)
         {
-            var plan = step.Act.Plan(site, step.Number);
-            if (plan is not null)
+            var host = site.Here = site.Serving[(step.Machine ?? 0) % site.Serving.Length];
+            if (step.Act.Plan(site, step.Number) is not { } plan)
             {
-                done.Add((step, plan.Text));
-                Transcript.Add($"== {done.Count}: {step}: {plan.Text}");
+                return null;
             }
 
-            return plan;
+            var text = site.HasSharedStores ? $"{host.Name}: {plan.Text}" : plan.Text;
+            done.Add((step, text));
+            Transcript.Add($"== {done.Count}: {step}: {text}");
+
+            // Two acts can run at the same time on different machines.
+            return plan with
+            {
+                RunAsync = cancel => site.AtAsync([host], () => plan.RunAsync(cancel)),
+            };
         }
     }
 

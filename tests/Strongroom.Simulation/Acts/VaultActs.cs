@@ -1,0 +1,90 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Servers;
+
+namespace Strongroom.Simulation.Acts;
+
+/// <summary>A database reads its data key with a token of Vault's API. A token's state is its text, and a secret's state is its KMS key.</summary>
+internal static class VaultActs
+{
+    private const int Port = 8200;
+    private const string Name = "database",
+        Token = $"{Model.Iam}/vault-token",
+        Secret = $"{Model.Iam}/vault-secret",
+        DataKey = $"{Secret}/data-key";
+
+    public static Act[] All =>
+        [
+            new("create-vault-token", 8, 0, (site, _) => site.Model.Is(Token, Facts.Absent) ? CreateToken(site) : null),
+            new("delete-vault-token", 2, 20, (site, _) =>
+                site.Model.Is(Token, Facts.Absent)
+                    ? null
+                    : new("delete the Vault token", cancel => Task.Run(() => Setup(site).DeleteToken(Name), cancel)) { Change = (Token, Facts.Absent) }
+            ),
+            new("add-vault-secret", 20, 20, (site, _) =>
+                !site.Model.Is(Token, Facts.Absent) && site.Model.Is(Secret, Facts.Absent) && KmipActs.HasKey(site) ? AddSecret(site) : null
+            ),
+        ];
+
+    public static async Task CheckAsync(Site site)
+    {
+        var (model, files) = (site.Model, new EndpointFiles(site.Layout));
+        var (server, token) = (files.AddressOf(ServiceSettings.Vault), Facts.Absent);
+
+        // A server looks once a second whether the service is on.
+        for (var looks = 0; looks < 2 && server is not null && HsmAddress.TryBind(server.Address, server.Port) is null; looks++)
+        {
+            await site.Machine.PassAsync(TimeSpan.FromSeconds(1.1));
+        }
+
+        foreach (var one in server is null ? [] : site.Aws.VaultTokens.TakeLast(2).Union(model.Facts[Token].Remove(Facts.Absent)))
+        {
+            if (await GetAsync(site, server!, one, "auth/token/lookup-self") is not null)
+            {
+                model.See(Token, token = one);
+            }
+        }
+
+        model.See(Token, token);
+        await model.TryAsync(Secret, _ => Task.FromResult(Vault.VaultSecret.At(files.Records.Read(), $"{Name}/1") is not []));
+        if (token != Facts.Absent && model.Is(model.Facts[Secret].Single(), Model.Enabled))
+        {
+            // The first read generates the data key.
+            var value = (string)(await GetAsync(site, server!, token, $"{Name}/data/1"))!["data"]!["data"]!["data"]!;
+            model.Facts = model.Facts[DataKey].Contains(Facts.Absent) ? model.Facts.Allowing(DataKey, value) : model.Facts;
+            model.See(DataKey, value);
+        }
+    }
+
+    private static VaultSetup Setup(Site site) => new(site.Layout, TimeProvider.System);
+
+    private static Plan CreateToken(Site site) => new("serve Vault's API, and create a token", async cancel =>
+        {
+            await Setup(site).ServeAsync(Port, cancel);
+            var user = new EndpointFiles(site.Layout).Identities.Read().Record.Find(site.Aws.Account, AwsPrograms.Employee);
+            site.Aws.VaultTokens.Add(Setup(site).CreateToken(user.Id, Name));
+            site.Model.Set(Token, site.Aws.VaultTokens[^1]);
+        });
+
+    private static Plan AddSecret(Site site)
+    {
+        var key = KmsKeyActs.Kept(site)!;
+        var id = KmsKeyActs.IdOf(site, key);
+        return new($"add a secret under {key}", cancel => Task.Run(() => Setup(site).AddSecret(Name, "1", id), cancel)) { Change = (Secret, key) };
+    }
+
+    // Returns null if the server refuses the token.
+    private static async Task<JsonNode?> GetAsync(Site site, IPEndPoint server, string token, string path)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"https://{server}/v1/{path}") { Headers = { { "X-Vault-Token", token } } };
+        using var response = await site.Here.Http.SendAsync(request);
+        var answer = await response.Content.ReadAsStringAsync();
+        return response.IsSuccessStatusCode ? JsonNode.Parse(answer)
+            : response.StatusCode == HttpStatusCode.Forbidden ? null
+            : throw new HttpRequestException($"{path}: {answer}");
+    }
+}
