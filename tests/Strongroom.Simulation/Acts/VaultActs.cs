@@ -51,13 +51,27 @@ internal static class VaultActs
 
         model.See(Token, token);
         await model.TryAsync(Secret, _ => Task.FromResult(Vault.VaultSecret.At(files.Records.Read(), $"{Name}/1") is not []));
-        if (token != Facts.Absent && model.Is(model.Facts[Secret].Single(), Model.Enabled))
+        if (token != Facts.Absent && model.Facts[Secret].Single() is var key && model.Is(key, Model.Enabled))
         {
-            // The first read generates the data key.
-            var value = (string)(await GetAsync(site, server!, token, $"{Name}/data/1"))!["data"]!["data"]!["data"]!;
-            model.Facts = model.Facts[DataKey].Contains(Facts.Absent) ? model.Facts.Allowing(DataKey, value) : model.Facts;
-            model.See(DataKey, value);
+            await CheckDataKeyAsync(site, server!, token, $"{key}/encrypts-data-key");
         }
+    }
+
+    // The secret stays when the KMS's records go back. But older records may lack the key material under which its data key was generated.
+    private static async Task CheckDataKeyAsync(Site site, IPEndPoint server, string token, string material)
+    {
+        var (model, isNew) = (site.Model, site.Model.Facts[DataKey].Contains(Facts.Absent));
+        var mayBeLost = !isNew && model.Facts[material].Contains(Facts.Absent);
+        var answer = await GetAsync(site, server, token, $"{Name}/data/1", mayBeLost ? "InvalidCiphertextException" : null);
+        if (answer is null && mayBeLost)
+        {
+            return;
+        }
+
+        // The first read generates the data key.
+        var value = (string)answer!["data"]!["data"]!["data"]!;
+        model.Facts = isNew ? model.Facts.Allowing(DataKey, value).With(material, Model.Present) : model.Facts;
+        model.See(DataKey, value);
     }
 
     private static VaultSetup Setup(Site site) => new(site.Layout, TimeProvider.System);
@@ -77,14 +91,14 @@ internal static class VaultActs
         return new($"add a secret under {key}", cancel => Task.Run(() => Setup(site).AddSecret(Name, "1", id), cancel)) { Change = (Secret, key) };
     }
 
-    // Returns null if the server refuses the token.
-    private static async Task<JsonNode?> GetAsync(Site site, IPEndPoint server, string token, string path)
+    // Returns null if the server refuses the token, or answers with the error.
+    private static async Task<JsonNode?> GetAsync(Site site, IPEndPoint server, string token, string path, string? error = null)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, $"https://{server}/v1/{path}") { Headers = { { "X-Vault-Token", token } } };
         using var response = await site.Here.Http.SendAsync(request);
         var answer = await response.Content.ReadAsStringAsync();
         return response.IsSuccessStatusCode ? JsonNode.Parse(answer)
-            : response.StatusCode == HttpStatusCode.Forbidden ? null
+            : response.StatusCode == HttpStatusCode.Forbidden || (error is not null && (string?)JsonNode.Parse(answer)!["errors"]![0] == error) ? null
             : throw new HttpRequestException($"{path}: {answer}");
     }
 }
