@@ -17,7 +17,7 @@ internal static class HeadChain
         {
             return;
         }
-        await using var watch = store.Watch(Head.Path, scan.Compacted);
+        await using var watch = store.Watch(Head.Path, await FindStartAsync(store, scan, cancel));
         VerifiedHead? last = null;
         while (await watch.CatchUpAsync(cancel) is { Changes: { Count: > 0 } changes })
         {
@@ -53,5 +53,21 @@ internal static class HeadChain
         {
             throw new StoreDamagedException("the head", $"the history ends with the head at {last.Position}, but the store's head is at {scan.Head.Position}");
         }
+    }
+
+    // A restore into etcd deletes the records that are in its way, so the history before that belongs to another store. It counts as compacted. This gives an
+    // attacker nothing, because any writer of the store can compact it.
+    private static async Task<Revision> FindStartAsync(IStore store, FullScan.Result scan, CancellationToken cancel)
+    {
+        var start = scan.Compacted;
+        await using var watch = store.Watch(Head.Path, start);
+        while (await watch.CatchUpAsync(cancel) is { Changes: { Count: > 0 } changes })
+        {
+            foreach (var deletion in changes.Where(change => change.Path == Head.Path && change.Value is null && change.Revision <= scan.At))
+            {
+                start = deletion.Revision;
+            }
+        }
+        return start;
     }
 }
