@@ -10,8 +10,13 @@ register-object 0
 register-object 0 PowerLoss 30
 destroy-object 0
 
-# An accepted older store must keep the newer epoch keys. A store that fails while it is closed must release its lock.
+# A deleted access key must stay deleted, whichever folder goes back.
+create-access-key 0
 copy-disk 0
+delete-access-key 0
+old-endpoint-folder 0
+
+# An accepted older store must keep the newer epoch keys. A store that fails while it is closed must release its lock.
 rotate-metadata-key 0
 old-cluster-store 0 StoreFails 1
 
@@ -39,3 +44,9 @@ back-up 0
 lose-machine 0 PowerLoss 150
 restore-object 0
 collect-evidence 0
+
+# An older backup must replace the KMS that DIR has.
+restore-in-place 1
+
+# The HSMs must destroy their old keys.
+thief 0

@@ -15,6 +15,12 @@ internal sealed record Act(string Name, int Weight, int Writes, Func<Site, int, 
         .. HsmActs.All,
         .. TrustActs.All,
         .. BackupActs.All,
+        .. RestoreActs.All,
+        .. MachineActs.All,
+        .. SessionActs.All,
+        .. VaultActs.All,
+        .. MtlsActs.All,
+        .. ThiefActs.All,
         .. OldCopyActs.All.Concat(TimeActs.All).Select(act => act with { RunsAlone = true }),
     ];
 

@@ -1,3 +1,4 @@
+using Strongroom.Pkcs11;
 using Strongroom.Simulation.Acts;
 
 namespace Strongroom.Simulation.Stories;
@@ -7,9 +8,6 @@ internal sealed class StepRunner(Site site)
 {
     // The default of the setting revocation-within.
     private static readonly TimeSpan KnownEverywhere = TimeSpan.FromSeconds(1.1);
-
-    // Parts of the errors for an old copy that needs keys that no longer exist, or lacks newer ones.
-    private static readonly string[] CopyIsTooOld = ["restore a backup", "the HSMs can't use", "does not have the cluster key", "epoch keys"];
 
     private readonly Model _model = site.Model;
 
@@ -35,10 +33,15 @@ internal sealed class StepRunner(Site site)
                 await FinishAsync(plan, isRepeated: step.Fault is not (Fault.None or Fault.TogetherWithNext));
             }
         }
-        catch (Exception failed) when (plan.MayNeedRestore && CopyIsTooOld.Any((failed.Message + Transcript.LastLines).Contains))
+        catch (Exception failed) when (plan.MayNeedRestore)
         {
             Transcript.Add(failed.Message);
-            await RunAsync(step with { Fault = Fault.None, Write = 0 }, BackupActs.Restore(site));
+            if (!await MissingKeys.ExplainAsync(site, failed))
+            {
+                throw;
+            }
+
+            await RunAsync(step with { Fault = Fault.None, Write = 0 }, RestoreActs.Restore(site));
         }
 
         site.Operator.MayEnrolKms = site.Operator.HasOldFiles = false;
@@ -58,28 +61,32 @@ internal sealed class StepRunner(Site site)
     public async Task CheckAsync(params Plan[] acknowledged)
     {
         await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : site.Machine.PassAsync(KnownEverywhere));
-        var status = await site.Operator.RepairAsync();
-        var epoch = status.Hsms.Max(hsm => hsm.Epoch);
+        await site.AtAsync(site.Hosts.Where(host => host.IsCutOff), () => MachineActs.CheckCutOffAsync(site));
+        var statuses = await site.Operator.RepairAsync();
+        var epoch = statuses.SelectMany(status => status.Hsms).Max(hsm => hsm.Epoch);
         BrokenRuleException.ThrowIf(
             acknowledged.Any(plan => plan.BeginsEpoch) && epoch <= _model.Epoch,
             "the cluster keeps a key that it must replace",
             $"epoch {epoch}"
         );
         _model.Epoch = epoch;
-        try
+        await site.AtAsync(site.Serving, async () =>
         {
-            await ObserveAsync();
-        }
-        catch (Exception lost) when (lost is not BrokenRuleException)
-        {
-            // Logins end, and HSMs get other addresses. A program that starts now must work.
-            await site.ReconnectAsync();
-            await ObserveAsync();
-        }
+            try
+            {
+                await ObserveAsync();
+            }
+            catch (Exception lost) when (lost is not BrokenRuleException)
+            {
+                // Logins end, and HSMs get other addresses. A program that starts now must work.
+                await site.Here.DisconnectAsync();
+                await ObserveAsync();
+            }
 
-        await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : TrustActs.CheckAsync(site));
+            await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : TrustActs.CheckAsync(site));
+        });
         site.Backups.Follow(_possible.Or(_model.Facts));
-        site.Backups.Check(status);
+        statuses.ForEach(site.Backups.Check);
         foreach (var plan in acknowledged)
         {
             await (plan.CheckAsync?.Invoke() ?? Task.CompletedTask);
@@ -102,6 +109,9 @@ internal sealed class StepRunner(Site site)
         await KmipActs.CheckAsync(site);
         await UserActs.CheckAsync(site);
         await HsmActs.CheckAsync(site);
+        await SessionActs.CheckAsync(site);
+        await VaultActs.CheckAsync(site);
+        await MtlsActs.CheckAsync(site);
     }
 
     private async Task FinishAsync(Plan plan, bool isRepeated)
@@ -129,7 +139,7 @@ internal sealed class StepRunner(Site site)
         {
             await plan.RunAsync(CancellationToken.None);
         }
-        catch (Exception refusal) when (refusal.Message.Contains("approval", StringComparison.OrdinalIgnoreCase))
+        catch (Exception refusal) when (refusal.GetBaseException() is HsmRefusedException { Rv: Ckr.FunctionRejected })
         {
             site.Admins.AreTooFew = false;
             return;
@@ -211,7 +221,7 @@ internal sealed class StepRunner(Site site)
         }
 
         Transcript.Add("the programs start with the disk as the crash has left it");
-        await site.Machine.StartAsync();
+        await site.StartAsync();
     }
 
     private async Task<bool> TryAsync(Plan plan, CancellationToken cancel)
