@@ -5,7 +5,7 @@ repository=$1
 . "$repository/tests/debian/check.sh"
 
 build() {
-    mkdir /tmp/build && tar c -C "$repository" --exclude=native/build native | tar x -C /tmp/build && make -s -j2 -C /tmp/build/native &&
+    mkdir /tmp/build && tar c -C "$repository" --exclude=native/build VERSION native | tar x -C /tmp/build && make -s -j2 -C /tmp/build/native &&
         cp -r "$repository/artifacts/strongroom" /tmp/strongroom &&
         cp /tmp/build/native/build/libstrongroom_pkcs11.so /tmp/strongroom/ && cp /tmp/build/native/build/cloudhsm.so /tmp/strongroom/engines/ &&
         cp /tmp/build/native/build/provider/cloudhsm.so /tmp/strongroom/providers/
