@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Strongroom.Store.Anchors;
+using Strongroom.Store.Sqlite;
 
 namespace Strongroom.Store.Tests;
 
@@ -131,6 +132,32 @@ public sealed class TamperingWhileStoppedTests : IAsyncLifetime
         }
         var rollback = Assert.IsType<RollbackException>(await RefusedAsync());
         Assert.Contains("different from the one that this HSM remembers", rollback.Message, StringComparison.Ordinal);
+    }
+
+    // A restore into etcd deletes the head and writes it again.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Head_that_was_deleted_and_written_again_opens_unless_it_is_old(bool isOld)
+    {
+        await using (var other = await _cluster.OpenAsync(new TestRecords(), "hsm-b"))
+        {
+            await other.PutAsync("objects/3", "x");
+        }
+        var head = RawDatabase.Value(isOld ? Yesterday : _cluster.Database, "head");
+        await using (IStore raw = await SqliteStore.OpenAsync(_cluster.Database, new(), TestCluster.Cancel))
+        {
+            await raw.CommitAsync(new([], [StoreOperation.Delete("head")]), TestCluster.Cancel);
+            await raw.CommitAsync(new([], [StoreOperation.Put("head", head)]), TestCluster.Cancel);
+        }
+
+        if (isOld)
+        {
+            Assert.IsType<RollbackException>(await RefusedAsync());
+            return;
+        }
+        await using var store = await _cluster.OpenAsync(new TestRecords());
+        Assert.Equal(9UL, store.Newest.Position.Sequence);
     }
 
     [Fact]
