@@ -11,7 +11,7 @@ using Strongroom.Hsm.Tests.Quorum;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 
-/// <summary>A call that is refused or throws returns all locked memory. These tests measure the whole process, so they run alone.</summary>
+/// <summary>A call that is refused or throws returns all locked memory. These tests measure the whole process, so no other test runs meanwhile.</summary>
 [Collection(nameof(FullArenaTests))]
 public sealed class LeakTests
 {
