@@ -14,7 +14,9 @@ start_suite() { # NAME
     set -m
     (
         tier=${tier_of[$1]}
-        [ "$tier" = quick ] || export STRONGROOM_SYSTEM_TESTS=1 STRONGROOM_PROGRAMS=$programs Ahead=true PATH=$conda_programs:$PATH
+        [ "$tier" = quick ] || export STRONGROOM_SYSTEM_TESTS=1 Ahead=true PATH=$conda_programs:$PATH
+        # Other suites can start before the programs exist. They use those beside their tests, also on a machine that has built them earlier.
+        [[ " ${waits_for[$1]} " != *" "@(programs|signed-packages)" "* ]] || export STRONGROOM_PROGRAMS=$programs
         [ "$tier" != quick ] || export DOTNET_EnableWriteXorExecute=0 # .NET then compiles faster
         eval "${command_of[$1]}"
     ) >"$logs/$1.log" 2>&1 </dev/null 9>&- &
