@@ -15,7 +15,7 @@ internal sealed class TokenObjects
     private long _count;
 
     // Replaced as a whole by the thread that applies commits.
-    private volatile HsmObject[] _trustedAesKeys = [];
+    private volatile HsmObject[] _trustedKeys = [];
 
     public KeysInUse InUse { get; } = new();
 
@@ -24,8 +24,8 @@ internal sealed class TokenObjects
     /// <summary>Number of token objects in the cluster.</summary>
     public long Count => Interlocked.Read(ref _count);
 
-    /// <summary>The AES keys that an admin has marked as trusted.</summary>
-    public HsmObject[] TrustedAesKeys => _trustedAesKeys;
+    /// <summary>The AES keys and public RSA keys that an admin has marked as trusted.</summary>
+    public HsmObject[] TrustedKeys => _trustedKeys;
 
     public bool TryGet(ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) => _byHandle.TryGetValue(handle, out item);
 
@@ -85,14 +85,14 @@ internal sealed class TokenObjects
         }
     }
 
-    private static bool IsTrustedAes([NotNullWhen(true)] HsmObject? item) => item is { KeyType: KeyType.Aes } && item.Has(ObjectFlags.Trusted);
+    private static bool IsTrusted([NotNullWhen(true)] HsmObject? item) => item is { KeyType: KeyType.Aes or KeyType.Rsa } && item.Has(ObjectFlags.Trusted);
 
     private void ReplaceTrusted(HsmObject? old, HsmObject? item)
     {
-        if (IsTrustedAes(old) || IsTrustedAes(item))
+        if (IsTrusted(old) || IsTrusted(item))
         {
-            IEnumerable<HsmObject> others = _trustedAesKeys.Where(key => key.Handle != old?.Handle);
-            _trustedAesKeys = IsTrustedAes(item) ? [.. others, item] : [.. others];
+            IEnumerable<HsmObject> others = _trustedKeys.Where(key => key.Handle != old?.Handle);
+            _trustedKeys = IsTrusted(item) ? [.. others, item] : [.. others];
         }
     }
 

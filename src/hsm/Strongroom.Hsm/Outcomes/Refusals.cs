@@ -71,13 +71,17 @@ public static class Refusals
         Rv.MechanismInvalid,
         "in this cluster trusted keys can wrap and unwrap only with AES key wrap, CKM_CLOUDHSM_AES_GCM, RSA-OAEP and CKM_RSA_AES_KEY_WRAP (setting wrap-with-trusted)"
     );
+    public static readonly Cause TrustedPairOnlyUnwraps = new(
+        Rv.KeyFunctionNotPermitted,
+        "in this cluster the private half of a trusted RSA key can only unwrap with CKM_RSA_AES_KEY_WRAP (setting wrap-with-trusted)"
+    );
     public static readonly Cause AdminClearsTrusted = new(
         Rv.AttributeReadOnly,
         "in this cluster only an admin can set CKA_TRUSTED to false (setting wrap-with-trusted)"
     );
     public static readonly Cause TrustedKeyNotDestroyed = new(
         Rv.ActionProhibited,
-        "in this cluster a trusted AES key can't be destroyed (setting wrap-with-trusted): an admin must first set CKA_TRUSTED to false"
+        "in this cluster a trusted AES or RSA key can't be destroyed (setting wrap-with-trusted): an admin must first set CKA_TRUSTED to false"
     );
     public static readonly Cause SensitiveNotDigested = new(Rv.KeyIndigestible, "in this cluster sensitive keys can't be digested (setting wrap-with-trusted)");
     public static readonly Cause UnwrappedIsSensitive = new(

@@ -7,8 +7,8 @@ namespace Strongroom.Hsm.Policy;
 /// Implements the cluster's setting wrap-with-trusted: sensitive keys can only be wrapped with keys that an admin has marked as trusted
 /// (CKA_TRUSTED). To protect them, nobody must be able to get a wrapped key in plaintext. So a trusted secret key can only wrap and unwrap.
 /// It can't be read, copied or wrapped itself, and every unwrapped key must be sensitive. The same applies to each key with the value of a
-/// trusted AES key, such as an earlier copy. Only an admin can end this protection. Derivation needs no rule, because no mechanism of this
-/// HSM returns bytes of the base key.
+/// trusted AES key, such as an earlier copy, and to the private half of a trusted RSA key. Only an admin can end this protection.
+/// Derivation needs no rule, because no mechanism of this HSM returns bytes of the base key.
 /// </summary>
 internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjects tokenObjects, SealedKeys sealedKeys)
 {
@@ -24,6 +24,9 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     /// find the key from its digest.</param>
     public Cause? RefuseUse(HsmObject item, Use use, ulong? mechanism) =>
         !settings().WrapWithTrusted ? null
+        : IsPrivateHalf(item)
+            ? use == Use.Unwrap && mechanism == Pkcs11.Ckm.RsaAesKeyWrap ? null
+                : Refusals.TrustedPairOnlyUnwraps
         : mechanism is not { } number
             ? item.Has(ObjectFlags.Sensitive) ? Refusals.SensitiveNotDigested
                 : null
@@ -45,23 +48,31 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
 
     /// <summary>Returns why the owner can't destroy an object, or null if the owner can. Without the trusted key, its copies could decrypt.</summary>
     public Cause? RefuseDestruction(HsmObject item) =>
-        settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) && item.KeyType == KeyType.Aes ? Refusals.TrustedKeyNotDestroyed : null;
+        settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) && item.KeyType is KeyType.Aes or KeyType.Rsa ? Refusals.TrustedKeyNotDestroyed : null;
 
-    // Only secret keys: other uses of a public key reveal nothing about the keys that it wraps.
+    private static ReadOnlySpan<byte> ModulusOf(HsmObject item) =>
+        item.Attributes.TryGet(AttributeType.Modulus, out ReadOnlyMemory<byte> modulus) ? modulus.Span.TrimStart((byte)0) : default;
+
+    // Such a key must not unwrap with OAEP. That would give its owner the temporary AES key of a blob of CKM_RSA_AES_KEY_WRAP.
+    private bool IsPrivateHalf(HsmObject item) =>
+        item is { Class: ObjectClass.PrivateKey, KeyType: KeyType.Rsa }
+        && Array.Exists(tokenObjects.TrustedKeys, trusted => trusted.KeyType == KeyType.Rsa && ModulusOf(trusted).SequenceEqual(ModulusOf(item)));
+
+    // Other uses of a public key reveal nothing about the keys that it wraps.
     // Values are compared, because a copy has no link to its original. It can also be a session object, or an unwrapped or imported key.
     private Cause? RefuseTrustedValue(HsmObject item, Cause refusal)
     {
         if (item.Class != ObjectClass.SecretKey)
         {
-            return null;
+            return IsPrivateHalf(item) ? Refusals.TrustedPairOnlyUnwraps : null;
         }
 
         try
         {
             bool isTrusted = item.Has(ObjectFlags.Trusted);
-            foreach (HsmObject trusted in tokenObjects.TrustedAesKeys)
+            foreach (HsmObject trusted in tokenObjects.TrustedKeys)
             {
-                isTrusted |= sealedKeys.HaveSameValue(item, trusted);
+                isTrusted |= trusted.KeyType == KeyType.Aes && sealedKeys.HaveSameValue(item, trusted);
             }
 
             return isTrusted ? refusal : null;

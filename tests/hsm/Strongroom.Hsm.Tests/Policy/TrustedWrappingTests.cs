@@ -187,6 +187,61 @@ public sealed class TrustedWrappingTests
         Assert.True(hsm.Perform(alice, Use.Decrypt, TestCalls.AesKeyWrap, copy, wrapped).IsOk);
     }
 
+    [Fact]
+    public async Task Private_half_of_a_trusted_RSA_key_reveals_nothing_until_an_admin_has_cleared_the_mark()
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        (TestInstance admin, TestInstance alice) = (await hsm.AdminAsync(), await hsm.UserAsync("alice"));
+        RawAttribute[] ofPublic = [AttributeType.Token.Is(true), AttributeType.Wrap.Is(true), AttributeType.ModulusBits.Is(2048ul)];
+        RawAttribute[] ofPrivate = [AttributeType.Decrypt.Is(true), AttributeType.Sign.Is(true), AttributeType.Unwrap.Is(true)];
+        KeyPairHandles pair = (
+            await hsm.Module.Keys.GeneratePairAsync(
+                alice.Caller,
+                alice.ReadWrite,
+                alice.NextCreation(),
+                TestCalls.RsaKeyPairGen,
+                ofPublic,
+                ofPrivate,
+                KeyTerms.None,
+                TestHsm.Cancel
+            )
+        ).Value;
+        Assert.Equal(Outcome.Ok, await hsm.SetAsync(admin, pair.Public, AttributeType.Trusted.Is(true)));
+        Assert.Equal(Outcome.Ok, await hsm.Module.Cluster.ChangeSettingsAsync(admin.Caller, [("wrap-with-trusted", "on")], TestHsm.Cancel));
+        ObjectHandle secret = await hsm.AesAsync(alice);
+        MechanismCall oaep = new(Oaep, ParameterShape.Oaep, Hash: 0x250, Mgf: 2);
+        MechanismCall hybrid = oaep with { Number = RsaAesWrap, Shape = ParameterShape.RsaAesWrap, Bits = 256 };
+        byte[] wrapped = hsm.Module.Keys.Wrap(alice.Caller, alice.ReadWrite, hybrid, pair.Public, secret).Value.Bytes.ToArray();
+
+        Cause?[] refusals =
+        [
+            hsm.Perform(alice, Use.Decrypt, oaep, pair.Private, wrapped[..256]).Cause,
+            hsm.Perform(alice, Use.Sign, new MechanismCall(0x3), pair.Private, wrapped[..256]).Cause,
+            (await UnwrapAsync(oaep, wrapped[..256])).Cause,
+            (await hsm.Module.Objects.CopyAsync(alice.Caller, alice.ReadWrite, alice.NextCreation(), pair.Private, [], TestHsm.Cancel)).Cause,
+            hsm.Module.Keys.Wrap(alice.Caller, alice.ReadWrite, hybrid, pair.Public, pair.Private).Cause,
+        ];
+        Assert.All(refusals, cause => Assert.Equal(Refusals.TrustedPairOnlyUnwraps, cause));
+        Assert.Equal(Refusals.TrustedKeyNotDestroyed, (await hsm.DestroyAsync(alice, pair.Public)).Cause);
+        Assert.True((await UnwrapAsync(hybrid, wrapped)).IsOk);
+
+        Assert.Equal(Outcome.Ok, await hsm.SetAsync(admin, pair.Public, AttributeType.Trusted.Is(false)));
+        Assert.True(hsm.Perform(alice, Use.Decrypt, oaep, pair.Private, wrapped[..256]).IsOk);
+
+        ValueTask<Outcome<ObjectHandle>> UnwrapAsync(MechanismCall call, byte[] bytes) =>
+            hsm.Module.Keys.UnwrapAsync(
+                alice.Caller,
+                alice.ReadWrite,
+                alice.NextCreation(),
+                call,
+                pair.Private,
+                bytes,
+                [AttributeType.Class.Is((ulong)ObjectClass.SecretKey), AttributeType.KeyType.Is((ulong)KeyType.Aes), AttributeType.Sensitive.Is(true)],
+                KeyTerms.None,
+                TestHsm.Cancel
+            );
+    }
+
     // A compromised application could wrap a key that it may use under its own key, and then decrypt it.
     [Fact]
     public async Task Sensitive_key_can_be_extracted_only_when_the_setting_is_off()
