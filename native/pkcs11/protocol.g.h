@@ -500,6 +500,12 @@ typedef struct sr_backup_file {
     sr_bytes path; /* absolute */
 } sr_backup_file;
 
+/* A setting that all machines of the cluster share, such as the place of backups. The HSM only stores it. */
+typedef struct sr_shared_record {
+    sr_bytes name; /* printable ASCII without spaces; the store does not encrypt it */
+    sr_bytes content; /* empty if the record is deleted */
+} sr_shared_record;
+
 /* An admin's credentials, for functions of the control socket that need an admin's approval. */
 typedef struct sr_admin_word {
     sr_bytes user; /* name of the admin in the cluster's store */

@@ -190,6 +190,14 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task RenewIdentityAsync(string owner, string manufacturer, string ownerRoot, string manufacturerRoot, CancellationToken cancel = default) =>
         CallAsync<RenewIdentityRequest, RenewIdentityReply>(new(owner, manufacturer, ownerRoot, manufacturerRoot), cancel);
 
+    /// <summary>Returns one page of the settings that the cluster's machines share. See ReadSharedRecords in docs/reference/protocol.md.</summary>
+    public Task<ReadSharedRecordsReply> ReadSharedRecordsAsync(ulong known, string after, CancellationToken cancel = default) =>
+        CallAsync<ReadSharedRecordsRequest, ReadSharedRecordsReply>(new(known, after), cancel, DescribeWithin);
+
+    /// <summary>Writes one of these settings if the records still have this version. Returns their new version, or 0 if nothing was written.</summary>
+    public async Task<ulong> WriteSharedRecordAsync(ulong version, WireSharedRecord record, CancellationToken cancel = default) =>
+        (await CallAsync<WriteSharedRecordRequest, WriteSharedRecordReply>(new(version, record), cancel).ConfigureAwait(false)).Version;
+
     /// <summary>Closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -51,6 +51,7 @@ public sealed partial class Module : IAsyncDisposable
         );
         Crypto = new CryptoRequests(parts.Mode, parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.Operations);
         Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
+        SharedRecords = new SharedRecordRequests(parts.State, parts.Committer, parts.Journal, new Time.Clock(parts.Options.Clock, parts.Options.BootClock));
         Quorum = new QuorumRequests(
             parts.Options,
             parts.State,
@@ -154,6 +155,9 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Describes the cluster, and changes its settings and certificate.</summary>
     public ClusterRequests Cluster { get; }
+
+    /// <summary>Stores the settings that the cluster's machines share.</summary>
+    public SharedRecordRequests SharedRecords { get; }
 
     /// <summary>Approves operations that need several users.</summary>
     public QuorumRequests Quorum { get; }

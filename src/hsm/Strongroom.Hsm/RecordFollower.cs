@@ -27,6 +27,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         : path.StartsWith(DoneRequest.Prefix, StringComparison.Ordinal) ? DoneRequest.Read(path, content)
         : path.StartsWith(AuditHeadRecord.Prefix, StringComparison.Ordinal) ? AuditHeadRecord.Read(path, content)
         : path.StartsWith(TrustAnchorRecord.Prefix, StringComparison.Ordinal) ? TrustAnchorRecord.Read(path, content)
+        : path.StartsWith(SharedRecord.Prefix, StringComparison.Ordinal) ? SharedRecord.Read(path, content)
         : path == EnforcementRecord.Path ? EnforcementRecord.Read(content)
         : path == QuorumRecord.Path ? QuorumRecord.Read(content)
         : path == CreationRecord.Path ? CreationRecord.Read(content)
@@ -44,6 +45,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                     DoneRequest.Prefix,
                     AuditHeadRecord.Prefix,
                     TrustAnchorRecord.Prefix,
+                    SharedRecord.Prefix,
                     KmsRecords.PathOfServer(""),
                     KmsRecords.PathOfPartner(""),
                 ],
@@ -111,6 +113,9 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
             case ClusterSettings settings:
                 view.Settings = settings;
                 break;
+            case SharedRecord shared:
+                view.Shared = view.Shared.With(shared, now.SinceBoot);
+                break;
             case var record when view.Membership.TryPut(record) || view.Kms.TryPut(record):
                 break;
             default:
@@ -142,6 +147,10 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         else if (path.StartsWith(KmsRecords.Prefix, StringComparison.Ordinal))
         {
             view.Kms.Remove(path);
+        }
+        else if (path.StartsWith(SharedRecord.Prefix, StringComparison.Ordinal))
+        {
+            view.Shared = view.Shared.With(new(path[SharedRecord.Prefix.Length..], default), clock.Now.SinceBoot);
         }
         else if (!view.Membership.TryRemove(path))
         {

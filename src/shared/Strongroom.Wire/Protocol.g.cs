@@ -292,6 +292,8 @@ public enum Function : ulong
     RenewCertificate = 230,
     RenewTrustAnchor = 231,
     RenewIdentity = 232,
+    ReadSharedRecords = 233,
+    WriteSharedRecord = 234,
 }
 
 /// <summary>Tells which requests a client may send again if the reply was lost.</summary>
@@ -873,6 +875,31 @@ public readonly record struct WireBackupFile(string Name, string Path)
         writer.WriteStartArray(FieldCount);
         Fields.Write(writer, Name);
         Fields.Write(writer, Path);
+        writer.WriteEndArray();
+    }
+}
+
+/// <summary>A setting that all machines of the cluster share, such as the place of backups. The HSM only stores it.</summary>
+/// <param name="Name">printable ASCII without spaces; the store does not encrypt it</param>
+/// <param name="Content">empty if the record is deleted</param>
+public readonly record struct WireSharedRecord(string Name, ReadOnlyMemory<byte> Content)
+{
+    public const int FieldCount = 2;
+
+    public static WireSharedRecord Read(CborReader reader)
+    {
+        Fields.Start(reader, FieldCount, "WireSharedRecord");
+        var @name = Fields.Text(reader, 200, "WireSharedRecord.Name");
+        var @content = Fields.Bytes(reader, 60000, "WireSharedRecord.Content");
+        reader.ReadEndArray();
+        return new WireSharedRecord(@name, @content);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        writer.WriteStartArray(FieldCount);
+        Fields.Write(writer, Name);
+        Fields.Write(writer, Content);
         writer.WriteEndArray();
     }
 }
@@ -8444,5 +8471,107 @@ public readonly record struct RenewIdentityReply() : IWireFields<RenewIdentityRe
 
     public void Write(CborWriter writer)
     {
+    }
+}
+
+/// <summary>Returns the settings that the cluster's machines share, ordered by name. The HSM reads the store first.</summary>
+/// <param name="Known">the version that the caller has, or 0. If it is current, the reply has no records</param>
+/// <param name="After">the last name of the previous reply, or empty</param>
+public readonly record struct ReadSharedRecordsRequest(ulong Known, string After) : IWireRequest<ReadSharedRecordsRequest, ReadSharedRecordsReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<ReadSharedRecordsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ReadSharedRecordsRequest, ReadSharedRecordsReply>.Function => Function.ReadSharedRecords;
+
+    public static ReadSharedRecordsRequest Read(CborReader reader)
+    {
+        var @known = Fields.UInt(reader);
+        var @after = Fields.Text(reader, 200, "ReadSharedRecordsRequest.After");
+        return new ReadSharedRecordsRequest(@known, @after);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Known);
+        Fields.Write(writer, After);
+    }
+}
+
+/// <summary>Answers ReadSharedRecords.</summary>
+/// <param name="Cause">why this HSM can't read the records now; empty if it can</param>
+/// <param name="Version">depends only on the content of all records. 0 until all HSMs can read record format 8</param>
+/// <param name="Age">seconds since this HSM has applied a change of these records</param>
+/// <param name="Records">the next records</param>
+/// <param name="More">whether further records follow</param>
+public readonly record struct ReadSharedRecordsReply(string Cause, ulong Version, ulong Age, WireSharedRecord[] Records, bool More) : IWireFields<ReadSharedRecordsReply>
+{
+    public const int FieldCount = 5;
+
+    static int IWireFields<ReadSharedRecordsReply>.Count => FieldCount;
+
+    public static ReadSharedRecordsReply Read(CborReader reader)
+    {
+        var @cause = Fields.Text(reader, 1024, "ReadSharedRecordsReply.Cause");
+        var @version = Fields.UInt(reader);
+        var @age = Fields.UInt(reader);
+        var @records = Fields.List(reader, 1000, WireSharedRecord.Read, "ReadSharedRecordsReply.Records");
+        var @more = reader.ReadBoolean();
+        return new ReadSharedRecordsReply(@cause, @version, @age, @records, @more);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Cause);
+        Fields.Write(writer, Version);
+        Fields.Write(writer, Age);
+        Fields.WriteList(writer, Records, static (w, item) => item.Write(w));
+        Fields.Write(writer, More);
+    }
+}
+
+/// <summary>Writes or deletes one of the settings that the cluster's machines share, and logs its name. A cluster has at most 4096.</summary>
+/// <param name="Version">the version from which the change was computed</param>
+/// <param name="Record">the new content</param>
+public readonly record struct WriteSharedRecordRequest(ulong Version, WireSharedRecord Record) : IWireRequest<WriteSharedRecordRequest, WriteSharedRecordReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<WriteSharedRecordRequest>.Count => FieldCount;
+
+    static Function IWireRequest<WriteSharedRecordRequest, WriteSharedRecordReply>.Function => Function.WriteSharedRecord;
+
+    public static WriteSharedRecordRequest Read(CborReader reader)
+    {
+        var @version = Fields.UInt(reader);
+        var @record = WireSharedRecord.Read(reader);
+        return new WriteSharedRecordRequest(@version, @record);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Version);
+        Record.Write(writer);
+    }
+}
+
+/// <summary>Answers WriteSharedRecord.</summary>
+/// <param name="Version">the version with this change. 0 if the records had another version, and nothing was written</param>
+public readonly record struct WriteSharedRecordReply(ulong Version) : IWireFields<WriteSharedRecordReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<WriteSharedRecordReply>.Count => FieldCount;
+
+    public static WriteSharedRecordReply Read(CborReader reader)
+    {
+        var @version = Fields.UInt(reader);
+        return new WriteSharedRecordReply(@version);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Version);
     }
 }

@@ -34,6 +34,7 @@ public sealed class KmsReleaseTests
     [InlineData(4)]
     [InlineData(6)]
     [InlineData(7)]
+    [InlineData(8)]
     public void Keys_of_the_earlier_release_encrypt_decrypt_and_sign(int format)
     {
         using var deployment = ReleasedDeployment.Of(format);

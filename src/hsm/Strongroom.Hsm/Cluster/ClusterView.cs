@@ -31,6 +31,9 @@ internal sealed class ClusterView(Clock clock)
     /// <summary>The settings that admins can change.</summary>
     public ClusterSettings Settings { get; set; } = ClusterSettings.Default;
 
+    /// <summary>The settings of the programs beside the HSMs.</summary>
+    public SharedRecordSet Shared { get; set; } = SharedRecordSet.Empty;
+
     /// <summary>How many approvals the admins' services need.</summary>
     public QuorumSettings Quorum { get; set; } = QuorumSettings.Initial;
 

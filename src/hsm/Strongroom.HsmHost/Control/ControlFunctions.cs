@@ -137,6 +137,8 @@ internal static class ControlFunctions
         ),
         Of<RenewIdentityRequest, RenewIdentityReply>((hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfIdentityAsync(request), cancel)),
         Of<LetHsmsJoinRequest, LetHsmsJoinReply>(async (hsm, _, cancel) => (await hsm.Membership.LetHsmsJoinAsync(cancel)).With(new LetHsmsJoinReply())),
+        Of<ReadSharedRecordsRequest, ReadSharedRecordsReply>(async (hsm, request, cancel) => await hsm.SharedRecords.ReadAsync(request, cancel)),
+        Of<WriteSharedRecordRequest, WriteSharedRecordReply>((hsm, request, cancel) => hsm.SharedRecords.WriteAsync(request, cancel)),
     }.ToDictionary(f => f.Function);
 
     /// <summary>Returns the function with this number, or null.</summary>

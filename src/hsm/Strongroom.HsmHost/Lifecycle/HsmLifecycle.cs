@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Control;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Metrics;
 using Strongroom.HsmHost.Protocol;
@@ -57,6 +58,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         Erasure = new ErasureSteps(state, _running, _steps, _logger);
         Backups = new BackupSteps(state, _running, _backups, guesses, _steps, _logger);
         Acceptance = new AcceptanceSteps(state, _running, guesses, _steps, clock, _logger);
+        SharedRecords = new SharedRecordFunctions(_running);
     }
 
     public UnsealingSteps Unsealing { get; }
@@ -67,6 +69,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     public AcceptanceSteps Acceptance { get; }
     public ErasureSteps Erasure { get; }
     public ZeroizingSteps Zeroizing { get; }
+    public SharedRecordFunctions SharedRecords { get; }
 
     /// <summary>Completes with the reason when the HSM has failed permanently.</summary>
     public Task<string> Failed => _steps.Failed;

@@ -1,0 +1,53 @@
+using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+using Strongroom.HsmHost.Lifecycle;
+
+namespace Strongroom.HsmHost.Control;
+
+/// <summary>Reads and writes the settings that the cluster's machines share. These are not steps of the life cycle, so they don't wait for a backup.</summary>
+internal sealed class SharedRecordFunctions(RunningHsm running)
+{
+    private const int PageRecords = 1000,
+        PageBytes = 512 << 10;
+
+    private Module? Serving => running.State == HsmState.Active ? running.Cluster?.Module : null;
+
+    private string NotServing => $"the HSM is {running.State.ToString().ToLowerInvariant()}";
+
+    // The servers ask every second. A refusal would write a line into the log each time, so the reply has the cause.
+    public async Task<ReadSharedRecordsReply> ReadAsync(ReadSharedRecordsRequest request, CancellationToken cancel)
+    {
+        if (Serving is not { } module)
+        {
+            return new(NotServing, 0, 0, [], false);
+        }
+
+        if (await module.FindStoreTroubleAsync(cancel) is { } trouble)
+        {
+            return new(StepRunner.Shorten($"the HSM can't read the cluster's store: {trouble}"), 0, 0, [], false);
+        }
+
+        var (version, age, records) = module.SharedRecords.Read();
+        var (page, bytes, isFull) = (new List<WireSharedRecord>(), 0, false);
+        foreach (var record in version == request.Known ? [] : records.Where(record => string.CompareOrdinal(record.Name, request.After) > 0))
+        {
+            isFull = page.Count == PageRecords || bytes >= PageBytes;
+            if (isFull)
+            {
+                break;
+            }
+
+            page.Add(new(record.Name, record.Content));
+            bytes += record.Name.Length + record.Content.Length;
+        }
+
+        return new("", version, (ulong)age.TotalSeconds, [.. page], isFull);
+    }
+
+    public async Task<Outcome<WriteSharedRecordReply>> WriteAsync(WriteSharedRecordRequest request, CancellationToken cancel)
+    {
+        var module = Serving ?? throw new NotNowException(NotServing);
+        var written = await module.SharedRecords.WriteAsync(request.Version, new SharedRecord(request.Record.Name, request.Record.Content.ToArray()), cancel);
+        return written.IsOk ? new WriteSharedRecordReply(written.Value) : written.Cause;
+    }
+}
