@@ -18,15 +18,17 @@ public sealed partial class FileWriterTests
         "TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
         "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles SettingFile",
-        "SharedSettings WholeFileSetting",
+        "SettingMerge WholeFileSetting",
         // Backups, and the steps of a restore.
         "BackupPosition BegunRestore ExpiryRequest FailedBackupTest FolderRegionStore FormerStores KmsInBackups LocalBackupFiles LostBackups ManualBackups",
         "NewestBackup RegionUpload RootKeyCopies SettingsInBackups StoresInBackups TrialHsm",
         // Files for people and for clients.
         "AdminApprovals ApplicationAccess ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClientFiles ClusterAdmins",
         "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder KmipEnrolment ProductionSetup SentFile ShellEnvironment UnfinishedRoots",
-        // Requests and results between a command and this machine's servers. Use a socket for new ones.
-        "ConsoleServer DamagedRecords KeyCheck KmsSeeding LoginAddresses OlderRecords RotationProgress Seeding",
+        // Repairs and checks that this machine's KMS server has begun. Commands use its socket.
+        "DamagedRecords KeyCheck OlderRecords SetAsideRecords",
+        // The keys of a test environment, and the settings that the console has loaded. Use a socket for new messages between processes.
+        "ConsoleServer KmsSeeding Seeding",
         // The ways to write a file.
         "DurableCopy PrivateFile",
     ];

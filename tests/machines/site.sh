@@ -65,8 +65,7 @@ first_machine() {
     on a cluster activate --code-file code --password-file password
     serve a --name kms.example.com
     cp /srv/a/client/endpoint-ca.crt .
-    # shellcheck source=/dev/null
-    (. /srv/a/env && echo "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY") >admin.key
+    admin_key_of a >admin.key
 }
 
 join() { # MACHINE
@@ -77,6 +76,8 @@ join() { # MACHINE
 }
 
 serve() { on "$1" endpoint create --address "${address[$1]}" "${@:2}" && on "$1" kms create "${admin[@]}"; } # MACHINE [OPTION…]
+# shellcheck source=/dev/null
+admin_key_of() { (. "/srv/$1/env" && echo "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY"); } # MACHINE
 server_of() { jq -r .server "/srv/$1/kms/kms.json"; }
 
 # A request to the load balancer's name, which reaches one machine.

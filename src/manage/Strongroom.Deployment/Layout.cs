@@ -51,6 +51,9 @@ public sealed class Layout
     /// <summary>Where <c>strongroom serve</c> takes changes of the deployment's records.</summary>
     public string RecordsSocket => Path.Combine(Root, "records.sock");
 
+    /// <summary>Where <c>strongroom serve</c> takes repairs and checks of the KMS.</summary>
+    public string KmsSocket => Path.Combine(Root, "kms.sock");
+
     public string Programs => Path.Combine(Root, "bin");
 
     public string Ceremony => Path.Combine(Root, "ceremony");

@@ -68,4 +68,7 @@ public enum Problem
 
     /// <summary>The cluster enforces mTLS, and this machine has no certificate that it accepts.</summary>
     ClientCertificateNeeded,
+
+    /// <summary>A setting of all machines was not committed, or it is not known whether it was. The change can be repeated.</summary>
+    NotCommitted,
 }

@@ -131,6 +131,8 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
 
     public void AddConditions(AwsCall call)
     {
+        _watch.FollowDeployment();
+        _backupSteps.FollowFiles();
         _records.FollowSettings();
         TagConditions.Add(call, _records.Current);
     }
@@ -145,7 +147,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
             ActivationCodes.HideUnlessPermitted(call, answer, _records.Current);
             return answer;
         }
-        catch (IdentityException uncommitted)
+        catch (DeploymentException uncommitted) when (uncommitted.Problem == Problem.NotCommitted)
         {
             throw new AwsException(AwsException.Unavailable, uncommitted.Message);
         }
@@ -186,19 +188,20 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     /// <summary>Does everything that is due now.</summary>
     internal Task SettleAsync(CancellationToken cancel) => _work.SettleAsync(Due, cancel);
 
-    private Task<ApiRecord> ShareSettingsAsync(CancellationToken cancel) => Task.FromResult(_records.ChangeSettings(record => record));
+    private Func<CancellationToken, Task>? Share(string cluster) => _ => Task.FromResult(_records.ChangeSettings(cluster, record => record));
 
     private IEnumerable<BackgroundWork.Step> Due()
     {
         _passed.Look();
         _watch.FollowDeployment();
         _backupSteps.FollowFiles();
+        var unshared = _records.FollowSettings();
         var record = _records.Current;
         return record
             .Clusters.Select(cluster => (Subject: cluster.Cluster, Run: _clusterSteps.Next(cluster)))
             .Concat(record.Backups.Select(backup => (Subject: backup.Backup, Run: _backupSteps.Next(backup))))
             .Concat(_files.StoredRegions.Select(region => (Subject: region, Run: _regionSteps.Next(region))))
-            .Append((Subject: "the clusters' settings", Run: _records.HasUnsharedSettings ? ShareSettingsAsync : null))
+            .Concat(unshared.Select(cluster => (Subject: $"the settings of {cluster}", Run: Share(cluster))))
             .Where(step => step.Run is not null)
             .Select(step => new BackgroundWork.Step(step.Subject, step.Run!));
     }

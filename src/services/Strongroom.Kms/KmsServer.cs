@@ -7,15 +7,13 @@ using Strongroom.Client;
 using Strongroom.Files;
 using Strongroom.Kmip;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Attestation;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Machines;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Materials;
-using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
-using Strongroom.Kms.Work;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Sealing;
@@ -50,7 +48,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     private readonly SemaphoreSlim _wake = new(0);
 
     // Replaced when the KMS starts or stops serving. Calls await it.
-    private volatile TaskCompletionSource<(KmsApi Api, KmsWork Work, KmsHealth Health)> _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource<RunningKms> _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string _trouble = Starting;
 
     // Replaced before the setup is read.
@@ -85,6 +83,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     internal bool IsAbsent => _isAbsent;
 
+    public RotationProgress Rotation => _serving.Task is { IsCompletedSuccessfully: true, Result.Rotation: var rotation } ? rotation.Progress : new();
+
     internal bool IsStarting => _sync is null && _trouble is Starting or Reading;
 
     public ServiceModel Model => ServiceModel.Kms;
@@ -94,7 +94,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     /// <summary>Whether the KMS serves. The text says how many keys it has, or why it does not serve.</summary>
     public (bool IsServing, string Text) Status =>
-        _serving.Task is { IsCompletedSuccessfully: true, Result: var (api, work, _) }
+        _serving.Task is { IsCompletedSuccessfully: true, Result: { Api: var api, Work: var work } }
             ? api.Trouble is { } trouble
                 ? (false, trouble)
                 : (
@@ -271,97 +271,31 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         }
 
         using var keys = new MetadataKeys(fleet, known.Hsms.ClusterId!, metadataKey, stop);
-        var passed = new PassedTime(Path.Combine(known.Folder, "time.json"), time, known.BootClock);
+
         _trouble = Reading;
         await using var records = await OpenRecordsAsync(known, fleet, keys, time, stop);
-        using var rotation = new RotationWork(known, fleet, keys, records, log);
+
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
         var sync = Records is null ? null : new RecordSync(records, Records, known.Machine, time, log);
         await (sync?.StartAsync(stop) ?? Task.CompletedTask);
-        await using var connections = new KeyStoreConnections(records, fleet, known.Clusters, known.Proxies);
-        using var connector = new KeyStoreConnector(records, connections, known.Clusters, log);
-        var uses = new LastUses(time);
-        var (state, access, events) = (
-            records.State,
-            new KeyAccess(records.State, uses, time) { IsForTests = known.IsDevelopment || known.Seed is not null },
-            new OwnEvents(trail, time)
-        );
-        var changes = new KeyChange(records, access);
-        var rotating = new Rotating(changes, fleet, events, time);
-        var check = new KeyCheck(known.Folder);
-        var (ends, renewal) = (
-            new ScheduledDeletions(state, changes, fleet, passed, time),
-            new KeyTokenRenewal(records, state, fleet, rotation, check, new DamagedRecords(known.Folder), passed, time, log)
-        );
+        await using var running = new RunningKms(known, fleet, keys, records, Records, trail, time, log);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var work = new KmsWork(
-            records,
-            state,
-            changes,
-            rotating,
-            connections,
-            uses,
-            ends,
-            renewal,
-            check,
-            events,
-            passed,
-            time,
-            new TrailKeeping(known.Trail, known.MaxTrailBytes, log),
-            log
-        );
-        var working = Task.WhenAll(
-            _loops.RunAsync(
-                ending.Token,
-                ("scheduled work", work.RunAsync),
-                ("checking keys on request", work.AnswerRequestsAsync),
-                ("checking the enrolment", enrolment.RunAsync),
-                ("rotating the metadata key", rotation.RunAsync),
-                ("connecting key stores", connector.RunAsync)
-            ),
-            _loops.RunAsync(
-                ending.Token,
-                known.Seed is null ? [] : [("creating test keys", new Seeding(records, state, fleet, time, known.Seed, log).RunAsync)]
-            ),
-            _loops.RunAsync(ending.Token, sync?.Loops ?? [])
-        );
-        Versions.Follow(state);
-        log.Serves(known.Hsms.ClusterId!, state.Keys.Count());
-        if (LoggedSecrets.Advise(state.Stores) is { } advice)
+        _sync = sync;
+        var working = _loops.RunAsync(ending.Token, [.. running.Loops, ("checking the enrolment", enrolment.RunAsync), .. sync?.Loops ?? []]);
+        Versions.Follow(records.State);
+        log.Serves(known.Hsms.ClusterId!, records.State.Keys.Count());
+        if (LoggedSecrets.Advise(records.State.Stores) is { } advice)
         {
             log.MustAct(advice);
         }
 
-        var kmip = new KmipOperations(
-            state.Kmip,
-            new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, connections), uses),
-            new ObjectWrites(records, passed)
-        );
-        _sync = sync;
         _keeper?.Enrol();
-        _serving.TrySetResult(
-            (
-                new KmsApi(
-                    KmsOperations.Create(records, access, changes, rotating, fleet, connections, connector, uses, kmip, passed, time, known.IsDevelopment),
-                    records,
-                    time,
-                    new CallQuotas(known.Quotas, time),
-                    new Recipients(known.AttestationAuthorities, time),
-                    trail
-                )
-                {
-                    Forecast = new KmsForecast(state, access),
-                    Kmip = new KmipApi(records, kmip, time),
-                },
-                work,
-                new KmsHealth(records, state, fleet, connections, known.Trail)
-            )
-        );
+        _serving.TrySetResult(running);
         try
         {
             if (
-                await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn, rotation.Outdated, _setupChanged.Task).WaitAsync(stop)
+                await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn, running.Rotation.Outdated, _setupChanged.Task).WaitAsync(stop)
                 == records.Stopped
             )
             {
@@ -383,7 +317,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         {
             _trouble = stop.IsCancellationRequested ? "it is stopped" : _trouble;
             _sync = null;
-            _serving = new TaskCompletionSource<(KmsApi, KmsWork, KmsHealth)>(TaskCreationOptions.RunContinuationsAsynchronously);
+            _serving = new TaskCompletionSource<RunningKms>(TaskCreationOptions.RunContinuationsAsynchronously);
             await ending.CancelAsync();
             await working;
         }

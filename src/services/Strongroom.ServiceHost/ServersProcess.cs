@@ -7,6 +7,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.KmipServing;
+using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
@@ -14,6 +15,7 @@ using Strongroom.Deployment.Usage;
 using Strongroom.Files;
 using Strongroom.Kmip;
 using Strongroom.Kms;
+using Strongroom.Kms.Maintenance;
 using Strongroom.ServiceHost.ConsoleApis;
 using Strongroom.ServiceHost.Development;
 using Strongroom.ServiceHost.KmsHosting;
@@ -75,8 +77,9 @@ public static class ServersProcess
         };
 
         // Open the sockets before the servers read any file. A command that changes a file and finds no listener then knows that the change will be read.
-        // Servers that have only the second socket are of an earlier release.
+        // Servers that have only the last socket are of an earlier release.
         using var changes = new UnixSocketServer(layout.RecordsSocket, backlog: MaxChanges);
+        using var maintenance = new UnixSocketServer(layout.KmsSocket, backlog: MaxChanges);
         using var socket = new SupervisorSocket(layout.ServersSocket, AnswerAsync, log);
         var (keeper, requests) = (records.Keeper!, new IdentityRequests(layout, time));
         await loops.RunAsync(
@@ -85,6 +88,14 @@ public static class ServersProcess
             ("taking changes", ending =>
                 changes.ServeAsync(
                     (connection, cancel) => RecordSocket.AnswerAsync(keeper, requests.Run, connection, cancel),
+                    MaxChanges,
+                    failed => log.CommitNotAnswered(failed.Message),
+                    ending
+                )
+            ),
+            ("taking repairs of the KMS", ending =>
+                maintenance.ServeAsync(
+                    (connection, cancel) => MaintenanceSocket.AnswerAsync(kms, new KmsFiles(layout).Folder, connection, cancel),
                     MaxChanges,
                     failed => log.CommitNotAnswered(failed.Message),
                     ending

@@ -12,4 +12,5 @@ namespace Strongroom.WebConsole;
 )]
 [JsonSerializable(typeof(ConsoleSettings))]
 [JsonSerializable(typeof(PasswordLogins.Login))]
+[JsonSerializable(typeof(LoginAddresses.Address))]
 internal sealed partial class ConsoleJson : JsonSerializerContext;

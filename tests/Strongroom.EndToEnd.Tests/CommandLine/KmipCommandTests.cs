@@ -48,6 +48,21 @@ public sealed class KmipCommandTests : IDisposable
             StringComparison.Ordinal
         );
 
+        File.WriteAllText(Path.Combine(_first.Dir, "kms", "records", "set-aside"), "keys/region/lost");
+        string[] giveUp =
+        [
+            "kms",
+            "set-aside",
+            "--give-up",
+            "keys/region/lost",
+            "--as",
+            "admin",
+            "--as-password-file",
+            Path.Combine(_first.Dir, "customer", "admin.password"),
+        ];
+        _first.Strongroom(giveUp).MustSucceed();
+        Assert.Contains("is not set aside", _first.Strongroom(giveUp).Errors, StringComparison.Ordinal);
+
         client["host"] = RestoreAtAnotherAddress();
         Assert.Equal(key, Get(client, id));
     }

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Status;
 using Strongroom.Kms;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Pkcs11;
 using Strongroom.Store.Sealing;
 

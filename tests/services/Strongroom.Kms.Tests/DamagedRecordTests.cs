@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.Data.Sqlite;
 using Strongroom.Client;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Records;
 using Strongroom.Wire;
 
@@ -36,12 +37,10 @@ public sealed class DamagedRecordTests : IAsyncLifetime
         await Waiting.UntilAsync(async () => (await EncryptAsync(other)).Result == "OK");
         Assert.Equal("NotFoundException", (await EncryptAsync(damaged)).Result);
         await _world.RestartAsync();
-        Assert.Equal([$"keys/{KmsWorld.Region}/{damaged}"], records.SetAside);
+        var setAside = Assert.Single(new SetAsideRecords(KmsFolder, _world.Kms.Records).Read());
+        Assert.Equal($"keys/{KmsWorld.Region}/{damaged}", setAside);
 
-        var request = new JsonObject
-        {
-            ["Records"] = new JsonArray(new JsonObject { ["Path"] = records.SetAside[0], ["Content"] = Convert.ToBase64String(whole) }),
-        };
+        var request = new JsonObject { ["Records"] = new JsonArray(new JsonObject { ["Path"] = setAside, ["Content"] = Convert.ToBase64String(whole) }) };
         var statement = (await _world.CallAsync("RestoreRecords", request)).Ok["Statement"]!.GetValue<string>();
         request["Approval"] = Convert.ToBase64String((await ApproveAsync("restore something else")).Span);
         Assert.Equal("AccessDeniedException", (await _world.CallAsync("RestoreRecords", request)).Result);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.Faults;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Tests;

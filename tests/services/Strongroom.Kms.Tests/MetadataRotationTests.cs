@@ -4,6 +4,7 @@ using Strongroom.Client;
 using Strongroom.Crypto;
 using Strongroom.Faults;
 using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Records;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
@@ -63,7 +64,7 @@ public sealed class MetadataRotationTests : IAsyncLifetime
         );
         await rotating;
 
-        Assert.Equal(new RotationProgress(2, 0), RotationProgress.Read(first.Folder));
+        Assert.Equal(new RotationProgress(2, 0), first.Kms.Rotation);
         Assert.Equal([2UL], await StoredEpochsAsync());
         Assert.False(await replaced.IsEnrolledAsync(Cancel));
         stopped.Start();

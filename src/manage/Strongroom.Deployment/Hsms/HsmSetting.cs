@@ -8,8 +8,7 @@ namespace Strongroom.Deployment.Hsms;
 /// A member of hsm.json that is the same for all HSMs of a cluster. Only an HSM can check it, and an invalid value would keep all HSMs from starting. So an
 /// edit is shared only after its HSM has started with it.
 /// </summary>
-internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member)
-    : SharedSetting($"{hsm.Cluster}/{member}", layout.HsmSettings(HsmId.Parse(hsm.Hsm)))
+internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : SharedSetting($"hsm/{member}", layout.HsmSettings(HsmId.Parse(hsm.Hsm)))
 {
     // The HSM creates this socket just after it has read and checked its settings.
     private readonly string _socket = layout.ControlSocket(HsmId.Parse(hsm.Hsm));
@@ -23,9 +22,9 @@ internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member)
     private string Restart => OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm);
 
     /// <summary>An HSM that has not joined yet is left out. It gets the <see cref="InheritedSettings"/> when it joins.</summary>
-    public static IEnumerable<SharedSetting> All(Layout layout) =>
+    public static IEnumerable<SharedSetting> All(Layout layout, string cluster) =>
         from hsm in DeploymentFile.Read(layout).Hsms
-        where layout.HasJoined(HsmId.Parse(hsm.Hsm))
+        where hsm.Cluster == cluster && layout.HasJoined(HsmId.Parse(hsm.Hsm))
         from member in InheritedSettings.Members
         select new HsmSetting(layout, hsm, member);
 

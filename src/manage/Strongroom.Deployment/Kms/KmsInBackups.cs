@@ -6,7 +6,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Regions;
-using Strongroom.Kms.Records;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
 using Strongroom.Wire;
@@ -261,7 +261,7 @@ public sealed class KmsInBackups(Layout layout)
             .Where(Directory.Exists)
             .SelectMany(Directory.EnumerateFiles)
             .Where(IsKept)
-            .Prepend(new DamagedRecords(_kms.Folder).SetAsideFile)
+            .Prepend(new SetAsideRecords(_kms.Folder, null).PendingFile)
             .Prepend(_kms.Anchor)
             .Prepend(_endpoint.Authority)
             .Where(File.Exists)

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
 using Strongroom.Kms.Records;
 using Strongroom.Store;
 using Strongroom.Store.Sqlite;
@@ -22,13 +21,14 @@ public sealed class KmsRepair(
 {
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
     private readonly KmsFiles _files = new(layout);
+    private readonly KmsMaintenance _kms = new(layout, time);
 
     /// <summary>Lets the KMS continue without its damaged records.</summary>
     /// <param name="again">The command that repeats this, for messages.</param>
     public async Task SetAsideAsync(string again, CancellationToken cancel)
     {
-        var (made, records) = (_files.Require(), new DamagedRecords(_files.Folder));
-        if (records.Found is not { } damaged)
+        var (made, report) = (_files.Require(), await _kms.ReadAsync(cancel));
+        if (report.Damaged is not { } damaged)
         {
             progress.Line("The KMS has found no damaged records.");
             return;
@@ -41,9 +41,8 @@ public sealed class KmsRepair(
         }
 
         progress.Line("It can't be verified that all other records are up to date.");
-        records.Approve((await approve(made, DamagedRecords.StatementOf(damaged))).Span);
-        await new SupervisorControl(layout, time).StartAsync(cancel);
-        for (var poll = new PollTimer(Within, time); records.Found == damaged; )
+        await _kms.AskAsync(new() { AcceptDamage = (await approve(made, DamagedRecords.StatementOf(damaged))).ToArray() }, cancel);
+        for (var poll = new PollTimer(Within, time); (report = await _kms.ReadAsync(cancel)).Damaged == damaged; )
         {
             if (poll.IsOver)
             {
@@ -53,7 +52,7 @@ public sealed class KmsRepair(
             await poll.PauseAsync(cancel);
         }
 
-        if (records.Found is not null)
+        if (report.Damaged is not null)
         {
             throw new RefusalException("The KMS has found other damaged records meanwhile.", again);
         }
@@ -67,7 +66,7 @@ public sealed class KmsRepair(
             );
         }
 
-        if (records.SetAside is [])
+        if (report.SetAside is [])
         {
             progress.Done("the KMS serves, and has these records from a machine's copy");
             return;
@@ -81,19 +80,19 @@ public sealed class KmsRepair(
     /// <summary>Copies the records that were set aside from a folder into which a backup was restored.</summary>
     public async Task RestoreAsync(string folder, CancellationToken cancel)
     {
-        var (made, records) = (_files.Require(), new DamagedRecords(_files.Folder));
+        var (made, setAside) = (_files.Require(), (await _kms.ReadAsync(cancel)).SetAside);
 
         // The KMS refuses a request that contains a KMIP client, because the old record could bring back a revoked certificate.
-        string[] clients = [.. records.SetAside.Where(path => path.StartsWith("kmip-clients/", StringComparison.Ordinal))];
+        string[] clients = [.. setAside.Where(path => path.StartsWith("kmip-clients/", StringComparison.Ordinal))];
         foreach (var client in clients)
         {
             progress.Warning(
                 $"{client} is not restored. Create the client again with `strongroom kmip create-client` and its old scope. Its objects are kept."
             );
-            records.Restored([client]);
+            setAside = (await _kms.AskAsync(new() { Forget = [client] }, cancel)).SetAside;
         }
 
-        if (records.SetAside is not { Count: > 0 } wanted)
+        if (setAside is not [_, ..] wanted)
         {
             progress.Line($"No {(clients is [] ? "" : "other ")}records of the KMS were set aside.");
             return;
@@ -121,8 +120,22 @@ public sealed class KmsRepair(
         var approval = await approve(made, statement.GetValue<string>());
         request["Approval"] = Convert.ToBase64String(approval.Span);
         await callKms("RestoreRecords", request, cancel);
-        records.Restored([.. found.Select(record => record.Path)]);
-        progress.Done($"restored {found.Count} of {wanted.Count} records");
+        await _kms.AskAsync(new() { Forget = [.. found.Select(record => record.Path)] }, cancel);
+        progress.Done($"restored {found.Count} of {wanted.Length} records");
+    }
+
+    /// <summary>Removes a record from the list of those that were set aside. The HSMs can then destroy the epoch keys that it needs.</summary>
+    public async Task GiveUpAsync(string path, CancellationToken cancel)
+    {
+        var (made, setAside) = (_files.Require(), (await _kms.ReadAsync(cancel)).SetAside);
+        if (!setAside.Contains(path))
+        {
+            throw new RefusalException($"{path} is not set aside. {(setAside is [] ? "No record is." : $"These records are: {string.Join(", ", setAside)}")}");
+        }
+
+        await approve(made, $"give up the KMS record {path}");
+        await _kms.AskAsync(new() { Forget = [path] }, cancel);
+        progress.Done($"{path} is given up");
     }
 
     /// <summary>Replaces a key's policy. Without a file, the new policy leaves the decision to the IAM policies of the key's account.</summary>

@@ -3,7 +3,9 @@ using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Kms;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Records;
+using Strongroom.Store.Anchors;
 
 namespace Strongroom.Deployment.Kms;
 
@@ -41,26 +43,25 @@ internal static class KmsReturn
         CancellationToken cancel
     )
     {
-        var folder = new KmsFiles(layout).Folder;
-        var (older, check, supervisor) = (new OlderRecords(folder), new KeyCheck(folder), new SupervisorControl(layout, time));
-        older.Forget();
-        check.Ask();
+        var (kms, supervisor) = (new KmsMaintenance(layout, time), new SupervisorControl(layout, time));
         await supervisor.StartAsync(cancel);
+        await kms.AskAsync(new() { Check = true }, cancel);
         for (var (poll, retry) = (new PollTimer(MaxWait, time), new PollTimer(MaxRetry, time)); ; await poll.PauseAsync(cancel))
         {
-            if (approve is not null && older.Found is { } asked)
+            var report = await kms.ReadAsync(cancel);
+            if (approve is not null && report.Older is { } older)
             {
+                var asked = Acceptance.Parse(older);
                 progress.Line($"The KMS does not serve: {OlderRecords.Describe(asked)}.");
-                older.Approve((await approve(OlderRecords.StatementOf(asked))).Span);
+                await kms.AskAsync(new() { AcceptOlder = (await approve(OlderRecords.StatementOf(asked))).ToArray() }, cancel);
                 progress.Done($"the KMS's records are accepted as they were at sequence {asked.Head.Sequence}");
-                await supervisor.StartAsync(cancel);
                 (approve, poll, retry) = (null, new PollTimer(MaxWait, time), new PollTimer(MaxRetry, time));
             }
 
-            var isChecked = !check.IsAsked;
-            if (isChecked && check.Unusable is { Count: > 0 } unusable)
+            var isChecked = !report.IsChecking;
+            if (isChecked && report.Unusable is [_, ..] unusable)
             {
-                throw Unusable(unusable, check.ResultFile);
+                throw Unusable(unusable, new KeyCheck(new KmsFiles(layout).Folder).ResultFile);
             }
 
             if (!isChecked && !retry.IsOver)
@@ -78,9 +79,7 @@ internal static class KmsReturn
             }
 
             var needsAdmins =
-                status.Text is KmsServer.NotEnrolled or KmsServer.KeyMissing
-                || new DamagedRecords(folder).Found is not null
-                || (approve is null && older.Found is not null);
+                status.Text is KmsServer.NotEnrolled or KmsServer.KeyMissing || report.Damaged is not null || (approve is null && report.Older is not null);
             if (poll.IsOver || (retry.IsOver && needsAdmins))
             {
                 throw status.IsServing
@@ -88,22 +87,22 @@ internal static class KmsReturn
                         "The KMS serves, but has not finished checking its keys. To see the result later, run:",
                         OwnCommand.In(layout, "status")
                     )
-                    : new RefusalException($"The KMS does not serve: {status.Text}") { Problem = ProblemOf(status, older) };
+                    : new RefusalException($"The KMS does not serve: {status.Text}") { Problem = ProblemOf(status, report) };
             }
         }
     }
 
-    private static Problem ProblemOf(KmsStatus status, OlderRecords older) =>
+    private static Problem ProblemOf(KmsStatus status, MaintenanceReport report) =>
         status.Text switch
         {
             KmsServer.NotEnrolled => Problem.KmsNotEnrolled,
             KmsServer.KeyMissing => Problem.KmsKeysMissing,
-            _ => older.Found is null ? Problem.Other : Problem.KmsRecordsOlder,
+            _ => report.Older is null ? Problem.Other : Problem.KmsRecordsOlder,
         };
 
-    private static RefusalException Unusable(IReadOnlyList<string> keys, string file) =>
+    private static RefusalException Unusable(string[] keys, string file) =>
         new(
-            $"The KMS serves, but the HSMs can't use {keys.Count} of its keys. {file} lists them:\n  {string.Join("\n  ", keys.Take(MaxKeysShown))}",
+            $"The KMS serves, but the HSMs can't use {keys.Length} of its keys. {file} lists them:\n  {string.Join("\n  ", keys.Take(MaxKeysShown))}",
             "Start all HSMs of the cluster. If the keys stay unusable, restore a backup from the time of these KMS records, or schedule the deletion of these keys."
         )
         {

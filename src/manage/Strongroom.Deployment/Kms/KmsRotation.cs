@@ -2,8 +2,6 @@ using System.Globalization;
 using Strongroom.Client;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Users;
-using Strongroom.Kms;
-using Strongroom.Kms.Records;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -22,6 +20,7 @@ public sealed class KmsRotation(
 {
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromSeconds(60);
     private readonly KmsFiles _files = new(layout);
+    private readonly KmsMaintenance _kms = new(layout, time);
 
     /// <summary>Begins a rotation, and waits until the old identity is withdrawn and all records are encrypted under the new key.</summary>
     /// <exception cref="RefusalException">The rotation makes no progress. It continues by itself when the cause is gone.</exception>
@@ -75,7 +74,7 @@ public sealed class KmsRotation(
             return "the KMS server to confirm its new identity";
         }
 
-        var (rotation, done) = (await ReadAsync(cancel), RotationProgress.Read(_files.Folder));
+        var (rotation, done) = (await ReadAsync(cancel), (await _kms.ReadAsync(cancel)).Rotation);
         if (rotation.Reached >= rotation.Wanted && done.Epoch >= rotation.Wanted)
         {
             return done.Left == 0 ? null : $"the KMS to re-encrypt {done.Left} records";
@@ -108,7 +107,7 @@ public sealed class KmsRotation(
                 progress.Working($"waiting for {remaining}");
                 (poll, shown) = (new PollTimer(MaxStandstill, time), remaining);
             }
-            else if (poll.IsOver || new OlderRecords(_files.Folder).Found is not null)
+            else if (poll.IsOver || (await _kms.ReadAsync(cancel)).Older is not null)
             {
                 throw new RefusalException(
                     $"The rotation is not finished: it waits for {remaining}. It continues by itself when all HSMs and this KMS server serve. To see why one does not, run:",
@@ -117,7 +116,7 @@ public sealed class KmsRotation(
             }
         }
 
-        return RotationProgress.Read(_files.Folder).Epoch;
+        return (await ReadAsync(cancel)).Wanted;
     }
 
     private async Task<GetKmsRotationReply> ReadAsync(CancellationToken cancel)

@@ -26,6 +26,8 @@ public sealed class KmsSetting : SharedSetting
 
     public override string Title => $"\"{_member}\" in {FileName}";
 
+    public override bool IsRestoredAsFile => true;
+
     private bool NamesAuthorities => _member.EndsWith("_authorities", StringComparison.Ordinal);
 
     public override JsonNode? Read() =>

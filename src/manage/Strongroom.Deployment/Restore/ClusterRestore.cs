@@ -84,7 +84,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         }
 
         var parts = new RestoredParts(layout, _clusters.Find(waiting), progress, time);
-        new SharedSettings(layout).PrepareRestore(isTrial: options.WithoutRegionStore);
+        new SharedSettings(layout).PrepareRestoreOfKms();
         await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
         await parts.InstallStoresAsync(!options.WithoutRegionStore, cancel);
         return parts.Missing;
@@ -163,6 +163,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
 
     private async Task<bool> LoadBackupAsync(DeployedCluster cluster, HsmRecord hsm, string path, BackupFile backup, CancellationToken cancel)
     {
+        new SharedSettings(layout).PrepareRestore(cluster.Cluster, isTrial: options.WithoutRegionStore || options.WithoutKms);
         var kms = new KmsInBackups(layout);
         string[] parts =
             backup.HasKms && !options.WithoutKms && kms.TryReserve(cluster, replacesKms: true)
@@ -205,11 +206,12 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
     {
         var withKms = !options.WithoutKms;
         var parts = new RestoredParts(layout, cluster, progress, time);
+        new SharedSettings(layout).PrepareRestore(cluster.Cluster, isTrial: options.WithoutRegionStore || options.WithoutKms);
         _clusters.KeepTrust(cluster, (await _clusters.GetCertificatesAsync(cluster, cancel)).TrustAnchor);
         progress.Done($"{cluster.Cluster} is restored into {hsm.Hsm}, which will serve on {hsm.Address}");
         if (withKms && backup.HasKms)
         {
-            new SharedSettings(layout).PrepareRestore(isTrial: options.WithoutRegionStore);
+            new SharedSettings(layout).PrepareRestoreOfKms();
             await parts.InstallKmsAsync(options.Address, options.ReplaceEndpoint, cancel);
         }
         else if (new KmsFiles(layout).Read()?.Cluster == cluster.Cluster)

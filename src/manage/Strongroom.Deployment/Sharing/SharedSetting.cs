@@ -23,6 +23,9 @@ public abstract class SharedSetting(string name, string file)
     /// <summary>Whether <c>restore --without-region-store</c> leaves it out.</summary>
     public virtual bool IsLeftOutOfTrials => false;
 
+    /// <summary>Whether its file came from the same backup as the restored records. The records then count more, because the file may have been outdated.</summary>
+    public virtual bool IsRestoredAsFile => false;
+
     /// <summary>The command that must check an edit before other machines get it. Null if no check is outstanding.</summary>
     public virtual string? PendingCheck => null;
 

@@ -84,7 +84,9 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             ServersVersion = reports.Values.Select(report => report.SenderVersion ?? OlderPrograms.UnreportedVersion).FirstOrDefault(),
             OtherServers = kms is { IsServing: true } ? ReadOtherServers(status) : [],
             Backups = BackupCheck.Run(layout, _time.GetUtcNow()),
-            Settings = new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow()),
+            Settings = new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster =>
+                status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.State == HsmRunState.Active)
+            ),
             Servers = [.. others, .. isTold ? Array.Empty<ServerStatus>() : [new ServerStatus(ServersProgram.Name, false, trouble!)]],
         };
     }

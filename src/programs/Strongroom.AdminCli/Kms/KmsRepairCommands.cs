@@ -24,6 +24,12 @@ internal static class KmsRepairCommands
         Required = true,
     };
 
+    private static readonly Option<string?> GiveUp = new("--give-up")
+    {
+        Description = "instead, give up a record that was set aside, such as keys/REGION/ID. The HSMs then no longer keep old epoch keys for it",
+        HelpName = "PATH",
+    };
+
     public static IEnumerable<Command> Create() =>
         [
             CommandLineOptions.Command(
@@ -38,7 +44,7 @@ internal static class KmsRepairCommands
                 "Set damaged KMS records aside, so that the KMS serves again. Needs the cluster's quorum of admins.",
                 "strongroom kms set-aside --as admin",
                 SetAsideAsync,
-                [CommandLineOptions.Directory, .. AdminCredentialsInput.Options]
+                [CommandLineOptions.Directory, GiveUp, .. AdminCredentialsInput.Options]
             ),
             CommandLineOptions.Command(
                 "restore-records",
@@ -57,7 +63,11 @@ internal static class KmsRepairCommands
 
     private static async Task<int> SetAsideAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await Repair(parsed, "to go on without them", cancel).SetAsideAsync(CalledCommand.Again(parsed), cancel);
+        await (
+            parsed.GetValue(GiveUp) is { } path
+                ? Repair(parsed, "to give it up", cancel).GiveUpAsync(path, cancel)
+                : Repair(parsed, "to go on without them", cancel).SetAsideAsync(CalledCommand.Again(parsed), cancel)
+        );
         return 0;
     }
 

@@ -102,7 +102,7 @@ internal static class ConsoleCommand
         var user = record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!);
         await setup.RequireServingAsync(settings, cancel);
         Screen.Note($"Open this address within {LoginAddresses.ValidMinutes} minutes. It logs you in once, as {user.Name}.");
-        Results.Print(parsed, "url", new LoginAddresses(new ConsoleFiles(layout), TimeProvider.System).Create(settings, user.Id).AbsoluteUri);
+        Results.Print(parsed, "url", new LoginAddresses(layout, TimeProvider.System).Create(settings, user.Id).AbsoluteUri);
         return 0;
     }
 

@@ -1,53 +1,35 @@
 using System.Net.Sockets;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Identities;
 using Strongroom.Files;
 
 namespace Strongroom.Aws.Records;
 
-/// <summary>
-/// The Unix socket through which commands and the console reach the <see cref="IRecordKeeper"/>. Each connection carries one request and its answer as JSON.
-/// Only the deployment's owner can connect.
-/// </summary>
+/// <summary>The Unix socket through which commands and the console reach the <see cref="IRecordKeeper"/>. Only the deployment's owner can connect.</summary>
 public sealed class RecordSocket(string path) : IRecordKeeper
 {
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(2);
+    private static readonly JsonSocket<CommitRequest, CommitAnswer> Calls = new(
+        RecordSocketJson.Default.CommitRequest,
+        RecordSocketJson.Default.CommitAnswer,
+        TimeSpan.FromMinutes(2)
+    );
 
     /// <summary>Answers one connection of a <see cref="UnixSocketServer"/>.</summary>
     /// <param name="run">Runs an operation. It may block.</param>
-    public static async Task AnswerAsync(
-        IRecordKeeper keeper,
-        Func<IdentityOperation, Dictionary<string, string>> run,
-        Socket connection,
-        CancellationToken stop
-    )
-    {
-        using var stream = new NetworkStream(connection);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        deadline.CancelAfter(AnswerWithin);
-        try
-        {
-            if (await JsonSerializer.DeserializeAsync(stream, RecordSocketJson.Default.CommitRequest, deadline.Token) is { Writes: not null } request)
-            {
-                var answer = await (
-                    request.Operation is { } operation
-                        ? Task.Factory.StartNew(() => Answer(() => run(operation)), deadline.Token, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-                        : keeper.CommitAsync(request.Version, request.Writes, deadline.Token)
-                );
-                await JsonSerializer.SerializeAsync(stream, answer, RecordSocketJson.Default.CommitAnswer, deadline.Token);
-            }
-        }
-        catch (Exception left) when (left is IOException or JsonException or OperationCanceledException)
-        {
-            // Nobody waits for the answer.
-        }
-    }
+    public static Task AnswerAsync(IRecordKeeper keeper, Func<IdentityOperation, Dictionary<string, string>> run, Socket connection, CancellationToken stop) =>
+        Calls.AnswerAsync(
+            connection,
+            (request, cancel) =>
+                request.Operation is { } operation
+                    ? Task.Factory.StartNew(() => Answer(() => run(operation)), cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                    : keeper.CommitAsync(request.Version, request.Writes ?? [], cancel),
+            stop
+        );
 
     /// <summary>Whether a process accepts connections at a path.</summary>
     public static bool Listens(string path)
     {
-        using var socket = Connect(path);
+        using var socket = Calls.Connect(path);
         return socket is not null;
     }
 
@@ -73,50 +55,14 @@ public sealed class RecordSocket(string path) : IRecordKeeper
         }
     }
 
-    private async Task<CommitAnswer> AskAsync(CommitRequest request, CancellationToken cancel)
-    {
-        using var socket = Connect(path);
-        if (socket is null)
+    private async Task<CommitAnswer> AskAsync(CommitRequest request, CancellationToken cancel) =>
+        await Calls.AskAsync(path, request, cancel) switch
         {
-            return new(CommitOutcome.Away, "the servers of this machine do not run, or still run an earlier release");
-        }
-
-        using var stream = new NetworkStream(socket);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(AnswerWithin);
-        try
-        {
-            await JsonSerializer.SerializeAsync(stream, request, RecordSocketJson.Default.CommitRequest, deadline.Token);
-            socket.Shutdown(SocketShutdown.Send);
-            return (await JsonSerializer.DeserializeAsync(stream, RecordSocketJson.Default.CommitAnswer, deadline.Token))!;
-        }
-        catch (Exception lost) when (lost is SocketException or IOException or JsonException or OperationCanceledException && !cancel.IsCancellationRequested)
-        {
-            return request is { Writes: [], Operation: null }
-                ? new(CommitOutcome.Away, "the servers of this machine did not answer")
-                : new(CommitOutcome.Failed, "The servers of this machine did not answer. The change may have been made: check that when they run.");
-        }
-    }
-
-    private static Socket? Connect(string path)
-    {
-        if (!File.Exists(path))
-        {
-            return null;
-        }
-
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            socket.Connect(new UnixDomainSocketEndPoint(path));
-            return socket;
-        }
-        catch (SocketException)
-        {
-            socket.Dispose();
-            return null;
-        }
-    }
+            ({ } answer, _) => answer,
+            (_, false) => new(CommitOutcome.Away, "the servers of this machine do not run, or still run an earlier release"),
+            _ when request is { Writes: [], Operation: null } => new(CommitOutcome.Away, "the servers of this machine did not answer"),
+            _ => new(CommitOutcome.Failed, "The servers of this machine did not answer. The change may have been made: check that when they run."),
+        };
 }
 
 internal sealed record CommitRequest(long Version, RecordWrite[] Writes, IdentityOperation? Operation);

@@ -69,6 +69,7 @@ internal sealed class BackupOperations(ApiFile records, BackgroundWork work, Tim
                 Tags = tags ?? source.Tags,
                 Policy = null,
                 PolicyIds = null,
+                Sharing = null,
             };
             return region == source.Region ? throw Refusal.Invalid($"The backup is already in {region}.") : record.With(copy);
         });
@@ -98,7 +99,7 @@ internal sealed class BackupOperations(ApiFile records, BackgroundWork work, Tim
     private Task<JsonObject> ChangeAsync(AwsCall call, BackupState needed, Func<BackupEntry, BackupEntry> change)
     {
         var id = call.Input.Text("BackupId");
-        var changed = records.Change(record => record.With(change(Require(record.OwnBackup(call, id), needed)))).OwnBackup(call, id);
+        var changed = records.ChangeSettingsOfBackup(id, record => record.With(change(Require(record.OwnBackup(call, id), needed)))).OwnBackup(call, id);
         return Task.FromResult(new JsonObject { ["Backup"] = BackupDocument.Write(changed) });
     }
 }

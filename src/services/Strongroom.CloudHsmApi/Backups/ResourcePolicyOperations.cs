@@ -42,7 +42,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
     }
 
     private BackupEntry Change(AwsCall call, Func<BackupEntry, BackupEntry> change) =>
-        Find(records.Change(record => record.With(change(Find(record, call)))), call);
+        Find(records.ChangeSettingsOfBackup(Find(records.Current, call).Backup, record => record.With(change(Find(record, call)))), call);
 
     private static BackupEntry Find(ApiRecord record, AwsCall call)
     {

@@ -30,7 +30,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         var tags = TagList.Read(call.Input);
         TagConditions.Require(call, tags, "cluster");
         ClusterEntry? made = null;
-        records.ChangeSettings(record =>
+        records.Change(record =>
         {
             var source = call.Input.OptionalText("SourceBackupId") is { } backup ? SharedBackups.FindForRestore(record, call, backup) : null;
             made = new ClusterEntry(
@@ -48,6 +48,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
                 SourceBackup = source?.Backup,
                 Stage = source is null ? ClusterStage.New : ClusterStage.Active,
                 Tags = tags,
+                Sharing = new(IsChanged: true),
             };
             return record.Find(made.Cluster) is { Deleted: null }
                 ? throw Refusal.Invalid(
@@ -64,7 +65,7 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         var type = call.Input.OptionalText("HsmType") is { } asked ? HsmTypes.Check(asked) : null;
         var retention = Retention(call.Input);
         var changed = records
-            .ChangeSettings(record =>
+            .ChangeSettings(id, record =>
             {
                 var cluster = NotDeleting(record.OwnCluster(call, id));
                 return type is HsmTypes.Oldest && cluster.HsmType != type

@@ -29,7 +29,6 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
         } while (
             !ReferenceEquals(followed, before) && !ReferenceEquals(followed, records.Change(record => ReferenceEquals(record, before) ? followed : record))
         );
-        records.FollowSettings();
     }
 
     /// <summary>Whether it is time to check if people have initialized or activated a cluster.</summary>
@@ -102,6 +101,6 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
             ],
             IsDeployed = true,
             IsAdopted = true,
-            UsesSharedSettings = true,
+            Sharing = new(),
         };
 }

@@ -11,6 +11,7 @@ using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Pool;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Sharing;
 using Strongroom.Deployment.Status;
 using Strongroom.Wire;
 
@@ -305,6 +306,9 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         // A blank HSM has no keys. So if an interrupted restore has left a store, nothing can open that store any more.
         var hsm = await CreateFirstAsync(cluster, wanted, cancel);
+
+        // A caller of the API must not choose where this deployment's backups and logs go.
+        new SharedSettings(layout).PrepareRestore(cluster.Cluster, isTrial: true);
 
         // The backup's KMS has its own accounts, which would replace those of the API's callers. So it waits until an administrator decides that.
         var kms = new KmsInBackups(layout);

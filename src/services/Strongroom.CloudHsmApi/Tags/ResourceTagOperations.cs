@@ -32,11 +32,15 @@ internal sealed class ResourceTagOperations(ApiFile records)
         var id = call.Input.Text("ResourceId");
         if (IsBackup(id))
         {
-            records.Change(record => record.OwnBackup(call, id) is var backup ? record.With(backup with { Tags = change(backup.Tags) }) : record);
+            records.ChangeSettingsOfBackup(id, record =>
+                record.OwnBackup(call, id) is var backup ? record.With(backup with { Tags = change(backup.Tags) }) : record
+            );
         }
         else
         {
-            records.ChangeSettings(record => record.OwnCluster(call, id) is var cluster ? record.With(cluster with { Tags = change(cluster.Tags) }) : record);
+            records.ChangeSettings(id, record =>
+                record.OwnCluster(call, id) is var cluster ? record.With(cluster with { Tags = change(cluster.Tags) }) : record
+            );
         }
 
         return Task.FromResult(new JsonObject());

@@ -147,7 +147,7 @@ internal sealed class BackupSteps(
         {
             { State: BackupState.Creating, IsDeleted: false, Origin: { } origin } => cancel => CopyAsync(backup, origin, cancel),
             _ when CauseOfDeletion(backup) is not null => cancel => DeleteIfDueAsync(backup, cancel),
-            { State: BackupState.Ready } when IsExpired(backup) => _ => ExpireAsync(backup),
+            { State: BackupState.Ready } when IsExpired(records.Current, backup) => _ => ExpireAsync(backup),
             _ => null,
         };
 
@@ -182,8 +182,17 @@ internal sealed class BackupSteps(
     // The backup is not deleted immediately. As in AWS, an administrator who shortened the retention period by mistake can still restore it.
     private Task ExpireAsync(BackupEntry backup)
     {
-        Change(backup, entry => IsExpired(entry) ? entry with { State = BackupState.PendingDeletion, Deletion = Now + DeletedAfter } : entry);
-        log.BackupExpired(backup.Backup, backup.Content);
+        var isExpired = false;
+        records.ChangeSettings(backup.Content, record =>
+            With(record, backup, entry =>
+                (isExpired = IsExpired(record, entry)) ? entry with { State = BackupState.PendingDeletion, Deletion = Now + DeletedAfter } : entry
+            )
+        );
+        if (isExpired)
+        {
+            log.BackupExpired(backup.Backup, backup.Content);
+        }
+
         return Task.CompletedTask;
     }
 
@@ -201,7 +210,10 @@ internal sealed class BackupSteps(
     private Task DeleteIfDueAsync(BackupEntry backup, CancellationToken cancel)
     {
         string? cause = null;
-        Change(backup, entry => (cause = CauseOfDeletion(entry)) is null ? entry : entry with { IsDeleted = true });
+        ApiRecord Mark(ApiRecord record) => With(record, backup, entry => (cause = CauseOfDeletion(entry)) is null ? entry : entry with { IsDeleted = true });
+
+        // Another machine may just have been told to keep the backup. So a machine that can't read the cluster's settings deletes no complete backup.
+        _ = backup is { State: BackupState.PendingDeletion, IsDeleted: false } ? records.ChangeSettings(backup.Content, Mark) : records.Change(Mark);
         return cause is null ? Task.CompletedTask : DeleteAsync(backup, cause, cancel);
     }
 
@@ -215,12 +227,12 @@ internal sealed class BackupSteps(
     }
 
     // Copies have no cluster, so no retention policy applies to them. A backup expires only when a newer one replaces it.
-    private bool IsExpired(BackupEntry backup) =>
+    private bool IsExpired(ApiRecord record, BackupEntry backup) =>
         backup is { State: BackupState.Ready, NeverExpires: false, Origin: null }
-        && records.Current.Find(backup.Content) is { } cluster
+        && record.Find(backup.Content) is { } cluster
         && TimeSpan.FromDays(cluster.RetentionDays) is var retention
         && passed.IsOver((backup.Restored ?? backup.Created) + retention, retention)
-        && records.Current.BackupsOf(cluster).SkipWhile(other => other.Backup != backup.Backup).Skip(1).Any(newer => Replaces(newer, backup));
+        && record.BackupsOf(cluster).SkipWhile(other => other.Backup != backup.Backup).Skip(1).Any(newer => Replaces(newer, backup));
 
     // Records of earlier releases do not say whether a backup has the KMS.
     private bool Replaces(BackupEntry newer, BackupEntry backup) =>
@@ -260,8 +272,10 @@ internal sealed class BackupSteps(
                 .Order(),
         ];
 
-    private void Change(BackupEntry backup, Func<BackupEntry, BackupEntry> change) =>
-        records.Change(record => record.Backups.FirstOrDefault(entry => entry.Backup == backup.Backup) is { } entry ? record.With(change(entry)) : record);
+    private void Change(BackupEntry backup, Func<BackupEntry, BackupEntry> change) => records.Change(record => With(record, backup, change));
+
+    private static ApiRecord With(ApiRecord record, BackupEntry backup, Func<BackupEntry, BackupEntry> change) =>
+        record.Backups.FirstOrDefault(entry => entry.Backup == backup.Backup) is { } entry ? record.With(change(entry)) : record;
 
     private void Write(string backup, bool isWriting)
     {

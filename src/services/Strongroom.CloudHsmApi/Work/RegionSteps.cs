@@ -63,6 +63,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
                     IsMissing = false,
                     Policy = null,
                     PolicyIds = null,
+                    Sharing = new(),
                 }
             );
             records.Change(record =>

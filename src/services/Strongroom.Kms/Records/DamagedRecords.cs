@@ -1,15 +1,15 @@
 using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Files;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Kms.Records;
 
 /// <summary>
-/// Damaged records of a KMS. A KMS that finds damaged records does not serve, and writes their names to a file. The operator asks the
-/// cluster's admins for approval, and stores the approval beside that file. Then the KMS continues without these records. It
-/// remembers their names, so that they can be restored from a backup.
+/// Damaged records of a KMS. A KMS that finds damaged records does not serve until the cluster's admins approve that it continues without them. The names
+/// and the approval are in files of the server, so that a repair continues after a crash.
 /// </summary>
 public sealed class DamagedRecords(string folder)
 {
@@ -19,16 +19,8 @@ public sealed class DamagedRecords(string folder)
     private readonly string _found = Path.Combine(folder, "records", "damaged");
     private readonly string _approval = Path.Combine(folder, "records", "damaged.approval");
 
-    /// <summary>The file with <see cref="SetAside"/>. Backups contain it.</summary>
-    public string SetAsideFile { get; } = Path.Combine(folder, "records", "set-aside");
-
     /// <summary>The damaged records that the KMS has found, in the format of <see cref="Acceptance.Damaged"/>; null if there are none.</summary>
     public string? Found => Read(_found);
-
-    /// <summary>The paths of the records that were set aside. The KMS has continued without them.</summary>
-    public IReadOnlyList<string> SetAside => Read(SetAsideFile)?.Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct().ToArray() ?? [];
-
-    internal bool HasSetKeyAside => SetAside.Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
 
     /// <summary>Returns the statement that admins approve, in one line.</summary>
     /// <param name="what">The beginning of the statement.</param>
@@ -53,9 +45,6 @@ public sealed class DamagedRecords(string folder)
     /// <summary>Stores the admins' approval. The KMS reads it the next time that it tries to start.</summary>
     public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approval, approval.ToArray(), OwnerOnly);
 
-    /// <summary>Removes records from the list of those that were set aside, because they have been restored.</summary>
-    public void Restored(IReadOnlyList<string> paths) => WriteSetAside(SetAside.Except(paths));
-
     /// <summary>Stores the names of the damaged records for the operator.</summary>
     internal void Note(string damaged) => DurableFile.Replace(_found, Encoding.UTF8.GetBytes(damaged), OwnerOnly);
 
@@ -68,16 +57,21 @@ public sealed class DamagedRecords(string folder)
     /// <summary>Ends a repair: the damaged records were removed from the store, or no record is damaged.</summary>
     internal void End(IReadOnlyList<string> removed)
     {
-        if (removed.Count > 0)
-        {
-            WriteSetAside(SetAside.Union(removed));
-        }
+        new SetAsideRecords(folder, null).Add(removed);
 
         File.Delete(_approval);
         File.Delete(_found);
     }
 
-    private void WriteSetAside(IEnumerable<string> paths) => DurableFile.Replace(SetAsideFile, Encoding.UTF8.GetBytes(string.Join('\n', paths)), OwnerOnly);
-
-    private static string? Read(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
+    private static string? Read(string file)
+    {
+        try
+        {
+            return File.Exists(file) ? File.ReadAllText(file) : null;
+        }
+        catch (FileNotFoundException)
+        {
+            return null; // The repair has just ended.
+        }
+    }
 }

@@ -6,8 +6,8 @@ using Strongroom.Store.Sealing;
 namespace Strongroom.Kms.Records;
 
 /// <summary>
-/// Records of a KMS that are older than its anchor, or that have no usable anchor. The KMS does not serve them, and describes them in a
-/// file. The operator asks the cluster's admins for approval, and stores the approval beside that file. Then the KMS serves them.
+/// Records of a KMS that are older than its anchor, or that have no usable anchor. The KMS does not serve them until the cluster's admins
+/// approve that. The description and the approval are in files of the server, so that an acceptance continues after a crash.
 /// </summary>
 public sealed class OlderRecords(string folder)
 {

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
 using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Store.Sealing;
 using Strongroom.Wire;
 
@@ -17,7 +18,7 @@ internal sealed class KeyTokenRenewal(
     KeyFleet fleet,
     RotationWork rotation,
     KeyCheck check,
-    DamagedRecords damaged,
+    SetAsideRecords setAside,
     PassedTime passed,
     TimeProvider time,
     ILogger log
@@ -82,7 +83,7 @@ internal sealed class KeyTokenRenewal(
             .Min();
 
         // A key that was set aside may be restored, and its epoch is unknown. Without a new report, the HSMs keep what the last one needed.
-        if (!damaged.HasSetKeyAside)
+        if (!setAside.HasKey(() => state.Deployment.Records))
         {
             await fleet.KeepFromAsync(oldest, cancel);
         }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
 using Strongroom.Kms.Kmip;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Materials;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
 using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Work;
@@ -19,6 +20,9 @@ internal sealed class RotationWork(KmsSetup setup, KeyFleet fleet, MetadataKeys 
     private readonly SemaphoreSlim _round = new(1);
     private ulong _finishedEpoch = 1;
     private string? _failure;
+    private volatile RotationProgress _progress = new();
+
+    public RotationProgress Progress => _progress;
 
     /// <summary>Completes if the records are still under a key that other servers have replaced. They must not be served.</summary>
     public Task Outdated => _outdated.Task;
@@ -101,7 +105,7 @@ internal sealed class RotationWork(KmsSetup setup, KeyFleet fleet, MetadataKeys 
         {
             var left = await records.ResealAsync(cancel);
             await fleet.FollowRotationAsync(records.Epoch, cancel);
-            new RotationProgress(epoch, left).Write(setup.Folder);
+            _progress = new(epoch, left);
             if (left == 0)
             {
                 Volatile.Write(ref _finishedEpoch, epoch);

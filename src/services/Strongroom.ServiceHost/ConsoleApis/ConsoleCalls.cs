@@ -78,7 +78,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
     private IAwsApi[] OwnApis(IdentityStore identities, ActivityOperations activity)
     {
         var iam = new IamOperations(identities, time);
-        var (addresses, passwords) = (new LoginAddresses(_files, time), new PasswordLogins(layout, time));
+        var (addresses, passwords) = (new LoginAddresses(layout, time), new PasswordLogins(layout, time));
         return
         [
             iam.CreateApi()

@@ -8,7 +8,7 @@ using Strongroom.WebConsole;
 
 namespace Strongroom.ServiceHost.KmsHosting;
 
-/// <summary>Updates the <see cref="SharedSettings"/> while the KMS serves, and puts new values into effect.</summary>
+/// <summary>Updates the <see cref="SharedSettings"/>, and puts new values into effect.</summary>
 internal sealed class SettingFollower(Layout layout, KmsServer kms, ILogger log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -22,15 +22,10 @@ internal sealed class SettingFollower(Layout layout, KmsServer kms, ILogger log)
 
     private async Task FollowAsync(CancellationToken cancel)
     {
-        if (!kms.Status.IsServing)
-        {
-            return;
-        }
-
         var failures = new List<string>();
         try
         {
-            var (written, causes) = _settings.Update();
+            var (written, causes) = _settings.Update(withKms: kms.Status.IsServing);
             failures.AddRange(causes);
             if (written.Any(setting => setting is KmsSetting))
             {

@@ -50,7 +50,7 @@ internal static class AddressLogin
 
     private static bool IsScript(Visit visit) => !visit.Http.Request.Headers.ContainsKey("Sec-Fetch-Site");
 
-    private static LoginAddresses Addresses(Visit visit) => new(visit.Site.Files, visit.Site.Time);
+    private static LoginAddresses Addresses(Visit visit) => new(visit.Site.Layout, visit.Site.Time);
 
     private static Person? PersonOf(Visit visit, string? id) =>
         Array.Find(visit.Site.Identities.Read().Record.Users, user => user.Id == id) is { } found ? Person.Of(found) : null;

@@ -1,74 +1,44 @@
-using System.Globalization;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.WebConsole.Logins;
 
-/// <summary>Addresses that log a user in once. Each is a file in DIR/console/addresses, named by the hash of its code.</summary>
-public sealed class LoginAddresses(ConsoleFiles files, TimeProvider time)
+/// <summary>Addresses that log a user in once. Each is one of the deployment's records, so it works at any machine, and only at one.</summary>
+public sealed class LoginAddresses(Layout layout, TimeProvider time)
 {
     public const int ValidMinutes = 10;
 
-    private readonly string _folder = Path.Combine(files.Folder, "addresses");
+    private static readonly RecordKind<Address> Addresses = new("console-addresses", ConsoleJson.Default.Address, address => address.Hash);
+
+    private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
+
+    /// <param name="Hash">The hash of its code.</param>
+    internal sealed record Address(string Hash, string UserId, DateTimeOffset Created);
 
     public Uri Create(ConsoleSettings settings, string userId)
     {
-        Directory.CreateDirectory(_folder, PrivateFile.OwnerOnlyDirectory);
-        Delete(file => File.GetLastWriteTimeUtc(file) < DateTime.UtcNow.AddDays(-1));
-        var code = Secrets.New();
-        PrivateFile.Write(Path.Combine(_folder, Secrets.Hash(code)), $"{userId} {time.GetUtcNow().ToUnixTimeSeconds()}");
+        var (code, now) = (Secrets.New(), time.GetUtcNow());
+        _records.Change(all =>
+            all.Without(Addresses, old => (now - old.Created).Duration().TotalDays > 1).With(Addresses, new(Secrets.Hash(code), userId, now))
+        );
         return new Uri(settings.PublicAddress, $"login/once?code={code}");
     }
 
     /// <summary>Makes all unused addresses of a user invalid.</summary>
-    public void Revoke(string userId) => Delete(file => File.ReadAllText(file).StartsWith(userId + " ", StringComparison.Ordinal));
+    public void Revoke(string userId) => _records.Change(all => all.Without(Addresses, address => address.UserId == userId));
 
     /// <summary>Returns the id of the user, or null if the code is unknown, used or expired.</summary>
-    internal string? Find(string code) => Read(code, File.ReadAllText);
+    internal string? Find(string code) => Find(_records.ReadNewest(), code)?.UserId;
 
-    /// <summary>Like <see cref="Find"/>, but uses the code up.</summary>
-    internal string? Use(string code) => Read(code, file =>
-        {
-            // Only one of several requests can rename the file.
-            var taken = Path.Combine(_folder, Secrets.New());
-            File.Move(file, taken, overwrite: true);
-            var content = File.ReadAllText(taken);
-            File.Delete(taken);
-            return content;
-        });
-
-    private string? Read(string code, Func<string, string> read)
+    /// <summary>Like <see cref="Find(string)"/>, but uses the code up.</summary>
+    internal string? Use(string code)
     {
-        try
-        {
-            var content = read(Path.Combine(_folder, Secrets.Hash(code)));
-            return
-                content.Split(' ') is [var user, var made]
-                && long.TryParse(made, CultureInfo.InvariantCulture, out var seconds)
-                && Math.Abs(time.GetUtcNow().ToUnixTimeSeconds() - seconds) < ValidMinutes * 60
-                ? user
-                : null;
-        }
-        catch (Exception unknown) when (unknown is FileNotFoundException or DirectoryNotFoundException)
-        {
-            return null;
-        }
+        Address? found = null;
+        _records.Change(all => (found = Find(all, code)) is { } used ? all.Without(Addresses, address => address == used) : all);
+        return found?.UserId;
     }
 
-    private void Delete(Func<string, bool> isMeant)
-    {
-        foreach (var file in Directory.Exists(_folder) ? Directory.GetFiles(_folder) : [])
-        {
-            try
-            {
-                if (isMeant(file))
-                {
-                    File.Delete(file);
-                }
-            }
-            catch (FileNotFoundException)
-            {
-                // The address has just been used.
-            }
-        }
-    }
+    private Address? Find(RecordSet all, string code) =>
+        all.Find(Addresses, Secrets.Hash(code)) is { } address && (time.GetUtcNow() - address.Created).Duration().TotalMinutes < ValidMinutes ? address : null;
 }

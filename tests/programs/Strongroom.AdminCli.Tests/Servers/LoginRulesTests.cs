@@ -62,7 +62,7 @@ public sealed class LoginRulesTests : IDisposable
     [Fact]
     public void Login_address_is_refused_when_expired_or_revoked()
     {
-        var addresses = new LoginAddresses(new ConsoleFiles(new Layout(_folder.Path)), _clock);
+        var addresses = new LoginAddresses(new Layout(_folder.Path), _clock);
         var (late, revoked, good) = (New("A"), New("B"), New("C"));
         addresses.Revoke("B");
         _clock.Advance(TimeSpan.FromMinutes(9));

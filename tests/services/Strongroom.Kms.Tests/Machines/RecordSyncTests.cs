@@ -2,6 +2,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Client;
 using Strongroom.Kms.Machines;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Records;
 using Strongroom.Store.Sqlite;
 
@@ -210,7 +211,77 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
 
         Assert.Equal("OK", (await server.CallAsync(server.AddUser("added"), "ListKeys", [])).Result);
         Assert.Equal("OK", (await server.CallAsync(server.Admin, "ListKeys", [])).Result);
-        Assert.Empty(damaged.SetAside);
+        Assert.Empty(new SetAsideRecords(server.Folder, server.Kms.Records).Read());
+    }
+
+    [Fact]
+    public async Task Key_that_one_server_sets_aside_is_listed_by_the_others_until_one_forgets_it()
+    {
+        await using var first = await StartAsync("first");
+        var key = (string)(await first.CallAsync(first.Admin, "CreateKey", [])).Ok["KeyMetadata"]!["KeyId"]!;
+        var (path, cancel) = ($"keys/{KmsWorld.Region}/{key}", TestContext.Current.CancellationToken);
+        await first.StopAsync();
+        DamagedRecordTests.Damage(_folder.File("kms.db"), path);
+        first.Start();
+        var found = await Waiting.ForAsync(() => AskAsync(first, new()), report => report.Damaged is not null);
+
+        await using var control = new ControlClient(Path.Combine(world.Hsm.State, "control.sock"));
+        var approval = await control.ApproveRepairAsync(DamagedRecords.StatementOf(found.Damaged!), [new("admin", "adminpassword"u8.ToArray(), null)], cancel);
+        await AskAsync(first, new() { AcceptDamage = approval.ToArray() });
+        await Waiting.UntilAsync(() => first.Kms.Status.IsServing && !File.Exists(new SetAsideRecords(first.Folder, null).PendingFile));
+        await first.StopAsync();
+
+        await using var second = await StartAsync("second");
+        Assert.Equal([path], (await AskAsync(second, new())).SetAside);
+        Assert.Empty((await AskAsync(second, new() { Forget = [path] })).SetAside);
+    }
+
+    // The full size takes minutes and gigabytes.
+    [Theory]
+    [InlineData(100)]
+    [InlineData(4990, Explicit = true)]
+    public async Task Change_writes_as_little_with_many_full_policies_as_with_few(int users)
+    {
+        await using var first = await StartAsync("first");
+        await using var second = await StartAsync("second");
+        UserPolicy[] policies = [.. Enumerable.Range(0, 10).Select(number => new UserPolicy($"p{number}", new string(' ', 6000) + """{"Statement":[]}"""))];
+        foreach (var some in Enumerable.Range(0, users).Chunk(500))
+        {
+            first.Identities.Change(record =>
+                record with
+                {
+                    Users =
+                    [
+                        .. record.Users,
+                        .. some.Select(number => record.Users[0] with { Name = $"u{number}", Id = $"AIDA{number}", Keys = [], Policies = policies }),
+                    ],
+                }
+            );
+        }
+
+        var (before, length) = (second.Identities.Records.ReadNewest(), new FileInfo(CopyOf(second)).Length);
+        var added = first.AddUser("added");
+
+        Assert.Single(before.WritesTo(second.Identities.Records.ReadNewest()));
+        Assert.InRange(new FileInfo(CopyOf(second)).Length - length, 1, 4096);
+        Assert.Equal("OK", (await second.CallAsync(added, "ListKeys", [])).Result);
+    }
+
+    private async Task<MaintenanceReport> AskAsync(SharedServer server, MaintenanceRequest request)
+    {
+        using var stop = new CancellationTokenSource();
+        using var socket = new Files.UnixSocketServer(_folder.File("kms.sock"), backlog: 1);
+        var serving = socket.ServeAsync(
+            (connection, cancel) => MaintenanceSocket.AnswerAsync(server.Kms, server.Folder, connection, cancel),
+            1,
+            _ => { },
+            stop.Token
+        );
+        var report = await MaintenanceSocket.AskAsync(_folder.File("kms.sock"), request, TestContext.Current.CancellationToken);
+        await stop.CancelAsync();
+        await serving;
+        Assert.Null(report!.Failure);
+        return report;
     }
 
     private static string CopyOf(SharedServer server) => Path.Combine(server.Identities.Records.Folder, DeploymentRecords.FileName);

@@ -67,7 +67,7 @@ public class ServedConsole : IAsyncLifetime
     {
         var tab = await OpenAsync();
         var id = Identities(record => record.Users.Single(one => one.Name == user).Id);
-        await tab.GoAsync(new LoginAddresses(new ConsoleFiles(Layout), TimeProvider.System).Create(Settings, id).AbsoluteUri);
+        await tab.GoAsync(new LoginAddresses(Layout, TimeProvider.System).Create(Settings, id).AbsoluteUri);
         await tab.SubmitAsync("Log in");
         return tab;
     }

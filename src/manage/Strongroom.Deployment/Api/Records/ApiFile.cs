@@ -1,7 +1,6 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
-using Strongroom.Aws.Identities;
-using Strongroom.Aws.Records;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Sharing;
 
 namespace Strongroom.Deployment.Api.Records;
 
@@ -13,21 +12,17 @@ public sealed class ApiFile : IDisposable
 {
     private const long MaxFileLength = 64 << 20;
 
-    private readonly string _path;
-    private readonly DeploymentRecords _shared;
+    private readonly Layout _layout;
+    private readonly ConcurrentDictionary<string, ClusterRecords> _shared = new(StringComparer.Ordinal);
     private readonly FileStream _held;
 
     // Held during a change, so that changes happen one after the other. Readers need no lock: they read the current record, which is replaced as a whole.
     private readonly Lock _changing = new();
     private volatile ApiRecord _current;
 
-    private ApiFile(Layout layout, FileStream held, ApiRecord current) =>
-        (_path, _shared, _held, _current) = (layout.ApiFile, new EndpointFiles(layout).Records, held, current);
+    private ApiFile(Layout layout, FileStream held, ApiRecord current) => (_layout, _held, _current) = (layout, held, current);
 
     public ApiRecord Current => _current;
-
-    /// <summary>Whether <see cref="ChangeSettings"/> would commit settings that only this machine has, for example after an upgrade.</summary>
-    public bool HasUnsharedSettings => ClusterChoices.Unshared(_current).Any() && ReadShared() is not null;
 
     /// <exception cref="DeploymentException">Another process has the file open, or it can't be read.</exception>
     public static ApiFile Open(Layout layout)
@@ -57,7 +52,7 @@ public sealed class ApiFile : IDisposable
             var changed = change(_current);
             if (!ReferenceEquals(changed, _current))
             {
-                PrivateFile.Write(_path, JsonSerializer.Serialize(changed, ApiJson.Default.ApiRecord) + "\n");
+                PrivateFile.Write(_layout.ApiFile, JsonSerializer.Serialize(changed, ApiJson.Default.ApiRecord) + "\n");
                 _current = changed;
             }
 
@@ -65,52 +60,65 @@ public sealed class ApiFile : IDisposable
         }
     }
 
-    /// <summary>Like <see cref="Change"/>, but first commits the clusters' types, retentions and tags for all machines.</summary>
+    /// <summary>Like <see cref="Change"/>, but begins with the current <see cref="SharedChoices"/> of a cluster and its backups, and commits them for all machines.</summary>
     /// <param name="change">May run several times.</param>
-    /// <exception cref="IdentityException">The change was not committed, or it is not known whether it was.</exception>
-    public ApiRecord ChangeSettings(Func<ApiRecord, ApiRecord> change) =>
+    /// <exception cref="DeploymentException">The change was not committed, or it is not known whether it was.</exception>
+    public ApiRecord ChangeSettings(string cluster, Func<ApiRecord, ApiRecord> change) =>
         Change(record =>
         {
-            if (_shared.Local.Revision == 0)
+            if (record.Find(cluster) is not { Deleted: null })
             {
-                return ClusterChoices.MarkChanged(record, change(record));
+                return change(record);
+            }
+
+            var store = StoreOf(cluster);
+            if (store.Read() is null)
+            {
+                var here = change(record);
+                store.RequireAlone();
+                return SharedChoices.MarkChanged(record, here, cluster, isFinal: !store.HasOtherMachines);
             }
 
             var changed = record;
-            _shared.Change(shared =>
+            store.Change(shared =>
             {
-                var joined = ClusterChoices.Join(record, shared);
-                (changed, shared) = ClusterChoices.Share(ClusterChoices.MarkChanged(joined, change(joined)), shared);
+                (var before, shared) = SharedChoices.Share(SharedChoices.Follow(record, cluster, shared), cluster, shared);
+                (changed, shared) = SharedChoices.Share(SharedChoices.MarkChanged(before, change(before), cluster, isFinal: true), cluster, shared);
                 return shared;
             });
             return changed;
         });
 
-    /// <summary>Copies the settings that other machines have changed.</summary>
-    public void FollowSettings()
+    /// <summary>Like <see cref="ChangeSettings"/>, for the cluster of a backup.</summary>
+    public ApiRecord ChangeSettingsOfBackup(string backup, Func<ApiRecord, ApiRecord> change) =>
+        ChangeSettings(Array.Find(_current.Backups, entry => entry.Backup == backup)?.Content ?? "", change);
+
+    /// <summary>Copies the choices that callers have made at other machines, or that a restore has brought.</summary>
+    /// <returns>The clusters with choices that only this machine has. <see cref="ChangeSettings"/> commits them.</returns>
+    public string[] FollowSettings()
     {
-        if (_current is var current && !ReferenceEquals(Follow(current), current))
+        var unshared = new List<string>();
+        foreach (var cluster in _current.Clusters.Where(entry => entry.Deleted is null).Select(entry => entry.Cluster))
         {
-            Change(Follow);
+            if (StoreOf(cluster).Read() is not var (shared, _))
+            {
+                continue;
+            }
+
+            if (_current is var seen && !ReferenceEquals(SharedChoices.Follow(seen, cluster, shared), seen))
+            {
+                Change(record => SharedChoices.Follow(record, cluster, shared));
+            }
+
+            unshared.AddRange(SharedChoices.HasUnshared(_current, cluster, shared) ? [cluster] : []);
         }
 
-        ApiRecord Follow(ApiRecord record) => ReadShared() is { } shared ? ClusterChoices.Follow(record, shared) : record;
+        return [.. unshared];
     }
 
     public void Dispose() => _held.Dispose();
 
-    // Null until a KMS has imported this machine's records. Backups must go on while the copy is damaged.
-    private RecordSet? ReadShared()
-    {
-        try
-        {
-            return _shared.Local.Revision > 0 ? _shared.Read() : null;
-        }
-        catch (IdentityException)
-        {
-            return null;
-        }
-    }
+    private ClusterRecords StoreOf(string cluster) => _shared.GetOrAdd(cluster, id => new(_layout, id));
 
     private static FileStream Hold(Layout layout)
     {

@@ -64,6 +64,9 @@ public sealed record BackupEntry(
     /// </summary>
     public Dictionary<string, string>? PolicyIds { get; init; }
 
+    /// <summary>Null until its tags, its policy or <see cref="NeverExpires"/> are shared.</summary>
+    public SharingMark? Sharing { get; init; }
+
     /// <summary>The size of its file.</summary>
     public long Bytes { get; init; }
 

@@ -26,8 +26,8 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
 
     public ResourceTag[] Tags { get; init; } = [];
 
-    /// <summary>Whether type, retention and tags are only a copy of the deployment's records, or defaults. If not, they must still be committed.</summary>
-    public bool UsesSharedSettings { get; init; }
+    /// <summary>Null in records of release 0.1.</summary>
+    public SharingMark? Sharing { get; init; }
 
     public ClusterStage Stage { get; init; }
 

@@ -1,9 +1,9 @@
 using System.Text;
 using Strongroom.Files;
 
-namespace Strongroom.Kms;
+namespace Strongroom.Kms.Maintenance;
 
-/// <summary>Lets a command ask the running KMS whether the HSMs can use all its keys. The request and the result are files.</summary>
+/// <summary>The check whether the HSMs can use all keys of the KMS. A request is a file of the server, so it outlasts a restart.</summary>
 public sealed class KeyCheck(string folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -1,0 +1,13 @@
+namespace Strongroom.Kms.Maintenance;
+
+/// <summary>What a KMS server needs from admins, and how far it has come with what they have ordered.</summary>
+/// <param name="Older">The encoded acceptance that its records need; null if they need none.</param>
+/// <param name="Damaged">See <see cref="DamagedRecords.Found"/>.</param>
+/// <param name="SetAside">The paths of the records that any server has set aside.</param>
+/// <param name="IsChecking">Whether a requested check of all keys is not finished.</param>
+/// <param name="Unusable">See <see cref="KeyCheck.Unusable"/>.</param>
+public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] SetAside, bool IsChecking, string[] Unusable, RotationProgress Rotation)
+{
+    /// <summary>Why the request was not carried out; null if it was.</summary>
+    public string? Failure { get; init; }
+}

@@ -1,0 +1,17 @@
+namespace Strongroom.Kms.Maintenance;
+
+/// <summary>What a command asks of this machine's KMS server, which need not serve. An empty request only asks for the report.</summary>
+public sealed record MaintenanceRequest
+{
+    /// <summary>Whether to check again if the records are older, and if the HSMs can use all keys.</summary>
+    public bool Check { get; init; }
+
+    /// <summary>The admins' approval of <see cref="MaintenanceReport.Older"/>.</summary>
+    public byte[]? AcceptOlder { get; init; }
+
+    /// <summary>The admins' approval of <see cref="MaintenanceReport.Damaged"/>.</summary>
+    public byte[]? AcceptDamage { get; init; }
+
+    /// <summary>Paths that are no longer set aside, because they were restored or given up.</summary>
+    public string[]? Forget { get; init; }
+}

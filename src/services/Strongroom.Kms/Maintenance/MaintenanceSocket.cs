@@ -1,0 +1,72 @@
+using System.Net.Sockets;
+using System.Text.Json.Serialization;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+
+namespace Strongroom.Kms.Maintenance;
+
+/// <summary>The Unix socket through which commands repair and check this machine's KMS. The server keeps approvals in its folder until it has applied them.</summary>
+public static class MaintenanceSocket
+{
+    private static readonly JsonSocket<MaintenanceRequest, MaintenanceReport> Calls = new(
+        MaintenanceJson.Default.MaintenanceRequest,
+        MaintenanceJson.Default.MaintenanceReport,
+        TimeSpan.FromSeconds(30)
+    );
+
+    /// <summary>Returns null if the servers do not answer. Every request can be repeated.</summary>
+    public static async Task<MaintenanceReport?> AskAsync(string path, MaintenanceRequest request, CancellationToken cancel) =>
+        (await Calls.AskAsync(path, request, cancel)).Answer;
+
+    /// <param name="folder">See <see cref="KmsSetup.Folder"/>.</param>
+    public static Task AnswerAsync(KmsServer kms, string folder, Socket connection, CancellationToken stop) =>
+        Calls.AnswerAsync(connection, (request, cancel) => Task.Run(() => Answer(kms, folder, request), cancel), stop);
+
+    private static MaintenanceReport Answer(KmsServer kms, string folder, MaintenanceRequest request)
+    {
+        var (older, damaged, check) = (new OlderRecords(folder), new DamagedRecords(folder), new KeyCheck(folder));
+        var setAside = new SetAsideRecords(folder, kms.Records);
+        try
+        {
+            if (request.Check)
+            {
+                older.Forget();
+                check.Ask();
+            }
+
+            if (request.AcceptOlder is { } ofOlder && older.Found is not null)
+            {
+                older.Approve(ofOlder);
+            }
+
+            if (request.AcceptDamage is { } ofDamage && damaged.Found is not null)
+            {
+                damaged.Approve(ofDamage);
+            }
+
+            if (request.Forget is { } paths)
+            {
+                setAside.Forget(paths);
+            }
+
+            if (request != new MaintenanceRequest())
+            {
+                kms.Wake();
+            }
+
+            // The KMS writes a result before it deletes its request, so the request is read first.
+            var (found, isChecking) = (damaged.Found, check.IsAsked);
+            return new(older.Found?.Encode(), found, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or IdentityException)
+        {
+            return new(null, null, [], false, [], new()) { Failure = failed.Message };
+        }
+    }
+}
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(MaintenanceRequest))]
+[JsonSerializable(typeof(MaintenanceReport))]
+[JsonSerializable(typeof(SetAsideRecords.Entry))]
+internal sealed partial class MaintenanceJson : JsonSerializerContext;

@@ -1,0 +1,109 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Files;
+
+namespace Strongroom.Kms.Maintenance;
+
+/// <summary>
+/// The list of the damaged records without which the KMS has continued. Each entry is one of the deployment's records, so all servers keep the epoch keys
+/// that a restore needs. The server that removes a record can't commit at that moment, so it first writes the entry into a file.
+/// </summary>
+/// <param name="folder">See <see cref="KmsSetup.Folder"/>.</param>
+/// <param name="records">Null if the server keeps no records of the deployment.</param>
+public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
+{
+    private static readonly RecordKind<Entry> Kind = new("set-aside", MaintenanceJson.Default.Entry, entry =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(entry.Path)))
+    );
+
+    internal sealed record Entry(string Path);
+
+    /// <summary>The file with the entries that are not committed yet. Backups contain it.</summary>
+    public string PendingFile { get; } = Path.Combine(folder, "records", "set-aside");
+
+    private string[] Pending
+    {
+        get
+        {
+            try
+            {
+                return File.Exists(PendingFile) ? File.ReadAllText(PendingFile).Split('\n', StringSplitOptions.RemoveEmptyEntries) : [];
+            }
+            catch (FileNotFoundException)
+            {
+                return []; // The entries have just been committed.
+            }
+        }
+    }
+
+    // Until the import, servers of release 0.1 may use the store, and each machine keeps its file.
+    private bool IsShared => records?.Local.Revision > 0;
+
+    /// <summary>Returns the paths of the records.</summary>
+    public string[] Read()
+    {
+        var pending = Pending; // An entry is committed before it leaves the file, so the file is read first.
+        try
+        {
+            return [.. pending.Union(IsShared ? PathsIn(records!.Read()) : [])];
+        }
+        catch (IdentityException)
+        {
+            return pending; // The KMS replaces a damaged copy when it starts.
+        }
+    }
+
+    /// <summary>Removes entries for all servers.</summary>
+    public void Forget(string[] paths)
+    {
+        using var held = Lock();
+        Write([.. Pending.Except(paths)]);
+        if (IsShared)
+        {
+            records!.Change(all => all.Without(Kind, entry => paths.Contains(entry.Path)));
+        }
+    }
+
+    /// <param name="stored">Returns the deployment's records in the store. It is called after the file was read, so no entry is missed on its way.</param>
+    internal bool HasKey(Func<RecordSet> stored) => Pending.Concat(PathsIn(stored())).Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
+
+    internal void Add(IReadOnlyList<string> paths)
+    {
+        if (paths.Count > 0)
+        {
+            using var held = Lock();
+            Write([.. Pending.Union(paths)]);
+        }
+    }
+
+    /// <summary>Commits the entries of the file. Blocks.</summary>
+    internal void Share()
+    {
+        if (File.Exists(PendingFile) && IsShared)
+        {
+            using var held = Lock();
+            var pending = Pending;
+            records!.Change(all => pending.Aggregate(all, (with, path) => with.With(Kind, new(path))));
+            Write([]);
+        }
+    }
+
+    private static IEnumerable<string> PathsIn(RecordSet all) => all.All(Kind).Select(entry => entry.Path);
+
+    private IDisposable Lock() => FileLock.Take(Path.Combine(folder, "set-aside.lock"));
+
+    private void Write(string[] paths)
+    {
+        if (paths is not [])
+        {
+            DurableFile.Replace(PendingFile, Encoding.UTF8.GetBytes(string.Join('\n', paths)), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+        else if (File.Exists(PendingFile))
+        {
+            File.Delete(PendingFile);
+            DiskSync.DirectoryOf(PendingFile);
+        }
+    }
+}

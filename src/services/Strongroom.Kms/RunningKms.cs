@@ -1,0 +1,114 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Aws.Serving;
+using Strongroom.Files;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Attestation;
+using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Kmip;
+using Strongroom.Kms.Maintenance;
+using Strongroom.Kms.Materials;
+using Strongroom.Kms.Seeds;
+using Strongroom.Kms.Stores;
+using Strongroom.Kms.Trail;
+using Strongroom.Kms.Work;
+
+namespace Strongroom.Kms;
+
+/// <summary>Connects the parts of a KMS whose records are open. The caller keeps owning the arguments.</summary>
+internal sealed class RunningKms : IAsyncDisposable
+{
+    private static readonly TimeSpan ShareEvery = TimeSpan.FromSeconds(1);
+
+    private readonly RotationWork _rotation;
+    private readonly KeyStoreConnections _connections;
+    private readonly KeyStoreConnector _connector;
+    private readonly SetAsideRecords _setAside;
+
+    public RunningKms(
+        KmsSetup setup,
+        KeyFleet fleet,
+        MetadataKeys keys,
+        RecordStore records,
+        DeploymentRecords? deployment,
+        TrailLog trail,
+        TimeProvider time,
+        ILogger log
+    )
+    {
+        _rotation = new RotationWork(setup, fleet, keys, records, log);
+        _connections = new KeyStoreConnections(records, fleet, setup.Clusters, setup.Proxies);
+        _connector = new KeyStoreConnector(records, _connections, setup.Clusters, log);
+        _setAside = new SetAsideRecords(setup.Folder, deployment);
+        var (state, uses, events) = (records.State, new LastUses(time), new OwnEvents(trail, time));
+        var passed = new PassedTime(Path.Combine(setup.Folder, "time.json"), time, setup.BootClock);
+        var access = new KeyAccess(state, uses, time) { IsForTests = setup.IsDevelopment || setup.Seed is not null };
+        var changes = new KeyChange(records, access);
+        var rotating = new Rotating(changes, fleet, events, time);
+        var check = new KeyCheck(setup.Folder);
+        var ends = new ScheduledDeletions(state, changes, fleet, passed, time);
+        var renewal = new KeyTokenRenewal(records, state, fleet, _rotation, check, _setAside, passed, time, log);
+        var keeping = new TrailKeeping(setup.Trail, setup.MaxTrailBytes, log);
+        var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
+        var kmip = new KmipOperations(state.Kmip, encryption, new ObjectWrites(records, passed));
+        Work = new KmsWork(records, state, changes, rotating, _connections, uses, ends, renewal, check, events, passed, time, keeping, log);
+        Health = new KmsHealth(records, state, fleet, _connections, setup.Trail);
+        Api = new KmsApi(
+            KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, kmip, passed, time, setup.IsDevelopment),
+            records,
+            time,
+            new CallQuotas(setup.Quotas, time),
+            new Recipients(setup.AttestationAuthorities, time),
+            trail
+        )
+        {
+            Forecast = new KmsForecast(state, access),
+            Kmip = new KmipApi(records, kmip, time),
+        };
+        List<(string, Func<CancellationToken, Task>)> loops =
+        [
+            ("scheduled work", Work.RunAsync),
+            ("checking keys on request", Work.AnswerRequestsAsync),
+            ("rotating the metadata key", _rotation.RunAsync),
+            ("connecting key stores", _connector.RunAsync),
+            ("sharing the list of records that were set aside", stop => Background.RepeatAsync(ShareEvery, TimeProvider.System, ShareSetAsideAsync, stop)),
+        ];
+        if (setup.Seed is { } seed)
+        {
+            loops.Add(("creating test keys", new Seeding(records, state, fleet, time, seed, log).RunAsync));
+        }
+
+        Loops = [.. loops];
+    }
+
+    public KmsApi Api { get; }
+
+    public KmsWork Work { get; }
+
+    public KmsHealth Health { get; }
+
+    public RotationWork Rotation => _rotation;
+
+    /// <summary>The background work, for <see cref="WatchedLoops"/>.</summary>
+    public (string Name, Func<CancellationToken, Task> Run)[] Loops { get; }
+
+    public async ValueTask DisposeAsync()
+    {
+        _connector.Dispose();
+        await _connections.DisposeAsync();
+        _rotation.Dispose();
+    }
+
+    private async Task ShareSetAsideAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await Task.Run(_setAside.Share, CancellationToken.None);
+        }
+        catch (IdentityException)
+        {
+            // The KMS can't commit now, and its status says why. The file keeps the entries.
+        }
+    }
+}
