@@ -198,6 +198,14 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public async Task<ulong> WriteSharedRecordAsync(ulong version, WireSharedRecord record, CancellationToken cancel = default) =>
         (await CallAsync<WriteSharedRecordRequest, WriteSharedRecordReply>(new(version, record), cancel).ConfigureAwait(false)).Version;
 
+    /// <summary>Authenticates a backup that this HSM has made, and returns how new it is.</summary>
+    public Task<InspectBackupReply> InspectBackupAsync(string path, CancellationToken cancel = default) =>
+        CallAsync<InspectBackupRequest, InspectBackupReply>(new(path, default, ""), cancel, BackupWithin);
+
+    /// <summary>Counts the cluster's keys that were created or changed after the commit with this sequence.</summary>
+    public async Task<ulong> CountNewKeysAsync(ulong sequence, CancellationToken cancel = default) =>
+        (await CallAsync<CountNewKeysRequest, CountNewKeysReply>(new(sequence), cancel, DescribeWithin).ConfigureAwait(false)).Keys;
+
     /// <summary>Closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {

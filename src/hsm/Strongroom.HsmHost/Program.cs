@@ -6,7 +6,7 @@ using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
 
 // strongroom-hsm runs one HSM. Exit status: 0 if it stopped as requested; 1 if a request was refused (unseal, restore); 2 if it can't run
-// in the way it was started; 3 if it failed while it ran.
+// in the way it was started; 3 if it failed while it ran; 4 if restore --at-least was given a damaged or older backup.
 try
 {
     KeypadMode.LeaveUnchanged();

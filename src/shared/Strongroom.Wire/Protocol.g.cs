@@ -294,6 +294,8 @@ public enum Function : ulong
     RenewIdentity = 232,
     ReadSharedRecords = 233,
     WriteSharedRecord = 234,
+    InspectBackup = 235,
+    CountNewKeys = 236,
 }
 
 /// <summary>Tells which requests a client may send again if the reply was lost.</summary>
@@ -8573,5 +8575,104 @@ public readonly record struct WriteSharedRecordReply(ulong Version) : IWireField
     public void Write(CborWriter writer)
     {
         Fields.Write(writer, Version);
+    }
+}
+
+/// <summary>Authenticates a whole backup, and returns how new it is. Changes nothing. A wrong secret is refused after a delay.</summary>
+/// <param name="Path">absolute</param>
+/// <param name="Passphrase">as for Restore</param>
+/// <param name="RootKeyFile">as for Restore. If both are empty, the HSM uses its own root of trust</param>
+public readonly record struct InspectBackupRequest(string Path, ReadOnlyMemory<byte> Passphrase, string RootKeyFile) : IWireRequest<InspectBackupRequest, InspectBackupReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<InspectBackupRequest>.Count => FieldCount;
+
+    static Function IWireRequest<InspectBackupRequest, InspectBackupReply>.Function => Function.InspectBackup;
+
+    public static InspectBackupRequest Read(CborReader reader)
+    {
+        var @path = Fields.Text(reader, 4096, "InspectBackupRequest.Path");
+        var @passphrase = Fields.Bytes(reader, 1024, "InspectBackupRequest.Passphrase");
+        var @rootKeyFile = Fields.Text(reader, 4096, "InspectBackupRequest.RootKeyFile");
+        return new InspectBackupRequest(@path, @passphrase, @rootKeyFile);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Path);
+        Fields.Write(writer, Passphrase);
+        Fields.Write(writer, RootKeyFile);
+    }
+}
+
+/// <summary>Answers InspectBackup.</summary>
+/// <param name="Damage">what is wrong with the file; empty if it is whole</param>
+/// <param name="Epoch">epoch of the cluster's head</param>
+/// <param name="Sequence">sequence of that head</param>
+/// <param name="KmsSequence">sequence of the KMS's head; 0 if the backup has none</param>
+public readonly record struct InspectBackupReply(string Damage, ulong Epoch, ulong Sequence, ulong KmsSequence) : IWireFields<InspectBackupReply>
+{
+    public const int FieldCount = 4;
+
+    static int IWireFields<InspectBackupReply>.Count => FieldCount;
+
+    public static InspectBackupReply Read(CborReader reader)
+    {
+        var @damage = Fields.Text(reader, 1024, "InspectBackupReply.Damage");
+        var @epoch = Fields.UInt(reader);
+        var @sequence = Fields.UInt(reader);
+        var @kmsSequence = Fields.UInt(reader);
+        return new InspectBackupReply(@damage, @epoch, @sequence, @kmsSequence);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Damage);
+        Fields.Write(writer, Epoch);
+        Fields.Write(writer, Sequence);
+        Fields.Write(writer, KmsSequence);
+    }
+}
+
+/// <summary>Counts the cluster's keys that were created or changed after a commit.</summary>
+/// <param name="Sequence">the sequence of that commit</param>
+public readonly record struct CountNewKeysRequest(ulong Sequence) : IWireRequest<CountNewKeysRequest, CountNewKeysReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<CountNewKeysRequest>.Count => FieldCount;
+
+    static Function IWireRequest<CountNewKeysRequest, CountNewKeysReply>.Function => Function.CountNewKeys;
+
+    public static CountNewKeysRequest Read(CborReader reader)
+    {
+        var @sequence = Fields.UInt(reader);
+        return new CountNewKeysRequest(@sequence);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Sequence);
+    }
+}
+
+/// <summary>Answers CountNewKeys.</summary>
+/// <param name="Keys">0 if this HSM does not serve</param>
+public readonly record struct CountNewKeysReply(ulong Keys) : IWireFields<CountNewKeysReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<CountNewKeysReply>.Count => FieldCount;
+
+    public static CountNewKeysReply Read(CborReader reader)
+    {
+        var @keys = Fields.UInt(reader);
+        return new CountNewKeysReply(@keys);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Keys);
     }
 }

@@ -29,6 +29,9 @@ internal sealed class TokenObjects
 
     public bool TryGet(ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) => _byHandle.TryGetValue(handle, out item);
 
+    /// <summary>Counts the keys that were written after a commit. It scans all objects of the cluster.</summary>
+    public long CountKeysAfter(ulong sequence) => _byHandle.LongCount(item => item.Value.IsKey && item.Value.Version > sequence);
+
     /// <summary>Returns the number of objects that a user owns.</summary>
     public int OwnedBy(UserId user) => _owned.GetValueOrDefault(user);
 

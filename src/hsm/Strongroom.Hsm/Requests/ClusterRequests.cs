@@ -33,6 +33,9 @@ public sealed class ClusterRequests
 
     public ClusterInfo GetInfo() => new(_options.Cluster, _options.Hsm, _users.IsActive, _mode, _options.FipsProvider);
 
+    /// <summary>Counts the keys that were created or changed after a commit. For the administrator of the host, who makes backups.</summary>
+    public ulong CountKeysAfter(ulong sequence) => (ulong)_state.Objects.CountKeysAfter(sequence);
+
     /// <summary>Returns the settings that admins can change. For logged-in users.</summary>
     public Outcome<ClusterSettings> GetSettings(CallingInstance caller)
     {

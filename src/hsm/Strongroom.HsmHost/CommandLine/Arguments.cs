@@ -20,7 +20,7 @@ internal sealed class Arguments
         ["create"] = ["--zone", "--share-set", "--tpm", "--pcrs", "--like", "--fips-module", "--fips-config", "--fips-certificate", "--fips-like"],
         ["set-root-of-trust"] = ["--root-of-trust", "--share-set", "--tpm", "--pcrs"],
         ["zeroize"] = ["--reason"],
-        ["restore"] = ["--root-key", "--kms-store", "--kms-files"],
+        ["restore"] = ["--root-key", "--kms-store", "--kms-files", "--at-least"],
     };
 
     private static readonly Dictionary<string, string[]> Switches = new()

@@ -10,7 +10,35 @@ namespace Strongroom.HsmHost.CommandLine;
 /// </summary>
 internal static class RestoreHsmCommand
 {
+    private const int Unusable = 4;
+
     public static async Task<int> RunAsync(Arguments arguments)
+    {
+        var atLeast = arguments.Find("--at-least")?.Split('.') switch
+        {
+            null => ((ulong, ulong, ulong)?)null,
+            [var first, var second, var third]
+                when ulong.TryParse(first, out var epoch) && ulong.TryParse(second, out var sequence) && ulong.TryParse(third, out var ofKms) => (
+                epoch,
+                sequence,
+                ofKms
+            ),
+            _ => throw new UsageException("--at-least needs three numbers with dots between them"),
+        };
+        try
+        {
+            BackupReader.Open(arguments["--backup"]).Dispose();
+        }
+        catch (StateException damaged) when (atLeast is not null)
+        {
+            await Console.Error.WriteLineAsync($"strongroom-hsm: {damaged.Message}");
+            return Unusable;
+        }
+
+        return await RestoreAsync(arguments, atLeast);
+    }
+
+    private static async Task<int> RestoreAsync(Arguments arguments, (ulong Epoch, ulong Sequence, ulong KmsSequence)? atLeast)
     {
         var path = Path.GetFullPath(arguments["--backup"]);
         var rootKey = arguments.Find("--root-key") is { } file ? Path.GetFullPath(file) : "";
@@ -33,6 +61,21 @@ internal static class RestoreHsmCommand
                     new RestoreWithKmsRequest(path, passphrase, rootKey, reader.Header.HasKms ? kmsStore : "", Path.GetFullPath(kmsFiles!))
                 )
                 : OwnRequests.SendAsync<RestoreRequest, RestoreReply>(arguments["--state"], new RestoreRequest(path, passphrase, rootKey));
+        var isUnusable = false;
+        async Task<string?> CheckAndSendAsync(ReadOnlyMemory<byte> passphrase)
+        {
+            var (found, refusal) = await OwnRequests.CallAsync<InspectBackupRequest, InspectBackupReply>(arguments["--state"], new(path, passphrase, rootKey));
+            var (epoch, sequence, ofKms) = atLeast.Value;
+            var fault =
+                refusal is not null ? null
+                : found.Damage.Length > 0 ? found.Damage
+                : found.Epoch < epoch || found.Sequence < sequence || found.KmsSequence < ofKms
+                    ? $"{path} is older than its card says: it has epoch {found.Epoch}, sequence {found.Sequence}, and sequence {found.KmsSequence} of the KMS"
+                : null;
+            isUnusable |= fault is not null;
+            return refusal ?? fault ?? await SendAsync(passphrase);
+        }
+
         var fromPipe = arguments.Has("--passphrase-stdin");
         var secrets = reader.Header.RootOfTrust switch
         {
@@ -40,8 +83,10 @@ internal static class RestoreHsmCommand
             "shares" => [ShareInput.ReadEnough(ShareSlot.Decode(reader.Opener).Set, fromPipe, "to open the backup")],
             _ => [default],
         };
-        var refused = await PassphraseInput.SendEachAsync(secrets, SendAsync);
+        var refused = await PassphraseInput.SendEachAsync(secrets, atLeast is null ? SendAsync : CheckAndSendAsync);
         await Console.Error.WriteLineAsync(refused is null ? "restored; it serves once an admin has accepted it" : $"strongroom-hsm: {refused}");
-        return refused is null ? 0 : 1;
+        return refused is null ? 0
+            : isUnusable ? Unusable
+            : 1;
     }
 }

@@ -23,8 +23,8 @@ internal static class Usage
             Changes the root of trust of the HSM that runs on this directory. "strongroom hsm set-root-of-trust" calls it for you.
         strongroom-hsm zeroize --state DIRECTORY --hsm ID [--reason TEXT]
             Destroys the HSM's root key at once and without a question, also if the HSM is sealed or stopped.
-        strongroom-hsm restore --state DIRECTORY --backup FILE [--root-key FILE] [--kms-store STORE --kms-files DIRECTORY] [--passphrase-stdin]
-            Hands a backup, and what opens it, to the blank HSM that runs on this directory; with the last two, its KMS too. "strongroom restore" calls it for you.
+        strongroom-hsm restore --state DIRECTORY --backup FILE [--root-key FILE] [--kms-store STORE --kms-files DIRECTORY] [--at-least EPOCH.SEQUENCE.KMS-SEQUENCE] [--passphrase-stdin]
+            Hands a backup, and what opens it, to the blank HSM that runs on this directory; with the two options for the KMS, its KMS too. With --at-least, it exits with 4 if the backup is damaged or older. "strongroom restore" calls it for you.
 
         Example:
           strongroom-hsm unseal --state .strongroom/hsms/hsm-abcdefghijk

@@ -139,6 +139,12 @@ internal static class ControlFunctions
         Of<LetHsmsJoinRequest, LetHsmsJoinReply>(async (hsm, _, cancel) => (await hsm.Membership.LetHsmsJoinAsync(cancel)).With(new LetHsmsJoinReply())),
         Of<ReadSharedRecordsRequest, ReadSharedRecordsReply>(async (hsm, request, cancel) => await hsm.SharedRecords.ReadAsync(request, cancel)),
         Of<WriteSharedRecordRequest, WriteSharedRecordReply>((hsm, request, cancel) => hsm.SharedRecords.WriteAsync(request, cancel)),
+        Of<InspectBackupRequest, InspectBackupReply>(
+            async (hsm, request, cancel) => await hsm.Backups.InspectAsync(request, cancel) is { } found ? found : NotItsRoot
+        ),
+        Of<CountNewKeysRequest, CountNewKeysReply>(
+            (hsm, request, _) => Task.FromResult<Outcome<CountNewKeysReply>>(new CountNewKeysReply(hsm.Backups.CountNewKeys(request.Sequence)))
+        ),
     }.ToDictionary(f => f.Function);
 
     /// <summary>Returns the function with this number, or null.</summary>

@@ -110,7 +110,7 @@ internal sealed class ControlListener : IAsyncDisposable
         try
         {
             await function.ServeAsync(_hsm, reader, writer, head.Id, output, stopping);
-            if (head.Function is not (Function.DescribeHsm or Function.ReadSharedRecords))
+            if (head.Function is not (Function.DescribeHsm or Function.ReadSharedRecords or Function.CountNewKeys))
             {
                 Log.ControlDone(_logger, head.Function);
             }

@@ -50,6 +50,22 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
             cancel
         );
 
+    /// <inheritdoc cref="BackupInspection.RunAsync"/>
+    public Task<InspectBackupReply?> InspectAsync(InspectBackupRequest request, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                _ = running.Unsealed();
+                var found = await BackupInspection.RunAsync(request, running.Root!, cancel);
+                await (found is null ? guesses.PunishAsync(cancel) : Task.CompletedTask);
+                return found;
+            },
+            cancel
+        );
+
+    /// <summary>Counts the keys that a backup with this sequence lacks. This does not wait for other steps.</summary>
+    public ulong CountNewKeys(ulong sequence) => running.State == HsmState.Active ? running.Cluster?.Module.Cluster.CountKeysAfter(sequence) ?? 0 : 0;
+
     /// <summary>Restores a backup to this blank HSM. The HSM serves when admins have accepted the store.</summary>
     /// <param name="path">The absolute path of the backup.</param>
     /// <param name="passphrase">The passphrase of the HSM that made the backup. Empty if its root of trust was a file.</param>

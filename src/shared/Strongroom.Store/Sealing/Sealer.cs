@@ -65,6 +65,9 @@ public sealed class Sealer : IDisposable
     /// <exception cref="FormatException">The data has an unknown format.</exception>
     public static ulong EpochOf(ReadOnlyMemory<byte> encoded) => SealedRecord.Parse(encoded).Epoch;
 
+    /// <summary>Returns the version of encrypted data, without authenticating it.</summary>
+    public static ulong VersionOf(ReadOnlyMemory<byte> encoded) => SealedRecord.Parse(encoded).Version;
+
     /// <summary>Decrypts data from <see cref="Seal(string, ulong, ReadOnlySpan{byte})"/>.</summary>
     /// <returns>The content, with the version and epoch of its encryption.</returns>
     /// <exception cref="FormatException">The data was not encrypted for this path, or has an unknown format. The message says

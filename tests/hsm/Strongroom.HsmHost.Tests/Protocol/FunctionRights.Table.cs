@@ -118,7 +118,7 @@ internal static class FunctionRights
         ),
         Alone(Permission.ReadClusterInfo, Reads, GetHealth, GetFullDisks, GetClusterHealth, GetEarlierGcmUse, GetStoreMembers),
         // The administrator of the host.
-        Alone(null, Reads, DescribeHsm, GetIdentityRequests, GetCertificates, ReadSharedRecords),
+        Alone(null, Reads, DescribeHsm, GetIdentityRequests, GetCertificates, ReadSharedRecords, InspectBackup, CountNewKeys),
         Alone(null, "the administrator of the host can also edit the files with these settings", WriteSharedRecord),
         Alone(null, NoAdminYet, InstallIdentity, CreateCluster, Initialize, LetHsmsJoin, RequestMembership, Join),
         Alone(null, "it needs the passphrase or the shares", Unseal, GiveShare, SetRootOfTrust),
