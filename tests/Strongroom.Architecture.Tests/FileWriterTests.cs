@@ -20,8 +20,8 @@ public sealed partial class FileWriterTests
         "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles SettingFile",
         "SettingMerge WholeFileSetting",
         // Backups, and the steps of a restore.
-        "BackupPosition BegunRestore ExpiryRequest FailedBackupTest FolderRegionStore FormerStores KmsInBackups LocalBackupFiles LostBackups ManualBackups",
-        "NewestBackup RegionUpload RootKeyCopies SettingsInBackups StoresInBackups TrialHsm",
+        "BackupPosition BegunRestore ExpiryRequest FailedBackupTest FolderRegionStore FormerStores KmsInBackups LocalBackupFiles ManualBackups",
+        "NewestBackup RootKeyCopies SettingsInBackups StoreRestore StoreRound StoresInBackups Transfers TrialHsm",
         // Files for people and for clients.
         "AdminApprovals ApplicationAccess ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClientFiles ClusterAdmins",
         "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder KmipEnrolment ProductionSetup SentFile ShellEnvironment UnfinishedRoots",

@@ -18,6 +18,7 @@ namespace Strongroom.Deployment;
 [JsonSerializable(typeof(DevelopmentRecord))]
 [JsonSerializable(typeof(KmsRecord))]
 [JsonSerializable(typeof(RegionRecord))]
+[JsonSerializable(typeof(FormerStores.Originals))]
 [JsonSerializable(typeof(PoolRecord))]
 [JsonSerializable(typeof(ChildReport[]))]
 [JsonSerializable(typeof(UsageRecord))]

@@ -57,7 +57,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         );
         var clusters = new ClusterOperations(records, fleet, _watch, _work, time);
         var hsms = new HsmOperations(records, fleet, _watch, _work, time, troubles);
-        var backups = new BackupOperations(records, _work, time);
+        var backups = new BackupOperations(records, files, _work, time);
         var tags = new ResourceTagOperations(records);
         var policies = new ResourcePolicyOperations(records);
         _operations = new(StringComparer.Ordinal)

@@ -163,6 +163,9 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         return await api.Kmip.AnswerAsync(api, request, users, cancel);
     }
 
+    internal ulong CountKeysAfter(ulong sequence) =>
+        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.State.CountKeysAfter(sequence) : 0;
+
     public void Forecast(AwsCall call) =>
         (
             _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}")

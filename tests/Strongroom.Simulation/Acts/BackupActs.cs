@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Strongroom.Audit;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
@@ -20,6 +21,9 @@ internal static class BackupActs
                     : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.RegionStore, Site.UnmountedRegionStore)))
             ),
             new("mount-region", 20, 0, (site, _) => site.IsRegionAway ? Plan.Event("the region's store is back", () => Task.Run(() => Mount(site))) : null),
+            new("damage-backup", 2, 30, (site, _) => site.IsRegionAway || site.Backups.Last is not { } last ? null : Damage(site, last)),
+            // This takes as long as the deadline of a request, so only stories that name it use it.
+            new("stall-region", 0, 0, (site, _) => site.IsRegionAway ? null : Stall(site)),
             new("expire-lost-backups", 4, 20, (site, _) =>
                 site.IsRegionAway
                 || !ForeignBackups.In(ApiFile.ReadFrom(site.Layout), EndpointRecord.DefaultRegion).Any(made => made.IsSilent(DateTimeOffset.UtcNow))
@@ -41,6 +45,33 @@ internal static class BackupActs
             Directory.Move(Site.UnmountedRegionStore, Site.RegionStore);
         }
     }
+
+    private static Plan Damage(Site site, BackupRules.Backup backup) => Plan.Event($"the region's store cuts {backup.Id} short", async () =>
+        {
+            using (var file = File.OpenWrite(site.Backups.FileOf(backup)))
+            {
+                file.SetLength(BackupRules.DamagedLength);
+                file.Flush(flushToDisk: true);
+            }
+
+            site.Backups.ForgetLast();
+            await site.Machine.PassAsync(TimeSpan.FromMinutes(2));
+        });
+
+    // Opening a named pipe blocks, as a file on a dead mount does.
+    private static Plan Stall(Site site) => Plan.Event("a request to the region's store gets no answer", async () =>
+        {
+            var card = Path.Combine(Site.RegionStore, $"backup-{ResourceName.Draw()}{StoredBackupCard.Ending}");
+            using (var pipe = Process.Start("mkfifo", [card]))
+            {
+                await pipe.WaitForExitAsync();
+            }
+
+            await site.Machine.PassAsync(TimeSpan.FromMinutes(2));
+            await BackUpAsync(site, CancellationToken.None);
+            using var released = new FileStream(card, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            File.Delete(card);
+        });
 
     private static Plan ExpireLost(Site site) =>
         new("let the backups of lost machines expire", cancel =>

@@ -7,7 +7,7 @@ using Strongroom.Deployment.Restore;
 
 namespace Strongroom.Simulation.Acts;
 
-/// <summary>The way back after the loss of all HSMs: docs/operate/backups.md. A restored deployment has one machine.</summary>
+/// <summary>The way back after the loss of all HSMs: docs/operate/restore.md. A restored deployment has one machine.</summary>
 internal static class RestoreActs
 {
     public static Act[] All =>
@@ -129,7 +129,12 @@ internal static class RestoreActs
     {
         var regionKey = Convert.FromHexString(File.ReadAllText(Path.Combine(Disk.Root, "backups.key")).Trim());
         var copy = Path.Combine(Site.Safe, $"{backup.Hsm}.root.key");
-        if (StoredBackupCard.Read(File.ReadAllBytes(Path.ChangeExtension(file, StoredBackupCard.Ending)), regionKey).RootKey is { } key)
+        if (
+            StoredBackupCard
+                .Parse(File.ReadAllBytes(Path.ChangeExtension(file, StoredBackupCard.Ending)), Path.GetFileNameWithoutExtension(file))
+                .OpenRootKey(regionKey) is
+            { } key
+        )
         {
             Files.DurableFile.Replace(copy, key, PrivateFile.OwnerOnly);
         }

@@ -125,7 +125,9 @@ internal sealed class Operator(Site site)
         }
         else if (
             !site.IsRegionAway
-            && status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem is { Kind: BackupProblemKind.Missing, IsFault: true })
+            && status
+                .Backups.SelectMany(backups => backups.Problems)
+                .Any(problem => problem is { Kind: BackupProblemKind.Missing or BackupProblemKind.Damaged, IsFault: true })
         )
         {
             await BackupActs.BackUpAsync(site, CancellationToken.None);

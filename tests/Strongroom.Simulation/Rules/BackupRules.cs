@@ -7,6 +7,8 @@ namespace Strongroom.Simulation.Rules;
 /// <summary>Remembers what each backup must contain, and compares the deployment's reports with the files in the region's store.</summary>
 internal sealed class BackupRules(Site site)
 {
+    public const int DamagedLength = 300;
+
     // docs/operate/backups.md: 30 hours, and one more after a start of the servers.
     private static readonly TimeSpan MaxAge = TimeSpan.FromHours(31);
 
@@ -26,7 +28,7 @@ internal sealed class BackupRules(Site site)
     public Backup? Last { get; private set; }
 
     /// <summary>The complete backups of all machines that are still in the region's store, the newest first.</summary>
-    public IEnumerable<Backup> Restorable => _complete.Select(id => _known[id]).Where(backup => File.Exists(FileOf(backup))).Reverse();
+    public IEnumerable<Backup> Restorable => _complete.Select(id => _known[id]).Where(IsWhole).Reverse();
 
     public string FileOf(Backup backup) => Path.Combine(site.IsRegionAway ? Site.UnmountedRegionStore : Site.RegionStore, $"{backup.Id}.backup");
 
@@ -55,6 +57,8 @@ internal sealed class BackupRules(Site site)
             Last is null ? "the region's store has no complete backup" : $"the newest complete one is {(Clock.Passed - Last.Seen).TotalDays:0.#} days old"
         );
 
+    private bool IsWhole(Backup backup) => new FileInfo(FileOf(backup)) is { Exists: true, Length: > DamagedLength };
+
     private void Follow(Host host, Facts possible)
     {
         var record = ApiFile.ReadFrom(host.Layout);
@@ -73,7 +77,7 @@ internal sealed class BackupRules(Site site)
         var newest = (record.Find(site.ClusterId) is { } cluster ? record.BackupsOf(cluster) : [])
             .Where(entry => entry.State == BackupState.Ready)
             .Select(entry => _known[entry.Backup])
-            .LastOrDefault(backup => File.Exists(FileOf(backup)) && BackupFile.Read(FileOf(backup)).HasKms);
+            .LastOrDefault(backup => IsWhole(backup) && BackupFile.Read(FileOf(backup)).HasKms);
         if (newest is null)
         {
             return;

@@ -43,8 +43,7 @@ entry "The whole site is lost"
 strongroom stop
 rm -r srv/a
 hash -r
-block 1
-BACKUP=$(tail -n 1 out | cut -d : -f 1) block 2 3
+block 1 2
 on strongroom
 keys_work
 with ./web.keys decrypts

@@ -311,11 +311,11 @@ public sealed class BackupTests
             clock.Now
         )
         {
-            Deletion = clock.Now + BackupSteps.DeletedAfter,
+            Deletion = clock.Now + Deployment.Regions.DeletionNotices.Period,
         };
         records.Change(record => record.With(backup));
         fleet.Files.Add(backup.Backup);
-        clock.Advance(BackupSteps.DeletedAfter);
+        clock.Advance(Deployment.Regions.DeletionNotices.Period);
         var planned = steps.Next(backup)!;
         records.Change(record => record.With(backup with { State = BackupState.Ready, Deletion = null, Restored = clock.Now }));
         await planned(TestContext.Current.CancellationToken);

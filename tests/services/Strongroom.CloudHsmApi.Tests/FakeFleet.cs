@@ -243,10 +243,24 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public void DeleteUnusedKeys(IEnumerable<BackupEntry> kept) { }
 
-    public IReadOnlyList<string> StoredRegions => [];
+    public IReadOnlyList<string> StoredRegions => Store is null ? [] : [Store];
 
-    public Task<RegionSnapshot> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel) =>
-        Task.FromResult(RegionSnapshot.Nothing);
+    /// <summary>The store in which all backups count as read back; null if they stay in DIR.</summary>
+    public string? Store { get; set; }
+
+    public ulong NewKeys { get; set; }
+
+    public string? StoreOf(BackupEntry backup) => Store;
+
+    public Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel) => Task.FromResult(NewKeys);
+
+    public Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel) => Task.CompletedTask;
+
+    public Task<RegionSnapshot> StoreAsync(string region, ApiFile records, DateTimeOffset now, CancellationToken cancel)
+    {
+        records.Change(record => record with { Backups = [.. record.Backups.Select(backup => backup with { Sha256 = "", Checked = now })] });
+        return Task.FromResult(RegionSnapshot.Nothing);
+    }
 
     private void Do(string step, Action action)
     {

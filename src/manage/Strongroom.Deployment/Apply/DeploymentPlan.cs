@@ -70,8 +70,10 @@ public sealed class DeploymentPlan(
 
     private IEnumerable<PlannedStep> Region(string region, WantedRegion wanted)
     {
-        var record = RegionRecord.Parse(region, wanted.Store, wanted.S3Endpoint, wanted.S3Region, wanted.S3Credentials, folder);
-        if (new RegionFiles(layout).Read(region) != record)
+        var record = RegionRecord
+            .Parse(region, wanted.Store, wanted.S3Endpoint, wanted.S3Region, wanted.S3Credentials, folder)
+            .WithS3Options(wanted.S3Ca is null ? null : Path.GetFullPath(wanted.S3Ca, folder), wanted.S3Encryption, wanted.S3KmsKey);
+        if (new RegionFiles(layout).Read(region) is not { } present || present with { IsMarked = record.IsMarked } != record)
         {
             yield return new PlannedStep($"keep the backups of {region} in {record.Store}", cancel =>
                 new RegionFiles(layout).WriteAsync(region, record, Path.GetFullPath(wanted.Key, folder), cancel)

@@ -117,6 +117,12 @@ public sealed record WantedRegion
     public string S3Region { get; set; } = "us-east-1";
 
     public string? S3Credentials { get; init; }
+
+    public string? S3Ca { get; init; }
+
+    public string? S3Encryption { get; init; }
+
+    public string? S3KmsKey { get; init; }
 }
 
 /// <summary>Reads the file strictly: a misspelt name is an error. Otherwise the default value would be used without notice.</summary>

@@ -10,6 +10,11 @@ namespace Strongroom.Deployment.Backups;
 /// out.</param>
 public sealed record BackupDescription(string Cluster, string File, ulong Bytes, ulong Records, ulong Epoch, ulong Sequence, ulong? KmsRecords = null)
 {
+    /// <summary>The sequence number of the newest commit of the KMS in the backup. Null without the KMS, and for HSMs of release 0.1.</summary>
+    public ulong? KmsSequence { get; init; }
+
+    public BackupPosition ToPosition() => new(Epoch, Sequence, KmsSequence);
+
     public string Describe()
     {
         var kmsRecords = KmsRecords is { } kms ? $", and {kms} of the KMS" : "";

@@ -28,6 +28,6 @@ public static class BackupHistory
     // A deleted cluster may have reached a higher epoch than its successor. Dates come last, because clocks can be wrong.
     private static bool IsOlder(ClusterEntry cluster, BackupEntry backup, BackupEntry other) =>
         IsSinceCreation(cluster, backup) != IsSinceCreation(cluster, other) ? IsSinceCreation(cluster, other)
-        : backup.Position is { } one && other.Position is { } two && one != two ? (one.Epoch, one.Sequence).CompareTo((two.Epoch, two.Sequence)) < 0
+        : backup.Position is { } one && other.Position is { } two && one != two ? BackupPosition.Order(one).CompareTo(BackupPosition.Order(two)) < 0
         : backup.Created.ToUnixTimeSeconds() < other.Created.ToUnixTimeSeconds();
 }

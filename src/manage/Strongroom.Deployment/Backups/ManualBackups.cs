@@ -61,7 +61,7 @@ public sealed class ManualBackups(Layout layout)
     private async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
     {
         var made = await _clusters.BackupAsync(cluster, file, withKms, report, cancel);
-        new BackupPosition(made.Epoch, made.Sequence).Record(layout, file);
+        made.ToPosition().Record(layout, file);
         return made;
     }
 
@@ -110,14 +110,14 @@ public sealed class ManualBackups(Layout layout)
         CancellationToken cancel
     )
     {
-        new SharedSettings(layout).Inherit(new RegionStoreSetting(layout, region));
+        new SharedSettings(layout).InheritStores();
 
         // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
         var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
         var draft = file + ".made";
         var made = await WriteAsync(cluster, draft, withKms, report, cancel);
         DurableFile.Rename(draft, file);
-        if (new RegionFiles(layout).Read(region) is not { } store)
+        if (new RegionFiles(layout).ReadTarget(region) is not { } store)
         {
             return made with { File = file };
         }

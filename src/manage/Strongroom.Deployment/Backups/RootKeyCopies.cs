@@ -32,7 +32,7 @@ public sealed class RootKeyCopies(Layout layout)
 
     /// <summary>Returns the regions whose stores have backups of an HSM. If its root of trust was a file, the card of each backup contains that key.</summary>
     internal string[] FindRegionsWith(string hsm) =>
-        [.. new RegionFiles(layout).Stored.Where(region => ApiFile.ReadFrom(layout).Backups.Any(backup => backup.Region == region && backup.Hsm == hsm))];
+        [.. ApiFile.ReadFrom(layout).Backups.Where(backup => backup.Hsm == hsm).Select(new RegionFiles(layout).StoreOf).OfType<string>().Distinct()];
 
     /// <summary>Copies the keys of the HSMs that have made the backups in a folder.</summary>
     internal void KeepUsedIn(string folder, IEnumerable<HsmRecord> hsms)

@@ -20,7 +20,7 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
             layout.Backups,
             .. Directory.Exists(layout.Regions) ? Directory.EnumerateDirectories(layout.Regions).Select(region => Path.Combine(region, "backups")) : [],
         ];
-        var regions = new RegionFiles(layout).Stored;
+        var regions = new RegionFiles(layout);
         return folders
             .Where(Directory.Exists)
             .SelectMany(folder => new DirectoryInfo(folder).EnumerateFiles())
@@ -31,7 +31,7 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
                     .ReadFrom(layout)
                     .Backups.Where(backup =>
                         !backup.IsForeign
-                        && regions.Contains(backup.Region)
+                        && regions.StoreOf(backup) is not null
                         && !File.Exists(Path.Combine(layout.RegionBackups(backup.Region), $"{backup.Backup}.backup"))
                     )
                     .Select(backup => new StoredBackup(backup.Content, backup.Bytes, backup.Created))

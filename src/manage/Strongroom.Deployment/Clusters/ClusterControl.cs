@@ -281,19 +281,26 @@ public sealed class ClusterControl(Layout layout)
         if (parts is var (store, files))
         {
             var both = await control.BackupAsync(file, store, files, cancel);
-            return new BackupDescription(
-                cluster.Cluster,
-                file,
-                both.Bytes,
-                both.Records,
-                both.Epoch,
-                both.Sequence,
-                store.Length == 0 ? null : both.KmsRecords
-            );
+            return new BackupDescription(cluster.Cluster, file, both.Bytes, both.Records, both.Epoch, both.Sequence, store.Length == 0 ? null : both.KmsRecords)
+            {
+                KmsSequence = store.Length == 0 ? null : await FindKmsSequenceAsync(control, file, cancel),
+            };
         }
 
         var made = await control.BackupAsync(file, cancel);
         return new BackupDescription(cluster.Cluster, file, made.Bytes, made.Records, made.Epoch, made.Sequence);
+    }
+
+    private static async Task<ulong?> FindKmsSequenceAsync(ControlClient control, string file, CancellationToken cancel)
+    {
+        try
+        {
+            return (await control.InspectBackupAsync(file, cancel)).KmsSequence;
+        }
+        catch (HsmRefusedException)
+        {
+            return null; // The HSM runs release 0.1, or has got another root of trust just now. The backup is good anyway.
+        }
     }
 
     private ControlClient Control(HsmRecord hsm) => new(ControlSocket(hsm));

@@ -140,7 +140,12 @@ public sealed class ProductionSetup(
         var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
         var record = RegionRecord.Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root);
         var files = new RegionFiles(layout);
-        if (files.Read(region) != record)
+
+        // `init` does not ask for the options that only `region store` has, so a repeated run must keep them.
+        if (
+            (files.Read(region) is { } present ? present with { S3Authorities = null, S3Encryption = null, S3KmsKey = null, IsMarked = record.IsMarked } : null)
+            != record
+        )
         {
             await files.WriteAsync(region, record, BackupKeyFile(answers), cancel);
             progress.Done($"daily backups will go to {record.Store}");

@@ -3,7 +3,6 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Client;
 using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Status;
@@ -77,7 +76,7 @@ public sealed class KmsMachine(Layout layout, DeployedCluster cluster, string se
                 var file = Path.Combine(layout.Backups, name);
                 var made = await _clusters.BackupAsync(cluster, file, withKms: true, report: null, cancel);
                 _isBackedUp = true;
-                new BackupPosition(made.Epoch, made.Sequence).Record(layout, file);
+                made.ToPosition().Record(layout, file);
             }
 
             // From now on, only the backup leads back. If release 0.1 ran with these files again, each release would miss the other one's changes.

@@ -8,6 +8,10 @@ public interface IHsmCommands
     /// <summary>Runs a command. If it fails, this method either throws, or returns false after the user has seen the reason.</summary>
     Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel);
 
+    /// <summary>Like <see cref="RunAsync"/>, but returns the exit code.</summary>
+    async Task<int> RunForCodeAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
+        await RunAsync(arguments, takesPassphrase, cancel) ? 0 : 1;
+
     /// <summary>Like <see cref="RunAsync"/>, but the next command can read the same secret from a pipe.</summary>
     Task<bool> PeekAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) => RunAsync(arguments, takesPassphrase, cancel);
 

@@ -14,7 +14,7 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
     // A restored cluster has the id of its original, but its own time of creation.
     public static IEnumerable<ForeignBackups> In(ApiRecord record, string region) =>
         record
-            .Backups.Where(backup => backup.IsForeign && backup.Region == region)
+            .Backups.Where(backup => backup.IsForeign && (backup.Store ?? backup.Region) == region)
             .GroupBy(backup => (backup.Content, backup.ClusterMade))
             .SelectMany(SplitByMachine)
             .Select(made => new ForeignBackups([.. made.OrderBy(backup => backup.Created)]));
@@ -25,11 +25,11 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
     public bool IsLastWayBack(BackupEntry backup, ApiRecord record, RegionFiles regions) =>
         (backup == Backups.LastOrDefault(IsReady) || backup == Backups.LastOrDefault(other => IsReady(other) && other.HasKms != false))
         && !record.Backups.Any(own =>
-            own is { IsForeign: false, State: BackupState.Ready, IsMissing: false }
+            own is { IsForeign: false, State: BackupState.Ready, IsMissing: false, IsDeleted: false, Damage: null }
             && own.Content == backup.Content
             && own.Created > backup.Created
             && (own.HasKms == true || backup.HasKms == false)
-            && regions.Stored.Contains(own.Region)
+            && regions.StoreOf(own) is not null
             && !regions.IsWaiting(own)
         );
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Stores;
 
 namespace Strongroom.Deployment.Regions;
 
@@ -8,12 +9,13 @@ namespace Strongroom.Deployment.Regions;
 /// Expires the backups that a lost deployment has left in a region's store. Nothing can prove that a deployment is lost. So a person must request the expiry,
 /// and a notice in the store announces each deletion for at least 7 days. A deployment that still runs removes the notices of its backups.
 /// </summary>
-public sealed class LostBackups(Layout layout, string region)
+/// <param name="named">A region that uses the store.</param>
+public sealed class LostBackups(Layout layout, string named)
 {
     private const int MaxKeptDays = 3650;
-    private static readonly TimeSpan MinNotice = TimeSpan.FromDays(7);
 
     private readonly RegionFiles _regions = new(layout);
+    private readonly string _region = new RegionFiles(layout).TargetOf(named) ?? named;
 
     /// <summary>Requests the expiry of a cluster's backups that other deployments have made. This replaces an earlier request.</summary>
     /// <param name="keptDays">The age at which a backup is deleted.</param>
@@ -44,7 +46,7 @@ public sealed class LostBackups(Layout layout, string region)
         var requests = new List<ExpiryRequest>();
         foreach (var (made, backup) in makers[true].SelectMany(made => made.Backups.Select(backup => (made, backup))))
         {
-            var request = new ExpiryRequest(backup.Backup, now, new[] { now + MinNotice, backup.Created.AddDays(keptDays) }.Max(), includesLast);
+            var request = new ExpiryRequest(backup.Backup, now, new[] { now + DeletionNotices.Period, backup.Created.AddDays(keptDays) }.Max(), includesLast);
             var fate =
                 WhyKept(made, backup, request, record) is { } reason ? $"stays as long as {reason}"
                 : made.IsLastWayBack(backup, record, _regions) ? $"will be deleted on {Day(request.Due)}. No backup replaces it, so its keys are then lost"
@@ -81,7 +83,7 @@ public sealed class LostBackups(Layout layout, string region)
         using var store = RegionFiles.Open(stored);
         foreach (var backup in backups)
         {
-            await store.DeleteAsync(backup + ExpiryRequest.Ending, cancel);
+            await store.WithdrawAsync(backup + ExpiryRequest.Ending, cancel);
         }
     }
 
@@ -91,49 +93,68 @@ public sealed class LostBackups(Layout layout, string region)
     public async Task<IReadOnlyList<string>> DeleteDueAsync(ApiRecord record, PassedTime passed, CancellationToken cancel)
     {
         // The requests are read before the store, because a command writes the notice first.
-        if (ExpiryRequest.ReadAll(layout, region) is not { Count: > 0 } requests || _regions.Read(region) is not { } stored)
+        if (ExpiryRequest.ReadAll(layout, _region) is not { Count: > 0 } requests || _regions.Read(_region) is not { } stored)
         {
             return [];
         }
 
         using var store = RegionFiles.Open(stored);
-        var names = (await store.ListAsync(cancel)).ToHashSet();
-        var known = ForeignBackups.In(record, region).SelectMany(made => made.Backups.Select(backup => (made, backup))).ToDictionary(one => one.backup.Backup);
+        var names = await store.ListByNameAsync(cancel);
+        var known = ForeignBackups.In(record, _region).SelectMany(made => made.Backups.Select(backup => (made, backup))).ToDictionary(one => one.backup.Backup);
         var deleted = new List<string>();
         foreach (var (id, request) in requests)
         {
             var isKnown = known.TryGetValue(id, out var found);
 
             // Earlier releases do not remove notices. Only a new backup shows that they run.
-            if (!names.Contains(id + ExpiryRequest.Ending) || (isKnown && !found.made.IsSilent(request.Asked)))
+            if (!names.HasNotice(id + ExpiryRequest.Ending) || (isKnown && !found.made.IsSilent(request.Asked)))
             {
                 await ForgetAsync(store, id, cancel);
                 continue;
             }
 
             // The card is deleted first, so a backup without one is from an interrupted deletion.
-            var isUnneeded = isKnown ? WhyKept(found.made, found.backup, request, record) is null : !names.Contains(id + StoredBackupCard.Ending);
+            var isUnneeded = isKnown ? WhyKept(found.made, found.backup, request, record) is null : !names.ContainsKey(id + StoredBackupCard.Ending);
 
             // If the file of the last way back is gone, an older backup may be the only one that works.
             var isLastMissing =
                 isKnown && found.made.Backups.Any(last => found.made.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(names, last));
             if (isUnneeded && (request.IncludesLast || !isLastMissing) && passed.IsOver(request.Due, request.Due - request.Asked))
             {
-                await RegionUpload.DeleteAsync(store, id, cancel);
-                await ForgetAsync(store, id, cancel);
-                deleted.Add(id);
+                deleted.AddRange(await TryDeleteAsync(store, id, cancel) ? [id] : []);
             }
         }
 
         return deleted;
     }
 
-    /// <summary>Removes the notices of this deployment's own backups, so that no other deployment deletes them.</summary>
-    internal static async Task ObjectAsync(IRegionStore store, IReadOnlySet<string> names, IEnumerable<BackupEntry> known, CancellationToken cancel)
+    // If the store refuses, its notice lets `strongroom backup expire` delete the backup. The request stays, so that `strongroom doctor` names it.
+    private async Task<bool> TryDeleteAsync(IRegionStore store, string id, CancellationToken cancel)
     {
-        foreach (var notice in known.Where(backup => !backup.IsForeign).Select(backup => backup.Backup + ExpiryRequest.Ending).Where(names.Contains))
+        try
         {
-            await store.DeleteAsync(notice, cancel);
+            await RegionUpload.DeleteAsync(store, id, cancel);
+        }
+        catch (DeletionRefusedException)
+        {
+            return false;
+        }
+
+        await ForgetAsync(store, id, cancel);
+        return true;
+    }
+
+    /// <summary>Removes the notices of this deployment's own backups, so that no other deployment deletes them.</summary>
+    internal static async Task ObjectAsync(
+        IRegionStore store,
+        IReadOnlyDictionary<string, StoredFile> names,
+        IEnumerable<BackupEntry> known,
+        CancellationToken cancel
+    )
+    {
+        foreach (var notice in known.Where(backup => !backup.IsForeign).Select(backup => backup.Backup + ExpiryRequest.Ending).Where(names.HasNotice))
+        {
+            await store.WithdrawAsync(notice, cancel);
         }
     }
 
@@ -147,39 +168,40 @@ public sealed class LostBackups(Layout layout, string region)
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     private RegionRecord RequireStore() =>
-        _regions.Stored.Contains(region) ? _regions.Read(region)! : throw new RefusalException($"{region} has no store.", OwnCommand.In(layout, "region list"));
+        _regions.Stored.Contains(_region)
+            ? _regions.Read(_region)!
+            : throw new RefusalException($"{_region} has no store.", OwnCommand.In(layout, "region list"));
 
     private ForeignBackups[] Find(ApiRecord record, string cluster) =>
-        ForeignBackups.In(record, region).Where(made => made.Newest.Content == cluster).ToArray() is { Length: > 0 } found
+        ForeignBackups.In(record, _region).Where(made => made.Newest.Content == cluster).ToArray() is { Length: > 0 } found
             ? found
             : throw new RefusalException(
-                $"This deployment knows no backup of {cluster} that another deployment has put into the store of {region}. Its servers read the store every minute.",
+                $"This deployment knows no backup of {cluster} that another deployment has put into the store of {_region}. Its servers read the store every minute.",
                 OwnCommand.In(layout, "doctor")
             );
 
     private async Task AnnounceAsync(RegionRecord stored, List<ExpiryRequest> requests, CancellationToken cancel)
     {
         using var store = RegionFiles.Open(stored);
-        var empty = Path.Combine(layout.Regions, region, "notice");
-        PrivateFile.Write(empty, "");
+
         foreach (var request in requests)
         {
             // The new notice must not revive an earlier request whose notice was removed.
             DeleteRequest(request.Backup);
-            await store.PutAsync(request.Backup + ExpiryRequest.Ending, empty, cancel);
-            request.Write(layout, region);
+            await store.AnnounceAsync(request.Backup + ExpiryRequest.Ending, cancel);
+            request.Write(layout, _region);
         }
     }
 
     private async Task ForgetAsync(IRegionStore store, string backup, CancellationToken cancel)
     {
-        await store.DeleteAsync(backup + ExpiryRequest.Ending, cancel);
+        await store.WithdrawAsync(backup + ExpiryRequest.Ending, cancel);
         DeleteRequest(backup);
     }
 
     private void DeleteRequest(string backup)
     {
-        File.Delete(ExpiryRequest.FileOf(layout, region, backup));
-        DiskSync.Directory(layout.RegionBackups(region));
+        File.Delete(ExpiryRequest.FileOf(layout, _region, backup));
+        DiskSync.Directory(layout.RegionBackups(_region));
     }
 }

@@ -4,6 +4,7 @@ using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Stores;
 
 namespace Strongroom.Deployment.Regions;
 
@@ -41,7 +42,30 @@ public sealed class RegionFiles(Layout layout)
         return Path.Combine(layout.RegionBackups(region), $"backup-{ResourceName.Draw()}.backup");
     }
 
-    /// <returns>Null if the region's backups are in DIR.</returns>
+    /// <summary>The region in which a deployment's store is set if the operator names none.</summary>
+    public string HomeRegion => new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
+
+    /// <summary>
+    /// Returns the region whose store gets a region's new backups: the region itself if it has a store, or else the deployment's store. That is the store of
+    /// the <see cref="HomeRegion"/>, or else the first one. Returns null if the deployment has no store.
+    /// </summary>
+    public string? TargetOf(string region) =>
+        File.Exists(RecordFile(region))
+            ? region
+            : Stored switch
+            {
+                [] => null,
+                [var only] => only,
+                var several => several.FirstOrDefault(name => name == HomeRegion) ?? several[0],
+            };
+
+    /// <summary>Returns the region whose store has a backup, or will get it. Returns null if it stays in DIR.</summary>
+    public string? StoreOf(BackupEntry backup) => backup.Store is { } name && File.Exists(RecordFile(name)) ? name : TargetOf(backup.Region);
+
+    /// <summary>Returns the store that gets a region's new backups. Returns null if they stay in DIR.</summary>
+    public RegionRecord? ReadTarget(string region) => TargetOf(region) is { } name ? Read(name) : null;
+
+    /// <returns>Null if the region has no store of its own.</returns>
     /// <exception cref="DeploymentException">The region's record can't be read.</exception>
     public RegionRecord? Read(string region) => ReadFile(RecordFile(region));
 
@@ -49,28 +73,39 @@ public sealed class RegionFiles(Layout layout)
     public string RegionOf(DeployedCluster cluster)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        return ApiFile.ReadFrom(layout).Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry
-            ? entry.Region
-            : new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
+        return ApiFile.ReadFrom(layout).Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
     }
 
-    /// <summary>Sets a region's store for all machines. The servers move the backups that are in DIR there. This method moves those in the region's former store.</summary>
+    /// <summary>Sets a region's store for all machines. The servers move the backups that are in DIR there. This method copies those in the region's former store.</summary>
     /// <param name="keyFile">The file with the region key: 64 hexadecimal digits, which must be the same in all deployments that share the store. Created if it
     /// does not exist.</param>
-    /// <exception cref="DeploymentException">The store can't be used, the file does not contain a region key, or backups were not moved.</exception>
+    /// <exception cref="DeploymentException">The store can't be used, the file does not contain a region key, or backups were not copied.</exception>
     public async Task WriteAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(record);
-        await TryAsync(record, cancel);
-        if (!File.Exists(keyFile))
+        var isNew = !File.Exists(keyFile);
+        var key = isNew ? Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes)) : ReadKeyFile(keyFile);
+        await StoreProbe.RunAsync(record, Convert.FromHexString(key), keyFile, cancel);
+        if (isNew)
         {
-            PrivateFile.Write(keyFile, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes)) + "\n");
+            PrivateFile.Write(keyFile, key + "\n");
         }
 
-        var key = CheckKey(await SavedText.ReadFileAsync(keyFile, cancel), keyFile);
         new SharedSettings(layout).Set(new RegionStoreSetting(layout, region), RegionStoreSetting.ValueOf(record, key), () => Replace(region, record, key));
-        await MoveBackupsAsync(region, record, cancel);
+        await CopyBackupsAsync(region, record, cancel);
+
+        // Makes the servers list the store again now, because it has changed since they saw the new record. File times always use the real clock.
+        File.SetLastWriteTimeUtc(RecordFile(region), DateTime.UtcNow);
     }
+
+    /// <inheritdoc cref="CheckKey"/>
+    internal static string ReadKeyFile(string file) =>
+        CheckKey(
+            File.Exists(file)
+                ? System.Text.Encoding.UTF8.GetString(SavedText.ToUtf8(File.ReadAllBytes(file)))
+                : throw new DeploymentException($"There is no file {file}."),
+            file
+        );
 
     /// <exception cref="DeploymentException">The file does not contain a region key.</exception>
     internal static string CheckKey(string text, string file) =>
@@ -78,7 +113,7 @@ public sealed class RegionFiles(Layout layout)
             ? key
             : throw new DeploymentException($"{file} is not a region key: it must have {2 * KeyBytes} hexadecimal digits.");
 
-    /// <summary>Sets a region's store on this machine. Call <see cref="MoveBackupsAsync"/> afterwards.</summary>
+    /// <summary>Sets a region's store on this machine. Call <see cref="CopyBackupsAsync"/> afterwards.</summary>
     internal void Replace(string region, RegionRecord record, string key)
     {
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
@@ -91,18 +126,23 @@ public sealed class RegionFiles(Layout layout)
         PrivateFile.Write(RecordFile(region), JsonSerializer.Serialize(record, DeploymentJson.Default.RegionRecord) + "\n");
     }
 
-    /// <summary>Moves this machine's backups out of the region's former stores.</summary>
-    internal async Task MoveBackupsAsync(string region, RegionRecord record, CancellationToken cancel)
+    /// <summary>Copies this machine's backups from the region's former stores.</summary>
+    internal async Task CopyBackupsAsync(string region, RegionRecord record, CancellationToken cancel)
     {
-        // The servers may be doing this too, if another machine has just set the same store.
+        // The servers do this too, in each round.
         using var held = FileLock.Take(Path.Combine(layout.Regions, region, "moving.lock"));
-        await new FormerStores(layout, region).MoveToAsync(record, cancel);
-
-        // Makes the servers list the store again now, because it has changed since they saw the new record. File times always use the real clock.
-        File.SetLastWriteTimeUtc(RecordFile(region), DateTime.UtcNow);
+        await new FormerStores(layout, region).CopyToAsync(record, cancel);
     }
 
-    internal static IRegionStore Open(RegionRecord record) => record.Bucket is null ? new FolderRegionStore(record.Store) : new S3RegionStore(record);
+    internal static IRegionStore Open(RegionRecord record) =>
+        new TimedRegionStore(
+            record.Bucket is null ? new FolderRegionStore(record.Store, record.IsMarked) : new S3RegionStore(record),
+            record.Store,
+            TimeProvider.System
+        );
+
+    /// <summary>Opens the store that has a backup. Returns null if the backup stays in DIR.</summary>
+    internal IRegionStore? OpenStoreOf(BackupEntry backup) => StoreOf(backup) is { } name ? Open(Read(name)!) : null;
 
     internal static RegionRecord? ReadFile(string file)
     {
@@ -126,9 +166,11 @@ public sealed class RegionFiles(Layout layout)
         }
     }
 
-    /// <summary>Whether a backup's file is in DIR, although its region has a store.</summary>
-    internal bool IsWaiting(BackupEntry backup) =>
-        File.Exists(RecordFile(backup.Region)) && File.Exists(Path.Combine(layout.RegionBackups(backup.Region), backup.Backup + RegionUpload.Ending));
+    /// <summary>Whether a backup's file is in DIR, although the deployment has a store.</summary>
+    internal bool IsWaiting(BackupEntry backup) => File.Exists(FileOf(backup)) && StoreOf(backup) is not null;
+
+    /// <summary>The place of a backup in DIR.</summary>
+    internal string FileOf(BackupEntry backup) => Path.Combine(layout.RegionBackups(backup.Region), backup.Backup + RegionUpload.Ending);
 
     internal byte[] ReadKey(string region) => Convert.FromHexString(File.ReadAllText(KeyFile(region)).Trim());
 
@@ -156,7 +198,7 @@ public sealed class RegionFiles(Layout layout)
         try
         {
             using var store = Open(record);
-            await store.ListAsync(cancel);
+            await store.ListAsync(withVersions: false, cancel);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -19,6 +19,22 @@ public sealed record RegionRecord(int Format, string Store)
     /// <summary>A file with the access key for S3, in the format of the AWS CLI.</summary>
     public string? Credentials { get; init; }
 
+    /// <summary>Whether the folder got a mark when it was chosen. A folder without the mark and without backups is then only a mount point.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsMarked { get; init; }
+
+    /// <summary>The CAs of the S3 server in PEM. Null: the CAs that the machine trusts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? S3Authorities { get; init; }
+
+    /// <summary>The server-side encryption that uploads ask for: AES256 or aws:kms. Null: the bucket's default.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? S3Encryption { get; init; }
+
+    /// <summary>The key for aws:kms. Null: the server's default key.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? S3KmsKey { get; init; }
+
     /// <summary>The bucket, and the prefix of the names in it. Null if the store is a folder.</summary>
     [JsonIgnore]
     public (string Name, string Prefix)? Bucket
@@ -35,6 +51,30 @@ public sealed record RegionRecord(int Format, string Store)
             return (place[0], place.Length == 2 ? place[1] + "/" : "");
         }
     }
+
+    /// <summary>Adds the options for an S3 server with a private CA, and for server-side encryption.</summary>
+    /// <exception cref="RefusalException">An option is not valid for this store.</exception>
+    public RegionRecord WithS3Options(string? caFile, string? encryption, string? kmsKey) =>
+        (caFile, encryption, kmsKey) switch
+        {
+            (null, null, null) => this,
+            _ when Bucket is null => throw new RefusalException($"{Store} is a folder; S3's options are for a store in S3.", "--store s3://BUCKET/PREFIX"),
+            (not null, _, _) when S3Endpoint?.StartsWith("http:", StringComparison.OrdinalIgnoreCase) == true => throw new RefusalException(
+                $"{S3Endpoint} does not use TLS, so a CA has no effect.",
+                "--s3-endpoint https://HOST:PORT"
+            ),
+            (_, not (null or "AES256" or "aws:kms"), _) => throw new RefusalException($"Unknown server-side encryption {encryption}. Known: AES256, aws:kms."),
+            (_, "AES256", not null) => throw new RefusalException("AES256 uses no KMS key.", "--s3-encryption aws:kms"),
+            (_, _, { } id) when id.Length == 0 || id.AsSpan().ContainsAnyExceptInRange('!', '~') => throw new RefusalException(
+                $"'{id}' is not the id or ARN of a key."
+            ),
+            _ => this with
+            {
+                S3Authorities = caFile is null ? null : Sharing.SettingFile.ReadAuthorities(caFile),
+                S3Encryption = kmsKey is null ? encryption : "aws:kms",
+                S3KmsKey = kmsKey,
+            },
+        };
 
     /// <summary>Checks the settings of a region's backup store.</summary>
     /// <param name="store">A folder, or a location in S3.</param>
@@ -53,6 +93,7 @@ public sealed record RegionRecord(int Format, string Store)
         var isFolder = !store.Contains("://", StringComparison.Ordinal);
         var record = new RegionRecord(CurrentFormat, isFolder ? Path.GetFullPath(store, folder) : store)
         {
+            IsMarked = isFolder,
             S3Endpoint = endpoint,
             S3Region = signedFor,
             Credentials = credentials is null ? null : Path.GetFullPath(credentials, folder),

@@ -41,6 +41,4 @@ internal sealed class RegionStoreSetting(Layout layout, string region) : SharedS
 
     public override void Write(JsonNode? value) =>
         _files.Replace(region, value!["store"].Deserialize(DeploymentJson.Default.RegionRecord)!, (string)value["key"]!);
-
-    public override Task ApplyAsync(CancellationToken cancel) => _files.MoveBackupsAsync(region, _files.Read(region)!, cancel);
 }

@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Strongroom.Aws.Signatures;
 using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups;
 
 namespace Strongroom.Deployment.Regions;
 
@@ -18,26 +20,67 @@ internal sealed record StoredBackupCard(int Format, BackupEntry Backup, byte[]? 
     private const int Nonce = 12,
         Tag = 16;
 
-    public static byte[] Write(BackupEntry backup, byte[]? rootKey, byte[] regionKey) =>
-        JsonSerializer.SerializeToUtf8Bytes(
-            new StoredBackupCard(CurrentFormat, backup, rootKey is null ? null : Seal(backup, rootKey, regionKey)),
-            ApiJson.Default.StoredBackupCard
-        );
+    /// <summary>Identifies the region key of the deployment that wrote the card. Null in cards of earlier releases.</summary>
+    public string? RegionKeyId { get; init; }
 
-    /// <exception cref="IOException">The card can't be read, is of another version, or was encrypted under another key.</exception>
-    public static (BackupEntry Backup, byte[]? RootKey) Read(byte[] text, byte[] regionKey)
+    /// <summary>What opens the backup: file, passphrase or shares. Null in cards of earlier releases.</summary>
+    public string? RootOfTrust { get; init; }
+
+    public BackupShares? Shares { get; init; }
+
+    public static string IdOf(byte[] regionKey) => Convert.ToHexStringLower(HMACSHA256.HashData(regionKey, "strongroom region key id v1"u8).AsSpan(0, 8));
+
+    public static StoredBackupCard Of(BackupEntry backup, byte[]? rootKey, byte[] regionKey) =>
+        new(CurrentFormat, backup, rootKey is null ? null : Seal(backup, rootKey, regionKey)) { RegionKeyId = IdOf(regionKey) };
+
+    /// <summary>Anybody who can write to the store can write a card, so its content is only a hint.</summary>
+    /// <param name="id">The backup after which the card is named.</param>
+    /// <exception cref="IOException">The card can't be read, is of another version, or belongs to another backup.</exception>
+    public static StoredBackupCard Parse(byte[] text, string id)
     {
         try
         {
-            return
-                JsonSerializer.Deserialize(text, ApiJson.Default.StoredBackupCard)
-                    is { Format: CurrentFormat, Backup: { Backup: not null, Content: not null } backup } card
-                ? (backup, card.RootKey is null ? null : Open(backup, card.RootKey, regionKey))
-                : throw new IOException("it is of another version");
+            return JsonSerializer.Deserialize(text, ApiJson.Default.StoredBackupCard) switch
+            {
+                { Format: not CurrentFormat } => throw new IOException("its card is of another version"),
+                { Backup: { Content: { } cluster, Hsm: { } hsm, Region: { } region, Mode: "FIPS" or "NON_FIPS", HsmType: not null } backup } card
+                    when backup.Backup == id
+                        && ResourceName.IsOf(cluster, "cluster-")
+                        && ResourceName.IsOf(hsm, "hsm-")
+                        && RegionName.IsValid(region)
+                        && card.RootOfTrust is null or "file" or "passphrase" or "shares" => card with
+                {
+                    Backup = backup with { Tags = backup.Tags ?? [] },
+                    RegionKeyId = card.RegionKeyId is { Length: 16 } key && key.All(char.IsAsciiHexDigit) ? key : null,
+                    Shares = card.Shares?.Set?.All(letter => letter is > ' ' and <= '~') == true ? card.Shares : null,
+                },
+                _ => throw new IOException("its card is incomplete, or belongs to another backup"),
+            };
         }
-        catch (Exception error) when (error is JsonException or CryptographicException)
+        catch (JsonException error)
         {
-            throw new IOException(error is JsonException ? "it can't be read" : "it was made with another region key than this deployment has", error);
+            throw new IOException("its card can't be read", error);
+        }
+    }
+
+    public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, ApiJson.Default.StoredBackupCard);
+
+    /// <returns>Null if a passphrase or shares open the backup.</returns>
+    /// <exception cref="IOException">The root key was encrypted under another region key.</exception>
+    public byte[]? OpenRootKey(byte[] regionKey)
+    {
+        try
+        {
+            return RootKey is null ? null : Open(Backup, RootKey, regionKey);
+        }
+        catch (CryptographicException error)
+        {
+            throw new IOException(
+                RegionKeyId == IdOf(regionKey)
+                    ? "its card was changed"
+                    : $"it was made with another region key{(RegionKeyId is { } id ? $", {id}," : "")} than {IdOf(regionKey)}",
+                error
+            );
         }
     }
 

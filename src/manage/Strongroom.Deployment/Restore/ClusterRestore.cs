@@ -169,10 +169,14 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
             backup.HasKms && !options.WithoutKms && kms.TryReserve(cluster, replacesKms: true)
                 ? ["--kms-store", kms.StoreFor(cluster), "--kms-files", kms.Arrival]
                 : ["--kms-store", "", "--kms-files", new StoresInBackups(layout, cluster).Arrival];
-        string[] restore = ["restore", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), "--backup", path, .. options.RootKeyArguments(), .. parts];
-        if (await commands.RunAsync(restore, takesPassphrase: true, cancel))
+        string[] atLeast = options.AtLeast is { } at ? ["--at-least", $"{at.Epoch}.{at.Sequence}.{at.KmsSequence ?? 0}"] : [];
+        string[] restore = ["restore", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm)), "--backup", path, .. options.RootKeyArguments(), .. parts, .. atLeast];
+        switch (await commands.RunForCodeAsync(restore, takesPassphrase: true, cancel))
         {
-            return true;
+            case 0:
+                return true;
+            case 4:
+                throw new UnusableBackupException("it is damaged, or older than its card says");
         }
 
         // An earlier run was interrupted, but the HSM may have completed that restore by itself in the meantime.
@@ -223,9 +227,13 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
             parts.NoteBackupWithoutKms();
         }
 
-        await parts.InstallStoresAsync(withKms && !options.WithoutRegionStore, cancel);
-        progress.Line("It serves once an admin of the cluster has accepted it:");
-        progress.Command(OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster));
+        await parts.InstallStoresAsync(withKms && !options.WithoutRegionStore, cancel, options.Source);
+        if (!options.IsAcceptedNext)
+        {
+            progress.Line("It serves once an admin of the cluster has accepted it:");
+            progress.Command(OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster));
+        }
+
         if (parts.NeedsEnrolment)
         {
             progress.Line("The backup is from a machine without a KMS server. So the KMS serves only after an admin has also enrolled this server:");

@@ -3,6 +3,7 @@ using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Stores;
 
 namespace Strongroom.Deployment.Restore;
 
@@ -18,7 +19,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
     public BackupEntry Entry => entry;
 
     /// <summary>Null if the region's backups stay in DIR.</summary>
-    public RegionRecord? Store => _regions.Read(entry.Region);
+    public RegionRecord? Store => _regions.StoreOf(entry) is { } name ? _regions.Read(name) : null;
 
     /// <summary>Waits briefly for a backup that has just been made.</summary>
     /// <exception cref="RefusalException">There is none, or the newest one is not in the region's store.</exception>
@@ -32,7 +33,9 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
             var made = IdsIn(folder, cluster);
             var record = ApiFile.ReadFrom(layout);
             var newest = record.Find(cluster.Cluster) is { Deleted: null } known
-                ? record.BackupsOf(known).LastOrDefault(backup => backup.State == BackupState.Ready && BackupHistory.IsSinceCreation(known, backup))
+                ? record
+                    .BackupsOf(known)
+                    .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false } && BackupHistory.IsSinceCreation(known, backup))
                 : null;
             var isWaiting = newest is not null && regions.IsWaiting(newest);
             var unlisted = made.Except(record.Backups.Select(backup => backup.Backup)).FirstOrDefault();
@@ -55,12 +58,12 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
     public async Task<(string File, string? RootKey)> FetchAsync(string folder, CancellationToken cancel)
     {
         var name = entry.Backup + RegionUpload.Ending;
-        var (file, card, keyFile) = (Path.Combine(folder, name), Path.Combine(folder, "card.json"), Path.Combine(folder, RootKeyName));
+        var (file, keyFile) = (Path.Combine(folder, name), Path.Combine(folder, RootKeyName));
         var place = Store ?? new RegionRecord(RegionRecord.CurrentFormat, layout.RegionBackups(entry.Region));
         try
         {
             using var store = RegionFiles.Open(place);
-            await store.GetAsync(name, file, cancel);
+            await store.DownloadAsync(name, null, file, cancel);
             if (BackupFile.Read(file) is not { RootOfTrust: Hsms.RootsOfTrust.InFile, Hsm: var maker })
             {
                 return (file, null);
@@ -71,9 +74,8 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
                 return (file, new RootKeyCopies(layout).FileOf(maker));
             }
 
-            await store.GetAsync(entry.Backup + StoredBackupCard.Ending, card, cancel);
-            var key = StoredBackupCard.Read(await File.ReadAllBytesAsync(card, cancel), _regions.ReadKey(entry.Region)).RootKey
-                ?? throw new IOException("the store does not have its root key");
+            var card = StoredBackupCard.Parse(await store.ReadSmallAsync(entry.Backup + StoredBackupCard.Ending, null, cancel), entry.Backup);
+            var key = card.OpenRootKey(_regions.ReadKey(_regions.StoreOf(entry)!)) ?? throw new IOException("the store does not have its root key");
             DurableFile.Replace(keyFile, key, PrivateFile.OwnerOnly);
             CryptographicOperations.ZeroMemory(key);
             return (file, keyFile);

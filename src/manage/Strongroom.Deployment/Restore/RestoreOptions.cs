@@ -9,6 +9,15 @@ namespace Strongroom.Deployment.Restore;
 /// <param name="Address">The endpoint's address, if this machine does not have the one in the backup.</param>
 public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool WithoutKms, bool WithoutRegionStore, bool ReplaceEndpoint)
 {
+    /// <summary>Whether the command continues with the admins' acceptance.</summary>
+    public bool IsAcceptedNext { get; init; }
+
+    /// <summary>The position that the backup's card claims. The HSM refuses a backup that is older. Null for a file that a person has chosen.</summary>
+    internal BackupPosition? AtLeast { get; init; }
+
+    /// <summary>The store from which the backup was fetched, and the region key if one was given.</summary>
+    internal (Regions.RegionRecord Store, string? Key)? Source { get; init; }
+
     /// <summary>The option for <see cref="RootKey"/>, which is the same for <c>strongroom</c> and <c>strongroom-hsm</c>.</summary>
     public string[] RootKeyArguments() => RootKey is null ? [] : ["--root-key", Path.GetFullPath(RootKey)];
 

@@ -73,6 +73,39 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
     }
 
+    // This machine may have the folder or the credentials at another path than the lost one. Credentials that still work stay, because those of a recovery may
+    // allow more.
+    private async Task UseSourceIfNeededAsync(RegionFiles regions, RegionRecord source, string? key, CancellationToken cancel)
+    {
+        var region = regions.RegionOf(cluster);
+        try
+        {
+            if (regions.ReadTarget(region) is { } restored)
+            {
+                (region, key) = (regions.TargetOf(region)!, Convert.ToHexStringLower(regions.ReadKey(regions.TargetOf(region)!)));
+                source =
+                    source.Store == restored.Store && source.S3Encryption is null
+                        ? source with
+                        {
+                            S3Encryption = restored.S3Encryption,
+                            S3KmsKey = restored.S3KmsKey,
+                        }
+                        : source;
+                await RegionFiles.TryAsync(restored, cancel);
+                return;
+            }
+        }
+        catch (DeploymentException unusable)
+        {
+            progress.Note($"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}");
+        }
+
+        if (key is not null)
+        {
+            regions.Replace(region, source, key);
+        }
+    }
+
     private void SetAside(string what)
     {
         if (_kms.SetAside(time) is { } aside)
@@ -92,7 +125,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
 
     /// <summary>Says where the cluster's backups go. Call this after <see cref="InstallKmsAsync"/>, because the endpoint determines the region.</summary>
     /// <param name="takesStores">Whether to use the stores and the audit settings that the backup names.</param>
-    public async Task InstallStoresAsync(bool takesStores, CancellationToken cancel)
+    /// <param name="source">See <see cref="RestoreOptions.Source"/>.</param>
+    public async Task InstallStoresAsync(bool takesStores, CancellationToken cancel, (RegionRecord Store, string? Key)? source = null)
     {
         if (takesStores)
         {
@@ -110,7 +144,12 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
 
         var regions = new RegionFiles(layout);
-        if (regions.Read(regions.RegionOf(cluster)) is not { } store)
+        if (takesStores && source is var (from, key))
+        {
+            await UseSourceIfNeededAsync(regions, from, key, cancel);
+        }
+
+        if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } store)
         {
             progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom region store` sends them elsewhere.");
             return;

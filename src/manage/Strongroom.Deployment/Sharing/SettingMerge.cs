@@ -71,11 +71,11 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     }
 
     /// <inheritdoc cref="SharedSettings.Inherit"/>
-    public void Inherit(SharedSetting setting)
+    public void Inherit(Func<RecordSet, IEnumerable<SharedSetting>> meant)
     {
-        if (store.Read() is var (records, _) && Compare(setting, records) is (Step.Follow, null))
+        if (store.Read() is var (records, _))
         {
-            Update(setting);
+            Array.ForEach([.. meant(records).Where(setting => Compare(setting, records) is (Step.Follow, null))], setting => Update(setting));
         }
     }
 

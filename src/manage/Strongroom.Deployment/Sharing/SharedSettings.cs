@@ -45,12 +45,25 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         }
     }
 
-    /// <summary>Gives a setting the deployment's value if it has none here, without waiting for the servers to do that.</summary>
+    /// <summary>Gives a setting of the KMS the deployment's value if it has none here, without waiting for the servers to do that.</summary>
     public void Inherit(SharedSetting setting)
     {
         try
         {
-            MergeOf(setting)?.Inherit(setting);
+            OfKms.Inherit(_ => [setting]);
+        }
+        catch (Exception failed) when (SettingMerge.IsFailure(failed))
+        {
+            // Check reports it.
+        }
+    }
+
+    /// <summary>Like <see cref="Inherit"/>, for all stores for backups.</summary>
+    public void InheritStores()
+    {
+        try
+        {
+            OfClusters(_ => true).FirstOrDefault()?.Inherit(records => RegionStoreSetting.All(layout, records));
         }
         catch (Exception failed) when (SettingMerge.IsFailure(failed))
         {

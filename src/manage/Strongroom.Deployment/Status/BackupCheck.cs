@@ -7,8 +7,8 @@ using Strongroom.Deployment.Regions;
 namespace Strongroom.Deployment.Status;
 
 /// <summary>
-/// The only place that decides whether a cluster's backups are in order. A backup counts when it is in its region's store, if the region has one, and contains
-/// the cluster's KMS, if there is one. This class reads only files in DIR, so a store that hangs does not delay it.
+/// The only place that decides whether a cluster's backups are in order. A backup counts when it is whole in the store, if the deployment has one, and
+/// contains the cluster's KMS, if there is one. This class reads only files in DIR, so a store that hangs does not delay it.
 /// </summary>
 public sealed class BackupCheck
 {
@@ -24,6 +24,7 @@ public sealed class BackupCheck
     private readonly ApiRecord _record;
     private readonly RegionFiles _regions;
     private readonly string _region;
+    private readonly string? _target;
     private readonly string? _store;
     private readonly bool _hasKms;
 
@@ -34,9 +35,15 @@ public sealed class BackupCheck
     {
         (_layout, _cluster, _now, _record, _regions) = (layout, cluster, now, ApiFile.ReadFrom(layout), new RegionFiles(layout));
         _region = _regions.RegionOf(cluster);
-        _store = _regions.Read(_region)?.Store;
+        _target = _regions.TargetOf(_region);
+        _store = _regions.ReadTarget(_region)?.Store;
         _own = _record.Find(cluster.Cluster) is { Deleted: null } entry
-            ? [.. _record.BackupsOf(entry).Where(backup => backup.State == BackupState.Ready && BackupHistory.IsSinceCreation(entry, backup))]
+            ?
+            [
+                .. _record
+                    .BackupsOf(entry)
+                    .Where(backup => backup is { State: BackupState.Ready, IsDeleted: false } && BackupHistory.IsSinceCreation(entry, backup)),
+            ]
             : [];
 
         // On a machine without a KMS server, the last automatic backup has found out whether the cluster has a KMS.
@@ -68,12 +75,13 @@ public sealed class BackupCheck
         var last = new[]
         {
             _own.LastOrDefault(Counts)?.Created,
-            _store is null ? manual.Where(backup => IsComplete(backup.HasKms)).Max(backup => backup.Made) : null,
+            _store is null ? manual.Where(file => IsComplete(file.Backup.HasKms)).Max(file => file.Backup.Made) : null,
         }.Max();
         BackupProblem[] problems =
         [
             .. StoreProblems(),
-            .. KmsProblem(last, manual.MaxBy(backup => backup.Made)) is { } kms ? [kms] : Array.Empty<BackupProblem>(),
+            .. ScheduledDeletions(),
+            .. KmsProblem(last, manual.Select(file => file.Backup).MaxBy(backup => backup.Made)) is { } kms ? [kms] : Array.Empty<BackupProblem>(),
         ];
         if (_now - (last ?? _cluster.Created) > MaxAge && !problems.Any(problem => problem.IsFault))
         {
@@ -83,13 +91,17 @@ public sealed class BackupCheck
             problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", HadTime(DateTimeOffset.MinValue))];
         }
 
-        return new BackupStatus(_cluster.Cluster, _region, _store, last, problems);
+        var newest =
+            _own.LastOrDefault(Counts) is { } automatic && automatic.Created == last ? automatic.Position
+            : manual.FirstOrDefault(file => file.Backup.Made == last).File is { } path ? BackupPosition.Find(_layout, path)
+            : null;
+        return new BackupStatus(_cluster.Cluster, _region, _store, last, problems) { Position = newest };
     }
 
     private IEnumerable<BackupProblem> StoreProblems()
     {
-        var used = _record.Backups.Where(backup => backup.Content == _cluster.Cluster && !backup.IsForeign).Select(backup => backup.Region).Append(_region);
-        var faults = (_record.StoreFaults ?? []).IntersectBy(used.Intersect(_regions.Stored), fault => fault.Region).ToArray();
+        var used = _record.Backups.Where(backup => backup.Content == _cluster.Cluster && !backup.IsForeign).Select(_regions.StoreOf).Append(_target);
+        var faults = (_record.StoreFaults ?? []).IntersectBy(used, fault => fault.Region).ToArray();
         foreach (var fault in faults)
         {
             yield return new(
@@ -99,7 +111,7 @@ public sealed class BackupCheck
             );
         }
 
-        if (_store is null || faults.Any(fault => fault.Region == _region))
+        if (_store is null || faults.Any(fault => fault.Region == _target))
         {
             yield break;
         }
@@ -109,13 +121,62 @@ public sealed class BackupCheck
             yield return new(BackupProblemKind.NotStored, $"{late.Backup} of {_cluster.Cluster} has not reached the store {_store} for over an hour", true);
         }
 
-        if (_own.LastOrDefault() is { IsMissing: true } newest)
+        if (_own.Any(backup => backup.IsMissing) && new FormerStores(_layout, _target!).Pending is [var former, ..])
+        {
+            yield return new(
+                BackupProblemKind.Missing,
+                $"backups of {_cluster.Cluster} are not copied from the former store {RegionFiles.ReadFile(former)?.Store} yet. `strongroom logs` says why",
+                true
+            );
+        }
+        else if (_own.LastOrDefault() is { IsMissing: true } newest)
         {
             yield return new(BackupProblemKind.Missing, $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the store {_store}", true);
         }
         else if (_own.Count(backup => backup.IsMissing) is > 0 and var missing)
         {
             yield return new(BackupProblemKind.Missing, $"the store {_store} no longer has {missing} of the older backups of {_cluster.Cluster}", false);
+        }
+
+        if (_own.LastOrDefault(backup => !_regions.IsWaiting(backup)) is { Damage: { } damage, IsMissing: false } damaged)
+        {
+            yield return new(
+                BackupProblemKind.Damaged,
+                $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the store {_store}: {damage}",
+                true
+            );
+        }
+        else if (_own.Where(backup => backup is { Damage: not null, IsMissing: false }).ToArray() is [.., var last] older)
+        {
+            yield return new(
+                BackupProblemKind.Damaged,
+                $"the store {_store} has damaged {older.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}",
+                false
+            );
+        }
+    }
+
+    // Backups that simply expire are not worth a warning.
+    private IEnumerable<BackupProblem> ScheduledDeletions()
+    {
+        var retention = TimeSpan.FromDays(_record.Find(_cluster.Cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
+        var early = _record
+            .Backups.Where(backup =>
+                backup is { State: BackupState.PendingDeletion, IsDeleted: false, IsExtra: false, DeletionCause: not DeletionCause.Expired }
+                && backup.Content == _cluster.Cluster
+                && (backup.NeverExpires || _now - backup.Created < retention)
+            )
+            .ToArray();
+        if (early.MinBy(backup => backup.Deletion) is { Deletion: { } date } first)
+        {
+            yield return new(
+                BackupProblemKind.Scheduled,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"the deletion of {early.Length} of the backups of {_cluster.Cluster} is scheduled before their retention time is over, first of {first.Backup} on {date.UtcDateTime:yyyy-MM-dd}"
+                ),
+                false
+            );
         }
     }
 
@@ -135,7 +196,7 @@ public sealed class BackupCheck
             : null;
     }
 
-    private bool Counts(BackupEntry backup) => IsComplete(backup.HasKms) && !backup.IsMissing && !_regions.IsWaiting(backup);
+    private bool Counts(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.IsWaiting(backup);
 
     // Records of earlier releases do not say whether a backup has the KMS.
     private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
@@ -143,15 +204,15 @@ public sealed class BackupCheck
     // The servers start to work on a backup when they are started, or when the deployment gets a store or a KMS. A missing file has a date in 1601.
     private bool HadTime(DateTimeOffset since) =>
         _now - since > Grace
-        && new[] { _layout.ServersSocket, _regions.RecordFile(_region), Path.Combine(new KmsFiles(_layout).Folder, "kms.json") }.All(file =>
+        && new[] { _layout.ServersSocket, _regions.RecordFile(_target ?? _region), Path.Combine(new KmsFiles(_layout).Folder, "kms.json") }.All(file =>
             (_now - File.GetLastWriteTimeUtc(file)).Duration() > Grace
         );
 
-    private BackupFile[] ReadManual() =>
+    private (string File, BackupFile Backup)[] ReadManual() =>
         [
-            .. (Directory.Exists(_layout.Backups) ? Directory.GetFiles(_layout.Backups, "*.backup") : [])
-                .Select(BackupFile.ReadOrNull)
-                .OfType<BackupFile>()
-                .Where(backup => backup.Cluster == _cluster.Cluster),
+            .. from file in Directory.Exists(_layout.Backups) ? Directory.GetFiles(_layout.Backups, "*.backup") : []
+            let backup = BackupFile.ReadOrNull(file)
+            where backup?.Cluster == _cluster.Cluster
+            select (file, backup),
         ];
 }

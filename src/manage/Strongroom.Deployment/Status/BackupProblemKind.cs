@@ -15,6 +15,12 @@ public enum BackupProblemKind
     /// <summary>Backups that had arrived are no longer in the store.</summary>
     Missing,
 
+    /// <summary>Backups in the store differ from what was uploaded.</summary>
+    Damaged,
+
+    /// <summary>Somebody has scheduled the deletion of backups whose retention time is not over.</summary>
+    Scheduled,
+
     /// <summary>The newest backup lacks the cluster's KMS.</summary>
     WithoutKms,
 

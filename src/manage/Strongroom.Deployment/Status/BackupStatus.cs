@@ -8,6 +8,11 @@ namespace Strongroom.Deployment.Status;
 /// <param name="Problems">The faults and warnings.</param>
 public sealed record BackupStatus(string Cluster, string Region, string? Store, DateTimeOffset? Last, BackupProblem[] Problems)
 {
+    /// <summary>How many keys were created or changed since the last backup, as far as the HSMs and the KMS answer.</summary>
+    public ulong NewKeys { get; init; }
+
+    internal Backups.BackupPosition? Position { get; init; }
+
     /// <summary>Whether a person must act to get backups that count.</summary>
     public bool IsFailing => Problems.Any(problem => problem.IsFault);
 }

@@ -30,6 +30,7 @@ public static class Doctor
                 [
                     .. Check(status),
                     .. await certificates.FindingsAsync(status.Hsms, time.GetUtcNow(), cancel),
+                    .. await StoredBackupCheck.RunAsync(layout, cancel),
                     .. OfBackupTest(layout),
                     .. Clock(layout),
                     .. ServiceFolders.Check(layout),

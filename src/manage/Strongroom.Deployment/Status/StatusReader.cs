@@ -29,7 +29,15 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         // All three run at the same time, because each takes several seconds if an HSM does not answer.
         var (hsms, servers, elsewhere) = (ReadHsmsAsync(cancel), ServersAsync(cancel), ReadElsewhereAsync(cancel));
         var here = await AddEtcdAsync(AddServers(await hsms, await servers), cancel);
-        return here with { Elsewhere = await elsewhere };
+        var backups = here.Backups.Select(async one =>
+            one.Position is not null && here.Hsms.Any(hsm => hsm.Cluster == one.Cluster && hsm.State == HsmRunState.Active)
+                ? one with
+                {
+                    NewKeys = await Backups.NewKeys.CountAsync(layout, one.Cluster, one.Position, cancel),
+                }
+                : one
+        );
+        return here with { Backups = await Task.WhenAll(backups), Elsewhere = await elsewhere };
     }
 
     /// <summary>Reads only the state of the HSMs. This does not read the configuration files of the servers, so it works even if they are invalid.</summary>

@@ -15,7 +15,11 @@ public static class UnexpiringBackups
         try
         {
             var record = ApiFile.ReadFrom(layout);
-            return [.. new RegionFiles(layout).Stored.SelectMany(region => OfOthers(layout, record, region, now)), .. Own(layout, record, now)];
+            return
+            [
+                .. new RegionFiles(layout).Stored.SelectMany(region => OfOthers(layout, record, region, now).Concat(Undeleted(layout, record, region, now))),
+                .. Own(layout, record, now),
+            ];
         }
         catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
         {
@@ -44,7 +48,10 @@ public static class UnexpiringBackups
             }
             else if (Names(ready.Select(backup => backup.Backup).Where(id => now > requests[id].Due.AddDays(1))) is { } late)
             {
-                yield return new($"{subject} are due, but not deleted yet: {late}", OwnCommand.In(layout, "logs"));
+                yield return new(
+                    $"{subject} are due, but not deleted yet: {late}",
+                    $"To see the cause, run {OwnCommand.In(layout, "logs")}. {ToExpire(new RegionFiles(layout).Read(region)!.Store)}"
+                );
             }
             else if (ready.Length > 0)
             {
@@ -52,6 +59,30 @@ public static class UnexpiringBackups
             }
         }
     }
+
+    private static IEnumerable<DoctorFinding> Undeleted(Layout layout, ApiRecord record, string region, DateTimeOffset now)
+    {
+        var regions = new RegionFiles(layout);
+        var refused = record.Backups.Where(backup => backup is { IsDeleted: true, Refused: not null } && regions.StoreOf(backup) == region);
+
+        // `backup expire` deletes an extra backup a day after its notice, and may itself run only daily.
+        if (Names(refused.Where(backup => !backup.IsExtra || now - backup.Deletion > TimeSpan.FromDays(2)).Select(backup => backup.Backup)) is { } overdue)
+        {
+            var store = regions.Read(region)!.Store;
+            yield return new($"backups are overdue, because {store} does not let this machine delete them: {overdue}", ToExpire(store));
+        }
+
+        foreach (var (file, left) in new FormerStores(layout, region).WithOriginals.Where(one => one.Left.Cause is not null))
+        {
+            yield return new(
+                $"the former store {left.Store.Store} still has backups that have expired: {left.Cause!.TrimEnd('.')}",
+                $"Make that store available, or delete its backups yourself. If it is gone, delete {file}."
+            );
+        }
+    }
+
+    private static string ToExpire(string store) =>
+        $"Wait until the object lock ends. If the credentials can't delete, run this on another machine, with credentials that can:\n{OwnCommand.Of("backup expire", "--from", store, "--s3-credentials", "FILE")}";
 
     private static IEnumerable<DoctorFinding> Own(Layout layout, ApiRecord record, DateTimeOffset now)
     {
@@ -78,7 +109,7 @@ public static class UnexpiringBackups
             (now - since).TotalDays > 1 + (record.Find(cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
     }
 
-    private static bool IsMeantToExpire(BackupEntry backup) => backup is { State: BackupState.Ready, NeverExpires: false, IsMissing: false };
+    private static bool IsMeantToExpire(BackupEntry backup) => backup is { State: BackupState.Ready, NeverExpires: false, IsMissing: false, IsDeleted: false };
 
     private static string? Names(IEnumerable<string> names) =>
         names.ToArray() is { Length: > 0 } all

@@ -34,7 +34,11 @@ internal static class BackupCommand
             WithoutKms,
             CommandLineOptions.Json
         );
-        command.Add(BackupTestCommand.Create());
+        foreach (var inner in StoredBackupCommands.Create().Prepend(BackupTestCommand.Create()))
+        {
+            command.Add(inner);
+        }
+
         return command;
     }
 

@@ -13,6 +13,11 @@ internal static class RegionCommand
         HelpName = "REGION",
         Required = true,
     };
+    private static readonly Option<string?> OwnRegion = new("--region")
+    {
+        Description = "the region that gets this store as its own (default: the endpoint's region). Regions without a store use the deployment's",
+        HelpName = "REGION",
+    };
     private static readonly Option<string> Store = new("--store")
     {
         Description = "a folder, or an S3 location (s3://BUCKET/PREFIX)",
@@ -21,21 +26,10 @@ internal static class RegionCommand
     };
     private static readonly Option<string> Key = new("--key")
     {
-        Description = "key file that protects the keys of the backups; created if missing. All deployments that share the store need the same file",
+        Description =
+            "key file that protects the keys of the backups; created if it is missing and the store has no backups that need another. All deployments that share the store need the same file",
         HelpName = "FILE",
         Required = true,
-    };
-    private static readonly Option<string?> Endpoint = new("--s3-endpoint") { Description = "URL of an S3 server other than Amazon's", HelpName = "URL" };
-    private static readonly Option<string> SignedFor = new("--s3-region")
-    {
-        Description = "the region that requests to the S3 server are signed for",
-        HelpName = "NAME",
-        DefaultValueFactory = _ => "us-east-1",
-    };
-    private static readonly Option<string?> Credentials = new("--s3-credentials")
-    {
-        Description = "the access key for S3, in a file in the format of ~/.aws/credentials; read again at each use",
-        HelpName = "FILE",
     };
     private static readonly Option<string> Cluster = new("--cluster")
     {
@@ -58,16 +52,10 @@ internal static class RegionCommand
             {
                 CommandLineOptions.Command(
                     "store",
-                    "Choose where a region's backups are stored. Existing backups are moved there. Deployments with the same location and key see each other's backups.",
-                    "strongroom region store --region xx-west-1 --store /mnt/backups --key region.key",
+                    "Choose where backups are stored. It first writes and reads a probe. Existing backups are copied there. Deployments with the same location and key see each other's backups.",
+                    "strongroom region store --store /mnt/backups --key region.key",
                     StoreAsync,
-                    CommandLineOptions.Directory,
-                    Region,
-                    Store,
-                    Key,
-                    Endpoint,
-                    SignedFor,
-                    Credentials
+                    [CommandLineOptions.Directory, OwnRegion, Store, Key, .. StoreOptions.S3, .. StoreOptions.Uploads]
                 ),
                 CommandLineOptions.Command(
                     "expire",
@@ -105,20 +93,14 @@ internal static class RegionCommand
     private static async Task<int> StoreAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var record = RegionRecord.Parse(
-            parsed.GetValue(Region)!,
-            parsed.GetValue(Store)!,
-            parsed.GetValue(Endpoint),
-            parsed.GetValue(SignedFor)!,
-            parsed.GetValue(Credentials),
-            Environment.CurrentDirectory
-        );
+        var region = parsed.GetValue(OwnRegion) ?? new RegionFiles(layout).HomeRegion;
+        var record = StoreOptions.Parse(parsed, parsed.GetValue(Store)!, region);
         ServiceFolders.Require(layout, record);
         layout.Create();
         var key = Path.GetFullPath(parsed.GetValue(Key)!);
         var isNew = !File.Exists(key);
-        await new RegionFiles(layout).WriteAsync(parsed.GetValue(Region)!, record, key, cancel);
-        Screen.Done($"{parsed.GetValue(Region)} has its backups in {record.Store}");
+        await new RegionFiles(layout).WriteAsync(region, record, key, cancel);
+        Screen.Done($"{region} has its backups in {record.Store}");
         if (isNew)
         {
             Screen.Line(

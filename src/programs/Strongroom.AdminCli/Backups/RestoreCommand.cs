@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Net;
+using System.Security.Cryptography;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
@@ -17,9 +18,20 @@ internal static class RestoreCommand
 {
     private static readonly Option<string?> Backup = new("--backup")
     {
-        Description = "the backup; required, unless --replace-endpoint finishes an earlier restore",
+        Description = "the backup's file. With --from, the id of a backup in the store (default: the newest that is whole)",
+        HelpName = "FILE|ID",
+    };
+    private static readonly Option<string?> Key = new("--key")
+    {
+        Description = "with --from: the region key, if the lost HSM's root of trust was a file",
         HelpName = "FILE",
     };
+    private static readonly Option<string?> Cluster = new("--cluster")
+    {
+        Description = "with --from: the cluster, if the store has backups of several",
+        HelpName = "CLUSTER",
+    };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "with --from: only show the plan" };
     private static readonly Option<string?> RootKey = new("--root-key")
     {
         Description = "copy of the lost HSM's root.key, if its root of trust was a file",
@@ -53,12 +65,17 @@ internal static class RestoreCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "restore",
-            "Restore a cluster and its KMS from a backup into a new HSM. If DIR still has that cluster's KMS, it is moved aside. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
+            "Restore a cluster and its KMS into a new HSM, from a file or from the newest whole backup in a store. With --as, the admins also accept it. If DIR still has that cluster's KMS, it is moved aside. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
             "strongroom restore --dir /srv/strongroom --backup /media/vault/cluster.backup --ceremony /media/vault/roots",
             RunAsync,
             [
                 CommandLineOptions.Directory,
                 Backup,
+                StoreOptions.From,
+                .. StoreOptions.S3,
+                Key,
+                Cluster,
+                DryRun,
                 RootKey,
                 RootOfTrust,
                 .. NewHsmOptions.All,
@@ -69,6 +86,7 @@ internal static class RestoreCommand
                 Address,
                 .. RootsOption.All,
                 .. StoreOption.All,
+                .. AdminCredentialsInput.Options,
             ]
         );
 
@@ -80,25 +98,55 @@ internal static class RestoreCommand
             parsed.GetValue(WithoutKms),
             parsed.GetValue(WithoutRegionStore),
             parsed.GetValue(ReplaceEndpoint)
-        );
-        var restore = new ClusterRestore(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, options);
-        if (parsed.GetValue(Backup) is not { } given)
+        )
+        {
+            IsAcceptedNext = AdminCredentialsInput.AreGiven(parsed),
+        };
+        var (layout, from, given) = (parsed.Layout(), StoreOptions.Find(parsed, Key, Cluster, DryRun), parsed.GetValue(Backup));
+        if (from is null && given is null)
         {
             RequireOnlyEndpointOptions(parsed);
-            return Report(await restore.ReplaceEndpointAsync(cancel));
+            return Report(await RestoreWith(options).ReplaceEndpointAsync(cancel));
         }
 
-        var path = Path.GetFullPath(given);
-        var backup = BackupFile.Read(path);
-        var ceremony = RootsOption.Find(parsed);
-        options.Check(path, backup);
-        var store = StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
-        var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, options.Address, store)
+        // The roots' passphrase is asked only once, even if several backups are tried.
+        (string? cluster, byte[]? passphrase) = (null, null);
+        int code;
+        try
         {
-            Options = NewHsmOptions.Given(parsed),
-        };
-        return Report(await restore.RunAsync(path, backup, wanted, passphrase, OptionsToContinue(parsed, options, path), cancel));
+            code = Report(
+                await (
+                    from is null
+                        ? RestoreAsync(Path.GetFullPath(given!), BackupFile.Read(Path.GetFullPath(given!)), options)
+                        : new StoreRestore(layout, from, parsed.GetValue(Key), options, Screen.Progress, TimeProvider.System)
+                        {
+                            Cluster = parsed.GetValue(Cluster),
+                            Backup = given,
+                        }.RunAsync(parsed.GetValue(DryRun) ? null : RestoreAsync, cancel)
+                )
+            );
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(passphrase);
+        }
+
+        return cluster is not null && options.IsAcceptedNext ? Math.Max(code, await StoreCommand.AcceptAsync(parsed, cluster, cancel)) : code;
+
+        ClusterRestore RestoreWith(RestoreOptions chosen) => new(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, chosen);
+
+        Task<IReadOnlyList<RefusalException>> RestoreAsync(string path, BackupFile backup, RestoreOptions chosen)
+        {
+            var ceremony = RootsOption.Find(parsed);
+            chosen.Check(path, backup);
+            var store = StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
+            (cluster, passphrase) = (backup.Cluster, passphrase ?? RootsOption.ReadPassphrase(parsed, ceremony));
+            var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, chosen.Address, store)
+            {
+                Options = NewHsmOptions.Given(parsed),
+            };
+            return RestoreWith(chosen).RunAsync(path, backup, wanted, [.. passphrase], OptionsToContinue(parsed, chosen, path), cancel);
+        }
     }
 
     // The options that still matter after the HSM was created.
@@ -120,7 +168,7 @@ internal static class RestoreCommand
             || parsed.CommandResult.Children.OfType<OptionResult>().Any(given => !given.Implicit && !usable.Contains(given.Option))
         )
         {
-            throw new RefusalException("Option '--backup' is required.", $"See: {OwnCommand.Of("restore --help")}");
+            throw new RefusalException("Option '--backup' is required, unless '--from' names a store.", $"See: {OwnCommand.Of("restore --help")}");
         }
     }
 

@@ -23,10 +23,12 @@ internal static class StoreCommand
             "strongroom store accept"
         );
 
-    private static async Task<int> AcceptAsync(ParseResult parsed, CancellationToken cancel)
+    private static Task<int> AcceptAsync(ParseResult parsed, CancellationToken cancel) => AcceptAsync(parsed, parsed.GetValue(ClusterCommand.Cluster), cancel);
+
+    public static async Task<int> AcceptAsync(ParseResult parsed, string? id, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
+        var cluster = new ClusterControl(layout).Find(id);
         var credentials = new List<WireAdminWord>();
         try
         {

@@ -131,6 +131,11 @@ internal static class StatusCommand
             Screen.Warning($"{clock.Text}.");
         }
 
+        foreach (var backups in status.Backups.Where(backups => backups.NewKeys > 0))
+        {
+            Screen.Line($"{backups.Cluster}: {(backups.NewKeys == 1 ? "1 key is" : $"{backups.NewKeys} keys are")} newer than the last backup.");
+        }
+
         BackupFindings.Warn(status.Directory, status.Backups, Screen.Progress);
         foreach (var hsm in status.WeakerRoots)
         {

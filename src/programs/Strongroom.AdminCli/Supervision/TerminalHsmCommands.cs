@@ -17,7 +17,10 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
         : new FileInfo("/proc/self/fd/0").LinkTarget == "/dev/null" ? SecretSource.None
         : SecretSource.Pipe;
 
-    public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
+    public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
+        await RunForCodeAsync(arguments, takesPassphrase, cancel) == 0;
+
+    public async Task<int> RunForCodeAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
     {
         var start =
             takesPassphrase && passphraseFile is not null
@@ -25,7 +28,7 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
                 : HsmProgram.StartInfo(takesPassphrase && Console.IsInputRedirected ? [.. arguments, "--passphrase-stdin"] : arguments);
         using var process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
         await process.WaitForExitAsync(cancel);
-        return process.ExitCode == 0;
+        return process.ExitCode;
     }
 
     public Task<bool> PeekAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>

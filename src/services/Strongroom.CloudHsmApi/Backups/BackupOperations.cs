@@ -1,10 +1,12 @@
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
+using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Regions;
 
 namespace Strongroom.CloudHsmApi.Backups;
 
 /// <summary>The operations on backups. No operation creates a backup: as in AWS, backups are made automatically. See <see cref="Work.BackupSteps"/>.</summary>
-internal sealed class BackupOperations(ApiFile records, BackgroundWork work, TimeProvider time)
+internal sealed class BackupOperations(ApiFile records, IBackupFiles files, BackgroundWork work, TimeProvider time)
 {
     private const int MaxListed = 50;
 
@@ -32,20 +34,46 @@ internal sealed class BackupOperations(ApiFile records, BackgroundWork work, Tim
         );
     }
 
-    public Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel) =>
-        ChangeAsync(call, BackupState.Ready, backup =>
-            backup with
+    public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
+    {
+        var deletion = time.GetUtcNow() + DeletionNotices.Period;
+        var answer = await ChangeAsync(call, backup =>
+            Require(backup, BackupState.Ready) with
             {
                 State = BackupState.PendingDeletion,
-                Deletion = time.GetUtcNow() + BackupSteps.DeletedAfter,
+                Deletion = deletion,
+                DeletionCause = DeletionCause.Asked,
             }
         );
+        await UpdateNoticeAsync(call, cancel); // If this fails, the 7 days begin when the servers have written the notice.
+        return answer;
+    }
 
-    public Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel) =>
-        ChangeAsync(call, BackupState.PendingDeletion, backup => backup with { State = BackupState.Ready, Deletion = null, Restored = time.GetUtcNow() });
+    public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
+    {
+        // Another machine may just have scheduled the deletion.
+        var before = records.Current.OwnBackup(call, call.Input.Text("BackupId"));
+        await (before is { State: BackupState.Ready, IsAnnounced: false } ? UpdateNoticeAsync(call, cancel) : Task.CompletedTask);
+
+        // A backup that is ready but announced is from an earlier call that could not reach the store.
+        var answer = await ChangeAsync(call, backup =>
+            Require(backup, backup is { State: BackupState.Ready, IsAnnounced: true } ? BackupState.Ready : BackupState.PendingDeletion) with
+            {
+                State = BackupState.Ready,
+                Deletion = null,
+                Restored = time.GetUtcNow(),
+            }
+        );
+        return await UpdateNoticeAsync(call, cancel) is { } cause && records.Current.OwnBackup(call, before.Backup).IsAnnounced
+            ? throw new AwsException(
+                AwsException.Unavailable,
+                $"This machine keeps the backup, but could not withdraw the notice of its deletion from the store: {cause} The servers keep trying."
+            )
+            : answer;
+    }
 
     public Task<JsonObject> ModifyAttributesAsync(AwsCall call, CancellationToken cancel) =>
-        ChangeAsync(call, BackupState.Ready, backup => backup with { NeverExpires = call.Input.Flag("NeverExpires", otherwise: false) });
+        ChangeAsync(call, backup => Require(backup, BackupState.Ready) with { NeverExpires = call.Input.Flag("NeverExpires", otherwise: false) });
 
     /// <summary>Any region can be the destination, because each region is only a directory of the deployment.</summary>
     public Task<JsonObject> CopyToRegionAsync(AwsCall call, CancellationToken cancel)
@@ -66,6 +94,10 @@ internal sealed class BackupOperations(ApiFile records, BackgroundWork work, Tim
                 Origin = new BackupOrigin(source.Region, source.Backup, now),
                 NeverExpires = false,
                 IsForeign = false,
+                IsExtra = false,
+                IsAnnounced = false,
+                Store = null,
+                Checked = null,
                 Tags = tags ?? source.Tags,
                 Policy = null,
                 PolicyIds = null,
@@ -96,10 +128,24 @@ internal sealed class BackupOperations(ApiFile records, BackgroundWork work, Tim
                 $"Backup {backup.Backup} is in state {BackupDocument.State(backup)}. It must be in state {BackupDocument.State(backup with { State = state, IsDeleted = false })}."
             );
 
-    private Task<JsonObject> ChangeAsync(AwsCall call, BackupState needed, Func<BackupEntry, BackupEntry> change)
+    // Returns why the store could not be used; null if it could.
+    private async Task<string?> UpdateNoticeAsync(AwsCall call, CancellationToken cancel)
+    {
+        try
+        {
+            await files.UpdateNoticeAsync(call.Input.Text("BackupId"), records, time.GetUtcNow(), cancel);
+            return null;
+        }
+        catch (IOException failed)
+        {
+            return failed.Message.TrimEnd('.') + ".";
+        }
+    }
+
+    private Task<JsonObject> ChangeAsync(AwsCall call, Func<BackupEntry, BackupEntry> change)
     {
         var id = call.Input.Text("BackupId");
-        var changed = records.ChangeSettingsOfBackup(id, record => record.With(change(Require(record.OwnBackup(call, id), needed)))).OwnBackup(call, id);
+        var changed = records.ChangeSettingsOfBackup(id, record => record.With(change(record.OwnBackup(call, id)))).OwnBackup(call, id);
         return Task.FromResult(new JsonObject { ["Backup"] = BackupDocument.Write(changed) });
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
@@ -7,7 +8,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Work;
 
-/// <summary>Makes, copies and deletes backups when they are due.</summary>
+/// <summary>Makes and copies backups when they are due.</summary>
 internal sealed class BackupSteps(
     ApiFile records,
     IHsmFleet fleet,
@@ -19,9 +20,6 @@ internal sealed class BackupSteps(
     ILogger log
 )
 {
-    /// <summary>How long a backup is kept after its deletion was decided. Until then, RestoreBackup can cancel the deletion.</summary>
-    public static readonly TimeSpan DeletedAfter = TimeSpan.FromDays(7);
-
     private static readonly TimeSpan MakeEvery = TimeSpan.FromHours(24);
 
     // People who create a cluster with commands add its users and keys next. The first backup waits for them.
@@ -30,6 +28,18 @@ internal sealed class BackupSteps(
     // The KMS may have been unreadable only for a moment, for example while it started.
     private static readonly TimeSpan RetryKmsAfter = TimeSpan.FromMinutes(1);
 
+    // With this pause and a count every minute, a new key is in the store within 15 minutes.
+    private static readonly TimeSpan ExtraAfter = TimeSpan.FromMinutes(10),
+        CountEvery = TimeSpan.FromMinutes(1);
+
+    // A store that damages every backup must not be filled with new ones.
+    private static readonly TimeSpan ReplaceDamagedAfter = TimeSpan.FromHours(1);
+
+    private readonly BackupExpiry _expiry = new(records, files, regions, time, passed, log);
+
+    // When the new keys of each cluster were last counted.
+    private readonly ConcurrentDictionary<string, long> _counted = new(StringComparer.Ordinal);
+
     // The backups that this process is writing. If the record lists another backup as being written, that backup was interrupted.
     private readonly HashSet<string> _writing = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
@@ -37,24 +47,47 @@ internal sealed class BackupSteps(
     public DateTimeOffset Now => time.GetUtcNow();
 
     /// <summary>
-    /// Whether an active cluster needs a backup: it has none, its newest one is a day old or lacks the KMS, or its HSMs or their roots have changed. A new
-    /// automatic backup is the newest, whatever its date is. So a clock that was set forward and back causes only one backup, not one after the other.
+    /// Whether an active cluster needs a backup: it has none, its newest regular one is a day old, its newest one is damaged or lacks the KMS, or its HSMs or
+    /// their roots have changed. A new automatic backup is the newest, whatever its date is. So a clock that was set forward and back causes only one backup.
     /// </summary>
     public bool IsDue(ClusterEntry cluster) =>
         cluster is { IsDeployed: true, Stage: ClusterStage.Active }
         && (
             records.Current.LastBackupOf(cluster) is not { } last
                 ? !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter)
-                : IsPast(last.Created, MakeEvery)
+                : IsPast((records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsExtra) ?? last).Created, MakeEvery)
+                    || (last.Damage is not null && IsPast(last.Created, ReplaceDamagedAfter))
                     || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
                     || HasNewRoot(cluster)
                     || NeedsKms(cluster, last)
                     || MayHaveLostKms(cluster, last)
         );
 
+    /// <summary>Returns the step that makes an extra backup if the cluster has new keys. Returns null if it is too early, or if backups stay in DIR.</summary>
+    public Func<CancellationToken, Task>? NextExtra(ClusterEntry cluster)
+    {
+        if (
+            cluster is not { IsDeployed: true, Stage: ClusterStage.Active }
+            || (_counted.TryGetValue(cluster.Cluster, out var counted) && time.GetElapsedTime(counted) < CountEvery)
+            || records.Current.LastBackupOf(cluster) is not { } last
+            || !IsPast(last.Created, ExtraAfter)
+            || files.StoreOf(last) is null
+            || files.IsWaiting(last)
+        )
+        {
+            return null;
+        }
+
+        return async cancel =>
+        {
+            _counted[cluster.Cluster] = time.GetTimestamp();
+            await (await files.CountNewKeysAsync(last, cancel) > 0 ? MakeAsync(cluster, cancel, isExtra: true) : Task.CompletedTask);
+        };
+    }
+
     /// <exception cref="DeploymentException">No HSM has anything to back up.</exception>
     /// <returns>The backup's id.</returns>
-    public async Task<string> MakeAsync(ClusterEntry cluster, CancellationToken cancel)
+    public async Task<string> MakeAsync(ClusterEntry cluster, CancellationToken cancel, bool isExtra = false)
     {
         if ((await fleet.DescribeAsync(cluster.Cluster, cancel)).Hsms is { Length: > 0 } hsms && hsms.All(hsm => hsm.State == HsmState.Unaccepted))
         {
@@ -72,6 +105,7 @@ internal sealed class BackupSteps(
             Now
         )
         {
+            IsExtra = isExtra,
             ClusterMade = cluster.Created,
             Hsms = HsmsOf(cluster),
             RootVersions = files.RootVersions(HsmsOf(cluster)),
@@ -110,9 +144,9 @@ internal sealed class BackupSteps(
                 .OrderBy(backup => backup.Written)
                 .Aggregate(record, (with, backup) => with.With(Entry(with, backup)))
         );
-        foreach (var backup in found)
+        foreach (var backup in records.Current.Backups.Where(backup => found.Any(one => one.Backup == backup.Backup)))
         {
-            regions.Hurry(backup.Region);
+            regions.Hurry(backup);
         }
     }
 
@@ -146,16 +180,14 @@ internal sealed class BackupSteps(
         backup switch
         {
             { State: BackupState.Creating, IsDeleted: false, Origin: { } origin } => cancel => CopyAsync(backup, origin, cancel),
-            _ when CauseOfDeletion(backup) is not null => cancel => DeleteIfDueAsync(backup, cancel),
-            { State: BackupState.Ready } when IsExpired(records.Current, backup) => _ => ExpireAsync(backup),
-            _ => null,
+            _ => _expiry.Next(backup, IsWriting),
         };
 
     private async Task CopyAsync(BackupEntry copy, BackupOrigin origin, CancellationToken cancel)
     {
         if (records.Current.Backups.FirstOrDefault(backup => backup.Backup == origin.Backup) is not { } source)
         {
-            await DeleteAsync(copy, $"{origin.Backup}, which it was to copy, is gone", cancel);
+            await _expiry.DeleteAsync(copy, $"{origin.Backup}, which it was to copy, is gone", cancel);
             return;
         }
 
@@ -164,7 +196,7 @@ internal sealed class BackupSteps(
 
     private void Keep(BackupEntry backup, WrittenBackup written)
     {
-        Change(backup, entry =>
+        records.ChangeBackup(backup.Backup, entry =>
             entry with
             {
                 State = BackupState.Ready,
@@ -176,69 +208,8 @@ internal sealed class BackupSteps(
                 IsMissing = false,
             }
         );
-        regions.Hurry(backup.Region);
+        regions.Hurry(backup);
     }
-
-    // The backup is not deleted immediately. As in AWS, an administrator who shortened the retention period by mistake can still restore it.
-    private Task ExpireAsync(BackupEntry backup)
-    {
-        var isExpired = false;
-        records.ChangeSettings(backup.Content, record =>
-            With(record, backup, entry =>
-                (isExpired = IsExpired(record, entry)) ? entry with { State = BackupState.PendingDeletion, Deletion = Now + DeletedAfter } : entry
-            )
-        );
-        if (isExpired)
-        {
-            log.BackupExpired(backup.Backup, backup.Content);
-        }
-
-        return Task.CompletedTask;
-    }
-
-    // Why a backup must be deleted now; null if it must not.
-    private string? CauseOfDeletion(BackupEntry backup) =>
-        backup switch
-        {
-            { IsDeleted: true } => "its deletion was interrupted",
-            { State: BackupState.Creating, Origin: null } when !IsWriting(backup.Backup) => "it was not completed",
-            { State: BackupState.PendingDeletion, Deletion: { } at } when passed.IsOver(at, DeletedAfter) => "it was pending deletion for 7 days",
-            _ => null,
-        };
-
-    // Checks again, because the backup may have been restored or completed since this step was planned.
-    private Task DeleteIfDueAsync(BackupEntry backup, CancellationToken cancel)
-    {
-        string? cause = null;
-        ApiRecord Mark(ApiRecord record) => With(record, backup, entry => (cause = CauseOfDeletion(entry)) is null ? entry : entry with { IsDeleted = true });
-
-        // Another machine may just have been told to keep the backup. So a machine that can't read the cluster's settings deletes no complete backup.
-        _ = backup is { State: BackupState.PendingDeletion, IsDeleted: false } ? records.ChangeSettings(backup.Content, Mark) : records.Change(Mark);
-        return cause is null ? Task.CompletedTask : DeleteAsync(backup, cause, cancel);
-    }
-
-    // Delete the file first. An interrupted deletion is repeated as long as the record lists the backup.
-    private async Task DeleteAsync(BackupEntry backup, string cause, CancellationToken cancel)
-    {
-        await files.DeleteBackupAsync(backup, cancel);
-        files.DeleteUnusedKeys(records.Current.Backups.Where(other => other.Backup != backup.Backup));
-        records.Change(record => record.WithoutBackup(backup.Backup));
-        log.BackupDeleted(backup.Backup, cause);
-    }
-
-    // Copies have no cluster, so no retention policy applies to them. A backup expires only when a newer one replaces it.
-    private bool IsExpired(ApiRecord record, BackupEntry backup) =>
-        backup is { State: BackupState.Ready, NeverExpires: false, Origin: null }
-        && record.Find(backup.Content) is { } cluster
-        && TimeSpan.FromDays(cluster.RetentionDays) is var retention
-        && passed.IsOver((backup.Restored ?? backup.Created) + retention, retention)
-        && record.BackupsOf(cluster).SkipWhile(other => other.Backup != backup.Backup).Skip(1).Any(newer => Replaces(newer, backup));
-
-    // Records of earlier releases do not say whether a backup has the KMS.
-    private bool Replaces(BackupEntry newer, BackupEntry backup) =>
-        newer is { State: BackupState.Ready, IsMissing: false }
-        && (!files.IsWaiting(newer) || files.IsWaiting(backup))
-        && (newer.HasKms == true || !(backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content))));
 
     // People discard the earlier secret, and the new one does not open earlier backups.
     private bool HasNewRoot(ClusterEntry cluster) =>
@@ -271,11 +242,6 @@ internal sealed class BackupSteps(
                 .Except(cluster.Tasks.Where(task => task.IsDeletion).Select(task => task.Hsm))
                 .Order(),
         ];
-
-    private void Change(BackupEntry backup, Func<BackupEntry, BackupEntry> change) => records.Change(record => With(record, backup, change));
-
-    private static ApiRecord With(ApiRecord record, BackupEntry backup, Func<BackupEntry, BackupEntry> change) =>
-        record.Backups.FirstOrDefault(entry => entry.Backup == backup.Backup) is { } entry ? record.With(change(entry)) : record;
 
     private void Write(string backup, bool isWriting)
     {

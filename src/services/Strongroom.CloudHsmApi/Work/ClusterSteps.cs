@@ -20,7 +20,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
             { Tasks: [var task, ..] } => cancel => DoAsync(cluster, task, cancel),
             { IsDeployed: true, Stage: not ClusterStage.Active } when watch.IsDue(cluster) => cancel => watch.LookAsync(cluster, cancel),
             _ when backups.IsDue(cluster) => cancel => backups.MakeAsync(cluster, cancel),
-            _ => dead?.Next(cluster),
+            _ => backups.NextExtra(cluster) ?? dead?.Next(cluster),
         };
 
     // The retention policy of a deleted cluster still applies to its backups, so the cluster stays in the record as long as it has backups.

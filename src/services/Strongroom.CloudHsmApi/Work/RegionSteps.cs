@@ -27,17 +27,17 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
             ? cancel => StoreAsync(region, cancel)
             : null;
 
-    /// <summary>Makes the region's next step due now, for example because the region has a new backup.</summary>
-    public void Hurry(string region) => _looked.TryRemove(region, out _);
+    /// <summary>Makes the next step of a backup's store due now.</summary>
+    public void Hurry(BackupEntry backup) => _looked.TryRemove(files.StoreOf(backup) ?? "", out _);
 
     private async Task StoreAsync(string region, CancellationToken cancel)
     {
         _looked[region] = (time.GetTimestamp(), files.StoreSet(region));
-        BackupEntry[] known = [.. records.Current.Backups.Where(backup => backup.Region == region)];
+        BackupEntry[] known = [.. records.Current.Backups.Where(backup => files.StoreOf(backup) == region)];
         RegionSnapshot snapshot;
         try
         {
-            snapshot = await files.StoreAsync(region, known, cancel);
+            snapshot = await files.StoreAsync(region, records, time.GetUtcNow(), cancel);
         }
         catch (Exception error) when (!cancel.IsCancellationRequested)
         {
@@ -48,24 +48,11 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         }
 
         _troubles.Forget(region);
-        RecordMissing(region, snapshot.Missing);
+
         Record(region, null);
         if (snapshot.Found.Length > 0 || snapshot.Gone.Length > 0)
         {
-            var found = snapshot.Found.Select(backup =>
-                backup with
-                {
-                    Account = account,
-                    Region = region,
-                    State = BackupState.Ready,
-                    Deletion = null,
-                    IsForeign = true,
-                    IsMissing = false,
-                    Policy = null,
-                    PolicyIds = null,
-                    Sharing = new(),
-                }
-            );
+            var found = snapshot.Found.Select(backup => backup with { Account = account });
             records.Change(record =>
                 record with
                 {
@@ -99,11 +86,4 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
                 : others.Length < record.StoreFaults?.Length ? record with { StoreFaults = others }
                 : record;
         });
-
-    private void RecordMissing(string region, string[] missing) =>
-        records.Change(record =>
-            record
-                .Backups.Where(backup => backup.Region == region && backup.IsMissing != missing.Contains(backup.Backup))
-                .Aggregate(record, (changed, backup) => changed.With(backup with { IsMissing = !backup.IsMissing }))
-        );
 }

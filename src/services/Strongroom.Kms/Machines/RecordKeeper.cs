@@ -51,7 +51,7 @@ internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : I
                 ? failed as AwsException ?? KmsErrors.Unavailable(failed.Message)
                 : new AwsException(
                     AwsException.Unavailable,
-                    $"This server can't read the current users: {KmsErrors.CauseOf(failed)}. You can retry the request."
+                    $"This server can't read the current users: {KmsErrors.CauseOf(failed).TrimEnd('.')}. You can retry the request."
                 );
         }
     }

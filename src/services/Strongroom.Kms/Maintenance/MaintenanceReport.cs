@@ -8,6 +8,9 @@ namespace Strongroom.Kms.Maintenance;
 /// <param name="Unusable">See <see cref="KeyCheck.Unusable"/>.</param>
 public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] SetAside, bool IsChecking, string[] Unusable, RotationProgress Rotation)
 {
+    /// <summary>The keys, KMIP objects and data keys of Vault that were created or changed after a commit. 0 while the KMS does not serve.</summary>
+    public ulong NewKeys { get; init; }
+
     /// <summary>Why the request was not carried out; null if it was.</summary>
     public string? Failure { get; init; }
 }

@@ -14,4 +14,7 @@ public sealed record MaintenanceRequest
 
     /// <summary>Paths that are no longer set aside, because they were restored or given up.</summary>
     public string[]? Forget { get; init; }
+
+    /// <summary>The sequence for <see cref="MaintenanceReport.NewKeys"/>.</summary>
+    public ulong? CountKeysAfter { get; init; }
 }

@@ -49,14 +49,17 @@ public static class MaintenanceSocket
                 setAside.Forget(paths);
             }
 
-            if (request != new MaintenanceRequest())
+            if (request with { CountKeysAfter = null } != new MaintenanceRequest())
             {
                 kms.Wake();
             }
 
             // The KMS writes a result before it deletes its request, so the request is read first.
             var (found, isChecking) = (damaged.Found, check.IsAsked);
-            return new(older.Found?.Encode(), found, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation);
+            return new(older.Found?.Encode(), found, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
+            {
+                NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
+            };
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or IdentityException)
         {

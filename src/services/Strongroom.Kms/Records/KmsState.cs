@@ -9,6 +9,7 @@ namespace Strongroom.Kms.Records;
 /// <summary>All records in memory, where operations look them up. Only the thread that applies commits changes this object. All threads read it.</summary>
 internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 {
+    private readonly ConcurrentDictionary<string, ulong> _secretVersions = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<KeyName, KnownKey> _keys = new();
     private readonly ConcurrentDictionary<string, AliasRecord> _aliases = new(StringComparer.Ordinal); // by path
     private readonly ConcurrentDictionary<KeyName, ImmutableSortedSet<string>> _aliasesOfKeys = new();
@@ -71,6 +72,10 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     /// <summary>Returns the grants that a principal can retire, each in the form KEY/GRANT.</summary>
     public OrderedNames RetirableBy(string region, string principal) => _retirable.GetOrAdd((region, principal), _ => new OrderedNames());
 
+    /// <summary>Counts the keys, KMIP objects and data keys of Vault that were written after a commit.</summary>
+    public ulong CountKeysAfter(ulong sequence) =>
+        (ulong)(_keys.Count(key => key.Value.Version > sequence) + _secretVersions.Count(secret => secret.Value > sequence));
+
     public object? Prepare(string path, ReadOnlyMemory<byte> content) => RecordJson.Read(path, content);
 
     // Without the identities of release 0.1, a server with older ones could bring back deleted users. The machines' copies repair the deployment's records.
@@ -84,22 +89,27 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         {
             if (change.Prepared is { } record)
             {
-                Put(record, change.Path);
+                Put(record, change.Path, change.Version);
+                if (record is KmipObject || change.Path.StartsWith(DeploymentHead.Prefix + "vault-secrets/", StringComparison.Ordinal))
+                {
+                    _secretVersions[change.Path] = change.Version;
+                }
             }
             else
             {
                 Remove(change.Path);
+                _secretVersions.TryRemove(change.Path, out _);
             }
         }
     }
 
-    private void Put(object record, string path)
+    private void Put(object record, string path, ulong version)
     {
         switch (record)
         {
             case KeyRecord key:
                 _regions.TryAdd(key.Region, true);
-                var known = _keys[key.Name] = new KnownKey(key);
+                var known = _keys[key.Name] = new KnownKey(key) { Version = version };
                 IndexOf(key.Region, key.Account).Put(known);
                 break;
             case AliasRecord same when same == _aliases.GetValueOrDefault(path):

@@ -34,4 +34,7 @@ internal sealed class KnownKey(KeyRecord record)
         var common = Policies.GetValue(record.Policy, static policy => ResourcePolicy.Parse(policy, ResourcePolicy.MaxKeyPolicyLength));
         return record.PrincipalIds is { } ids ? common.With(ids) : common;
     }
+
+    /// <summary>The sequence of the commit that wrote the record.</summary>
+    public ulong Version { get; init; }
 }

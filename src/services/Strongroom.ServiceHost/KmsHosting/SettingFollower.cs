@@ -32,7 +32,6 @@ internal sealed class SettingFollower(Layout layout, KmsServer kms, ILogger log)
                 kms.Restart();
             }
 
-            // Backups can take minutes to move, and the console need not wait for that.
             await Task.WhenAll(
                 written.Select(setting =>
                 {

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.Http;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Status;
 using Strongroom.ServiceHost.Monitoring;
@@ -30,6 +29,15 @@ public sealed class BackupCheckTests
     [InlineData("store, backup, wait, store gone, empty store, backup, wait", true, Kind.Missing, false)]
     [InlineData("s3, s3 refuses, backup, wait", false, Kind.NotStored, true)]
     [InlineData("s3, s3 damages, backup, wait", false, Kind.NotStored, true)]
+    [InlineData("s3, s3 can't read, backup, wait", false, Kind.NotStored, true)]
+    [InlineData("s3, s3 can't delete, backup, wait", true, null, false)]
+    [InlineData("store, backup, wait, cut, wait", false, Kind.Damaged, true)]
+    [InlineData("store, backup, wait, cut, backup, wait", true, Kind.Damaged, false)]
+    [InlineData("store, backup, wait, overwritten, wait", true, null, false)]
+    [InlineData("store, backup, wait, overwritten, 1 day", false, Kind.Damaged, true)]
+    [InlineData("store, backup, wait, card overwritten, 1 day", false, Kind.Damaged, true)]
+    [InlineData("store in another region, backup, wait", true, null, false)]
+    [InlineData("store in another region, store gone, backup, wait", false, Kind.NotStored, true)]
     [InlineData("kms, damaged kms in backup", false, Kind.WithoutKms, true)]
     [InlineData("kms, store, backup, damaged kms in backup, wait", true, Kind.WithoutKms, true)]
     [InlineData("kms, damaged kms in backup, command without kms, wait", false, Kind.WithoutKms, true)]
@@ -47,17 +55,13 @@ public sealed class BackupCheckTests
     public async Task Status_doctor_and_metric_agree_on_whether_backups_fail(string steps, bool counts, Kind? problem, bool isFailing)
     {
         using var world = new BackupWorld();
-        var isS3Refusing = false;
-        await using var s3 = await ScriptedServer.StartAsync(http =>
-        {
-            (http.Response.StatusCode, http.Response.ContentType) = (isS3Refusing ? 403 : 200, "application/xml");
-            return http.Response.WriteAsync(isS3Refusing ? "<Error><Code>ExpiredToken</Code></Error>" : "<ListBucketResult/>", http.RequestAborted);
-        });
+        var bucket = new TestBucket();
+        await using var s3 = await ScriptedServer.StartAsync(bucket.AnswerAsync);
         await world.SettleAsync();
         foreach (var step in steps.Split(", ", StringSplitOptions.RemoveEmptyEntries))
         {
-            isS3Refusing |= step == "s3 refuses";
-            await (step == "s3" ? world.SetStoreAsync(S3Store(world, s3.Url)) : DoAsync(world, step));
+            bucket.Fault = step.StartsWith("s3 ", StringComparison.Ordinal) ? step["s3 ".Length..] : bucket.Fault;
+            await (step == "s3" ? world.SetStoreAsync(world.InS3(s3.Url)) : DoAsync(world, step));
         }
 
         var status = world.Status;
@@ -68,12 +72,6 @@ public sealed class BackupCheckTests
         Assert.Equal(isFailing ? 1UL : 0UL, MetricsServer.Backups([status]).Single(metric => metric.Name.Contains("failing", StringComparison.Ordinal)).Value);
     }
 
-    private static RegionRecord S3Store(BackupWorld world, Uri url)
-    {
-        File.WriteAllText(world.PathOf("credentials"), "[default]\naws_access_key_id = id\naws_secret_access_key = secret\n");
-        return new(RegionRecord.CurrentFormat, "s3://bucket/p") { S3Endpoint = url.ToString(), Credentials = world.PathOf("credentials") };
-    }
-
     private static async Task DoAsync(BackupWorld world, string step)
     {
         var settings = new RegionFiles(world.Layout).RecordFile(BackupWorld.Region);
@@ -82,15 +80,23 @@ public sealed class BackupCheckTests
             case "store" or "other store":
                 await world.SetStoreAsync(step);
                 break;
+            case "store in another region":
+                await world.SetStoreAsync(new RegionRecord(RegionRecord.CurrentFormat, world.Folder("store")), "xx-west-1");
+                break;
+            case "cut" or "overwritten" or "card overwritten":
+                var file = Directory.GetFiles(world.PathOf("store"), step == "card overwritten" ? "*.json" : "*.backup").Single();
+                await File.WriteAllBytesAsync(file, new byte[new FileInfo(file).Length / (step == "cut" ? 2 : 1)], TestContext.Current.CancellationToken);
+                break;
             case "store just now":
                 await world.SetStoreAsync("store");
                 File.SetLastWriteTimeUtc(settings, world.Clock.Now.UtcDateTime);
                 break;
-            case "wait" or "work at once" or "2 days":
+            case "wait" or "work at once" or "1 day" or "2 days":
                 await world.SettleAsync(
                     step switch
                     {
                         "wait" => 1,
+                        "1 day" => 24 * Hour,
                         "2 days" => 48 * Hour,
                         _ => 0,
                     }
@@ -115,7 +121,7 @@ public sealed class BackupCheckTests
             default:
                 _ = step switch
                 {
-                    "s3 refuses" or "s3 damages" => "", // The server confirms each upload, and returns other content.
+                    "s3 refuses" or "s3 damages" or "s3 can't read" or "s3 can't delete" => "",
                     "empty store" => world.Folder("store"),
                     "backup" => world.Make(),
                     "no kms in backup" => world.Make(hasKms: false),

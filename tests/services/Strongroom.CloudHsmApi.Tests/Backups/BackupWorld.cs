@@ -46,6 +46,9 @@ internal sealed class BackupWorld : IDisposable
 
     public ApiFile Records { get; }
 
+    /// <summary>That of the next backups.</summary>
+    public string RootOfTrust { get; set; } = "passphrase";
+
     public BackupStatus Status => Assert.Single(BackupCheck.Run(Layout, Clock.Now));
 
     public string PathOf(string name) => Path.Combine(_folder.Path, name);
@@ -60,8 +63,16 @@ internal sealed class BackupWorld : IDisposable
 
     public Task SetStoreAsync(string name) => SetStoreAsync(new RegionRecord(RegionRecord.CurrentFormat, Folder(name)));
 
-    public Task SetStoreAsync(RegionRecord store) =>
-        new RegionFiles(Layout).WriteAsync(Region, store, PathOf("region.key"), TestContext.Current.CancellationToken);
+    public Task SetStoreAsync(RegionRecord store, string region = Region, string key = "region.key") =>
+        new RegionFiles(Layout).WriteAsync(region, store, PathOf(key), TestContext.Current.CancellationToken);
+
+    public RegionRecord InS3(Uri url)
+    {
+        File.WriteAllText(PathOf("credentials"), "[default]\naws_access_key_id = id\naws_secret_access_key = secret\n");
+        return new(RegionRecord.CurrentFormat, "s3://bucket/p") { S3Endpoint = url.ToString(), Credentials = PathOf("credentials") };
+    }
+
+    public BackupEntry? Find(string backup) => Array.Find(Records.Current.Backups, entry => entry.Backup == backup);
 
     public void CreateKms(string? folder = null, string? cluster = null) =>
         File.WriteAllText(
@@ -74,8 +85,14 @@ internal sealed class BackupWorld : IDisposable
     public string Put(bool hasKms = true, double daysOld = 0, BackupPosition? position = null)
     {
         var file = RegionFiles.NewBackup(Layout, Region, []);
+        if (RootOfTrust == "file")
+        {
+            Directory.CreateDirectory(Layout.BackupKeys);
+            File.WriteAllText(new RootKeyCopies(Layout).FileOf("hsm-aaaaaaaaaaa"), "root key");
+        }
+
         var made = Clock.Now.AddDays(-daysOld).UtcDateTime.ToString("s", CultureInfo.InvariantCulture);
-        File.WriteAllText(file, $"strongroom-backup {(hasKms ? 3 : 2)} {Cluster.Cluster} hsm-aaaaaaaaaaa FIPS passphrase {made}Z\n{file}");
+        File.WriteAllText(file, $"strongroom-backup {(hasKms ? 3 : 2)} {Cluster.Cluster} hsm-aaaaaaaaaaa FIPS {RootOfTrust} {made}Z\n{file}");
         position?.Record(Layout, file);
         return Path.GetFileNameWithoutExtension(file);
     }

@@ -1,5 +1,7 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Stores;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
@@ -13,7 +15,7 @@ public sealed class FormerStoresTests
     [InlineData(".json", "cut")]
     [InlineData(".json", "changed")]
     [InlineData(".json", "lost")]
-    public async Task Move_keeps_all_originals_until_all_copies_are_whole(string ending, string fault)
+    public async Task Change_of_the_store_fails_until_all_copies_are_whole_and_keeps_the_originals(string ending, string fault)
     {
         using var world = new BackupWorld();
         await world.SetStoreAsync("first");
@@ -28,13 +30,41 @@ public sealed class FormerStoresTests
         };
         stores.Add(new RegionFiles(world.Layout).Read(BackupWorld.Region)!);
 
-        await Assert.ThrowsAsync<DeploymentException>(() => stores.MoveToAsync(second, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<DeploymentException>(() => stores.CopyToAsync(second, TestContext.Current.CancellationToken));
         Assert.Equal(originals, Contents(world.PathOf("first")));
         Assert.Empty(Directory.GetFiles(world.Layout.RegionBackups(BackupWorld.Region)));
 
         await world.SetStoreAsync(second);
-        Assert.Empty(Contents(world.PathOf("first")));
+        Assert.Equal(originals, Contents(world.PathOf("first")));
         Assert.All(backups, backup => Assert.Equal(originals[backup + ".backup"], Contents(second.Store)[backup + ".backup"]));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Original_is_deleted_when_its_backup_expires(bool isMounted)
+    {
+        using var world = new BackupWorld();
+        await world.SetStoreAsync("first");
+        string[] backups = [world.Make(), world.Make()];
+        await world.SettleAsync();
+        await world.SetStoreAsync("second");
+        Directory.Move(world.PathOf("first"), world.PathOf("mounted"));
+        if (isMounted)
+        {
+            Directory.CreateSymbolicLink(world.PathOf("first"), world.PathOf("mounted"));
+        }
+
+        await world.SettleAsync(91 * 24 * 60);
+        await world.SettleAsync(8 * 24 * 60);
+        await world.SettleAsync();
+
+        Assert.Equal([backups[1]], Directory.GetFiles(world.PathOf("second"), "*.backup").Select(Path.GetFileNameWithoutExtension));
+        Assert.Equal(isMounted ? 1 : 2, Directory.GetFiles(world.PathOf("mounted"), "*.backup").Length);
+        Assert.Equal(
+            !isMounted,
+            UnexpiringBackups.Find(world.Layout, world.Clock.Now).Any(finding => finding.Text.Contains("former store", StringComparison.Ordinal))
+        );
     }
 
     private static Dictionary<string, string> Contents(string folder) =>
@@ -45,11 +75,12 @@ public sealed class FormerStoresTests
     {
         private readonly FolderRegionStore _store = new(folder);
 
-        public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancel) => _store.ListAsync(cancel);
+        public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) => _store.ListAsync(withVersions, cancel);
 
-        public async Task PutAsync(string name, string file, CancellationToken cancel)
+        public async Task PutAsync(string name, Stream source, CancellationToken cancel)
         {
-            var content = await File.ReadAllBytesAsync(file, cancel);
+            var content = new byte[source.Length];
+            await source.ReadExactlyAsync(content, cancel);
             byte[]? stored =
                 name != damaged ? content
                 : fault == "cut" ? content[..^1]
@@ -61,7 +92,7 @@ public sealed class FormerStoresTests
             }
         }
 
-        public Task GetAsync(string name, string file, CancellationToken cancel) => _store.GetAsync(name, file, cancel);
+        public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) => _store.GetAsync(name, version, target, cancel);
 
         public Task DeleteAsync(string name, CancellationToken cancel) => _store.DeleteAsync(name, cancel);
 

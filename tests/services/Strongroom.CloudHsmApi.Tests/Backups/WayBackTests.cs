@@ -51,6 +51,8 @@ public sealed class WayBackTests : IDisposable
     [InlineData("of an earlier release", true)]
     [InlineData("not in the store yet", true)]
     [InlineData("lost from the store", true)]
+    [InlineData("cut in the store", true)]
+    [InlineData("overwritten in the store", true)]
     [InlineData("deleted", true)]
     public async Task Complete_backup_expires_only_when_a_newer_one_is_complete_and_stored(string newer, bool stays)
     {
@@ -74,6 +76,12 @@ public sealed class WayBackTests : IDisposable
         {
             File.Delete(Path.Combine(_world.PathOf("store"), second + ".backup"));
             await _world.SettleAsync();
+        }
+
+        if (newer is "cut in the store" or "overwritten in the store")
+        {
+            var file = Path.Combine(_world.PathOf("store"), second + ".backup");
+            await File.WriteAllBytesAsync(file, new byte[newer == "cut in the store" ? 1 : new FileInfo(file).Length], TestContext.Current.CancellationToken);
         }
 
         await _world.SettleAsync(100 * Day);
@@ -106,6 +114,8 @@ public sealed class WayBackTests : IDisposable
                 await _world.SettleAsync();
                 Assert.True(_world.Status.IsFailing);
                 Directory.Move(_world.PathOf("away"), _world.PathOf("first"));
+                await _world.SettleAsync();
+                Assert.Empty(_world.Status.Problems);
                 break;
         }
 
@@ -116,7 +126,7 @@ public sealed class WayBackTests : IDisposable
         Assert.Empty(_world.Status.Problems);
         if (second.StartsWith("another folder", StringComparison.Ordinal))
         {
-            Assert.Equal(["of-another-deployment"], Names("first"));
+            Assert.Equal([$"{backup}.backup", $"{backup}.json", "of-another-deployment"], Names("first"));
         }
     }
 
@@ -193,6 +203,29 @@ public sealed class WayBackTests : IDisposable
         }
 
         Assert.Equal(3, world.Fleet.Files.Count);
+    }
+
+    [Theory]
+    [InlineData(null, 5ul, 0)]
+    [InlineData("xx-central-1", 0ul, 0)]
+    [InlineData("xx-central-1", 5ul, 6)]
+    public async Task New_keys_cause_a_backup_within_15_minutes_and_the_extra_backups_stay_bounded(string? store, ulong keys, int extras)
+    {
+        using var world = new ApiWorld();
+        await world.ActiveClusterAsync();
+        await world.SettleAsync();
+        (world.Fleet.Store, world.Fleet.NewKeys) = (store, keys);
+        var regular = world.Fleet.Files.ToArray();
+        for (var quarter = 0; quarter < 12; quarter++)
+        {
+            var before = world.Fleet.Files.ToArray();
+            world.Clock.Advance(TimeSpan.FromMinutes(15));
+            await world.SettleAsync();
+            Assert.Equal(Math.Sign(extras), world.Fleet.Files.Except(before).Count());
+        }
+
+        Assert.Equal(extras, world.Fleet.Files.Except(regular).Count());
+        Assert.Subset(world.Fleet.Files, regular.ToHashSet());
     }
 
     private string[] Ready() => [.. _world.Records.Current.Backups.Where(backup => backup.State == BackupState.Ready).Select(backup => backup.Backup)];

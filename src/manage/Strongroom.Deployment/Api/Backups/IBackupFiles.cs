@@ -14,8 +14,17 @@ public interface IBackupFiles
     /// <summary>Returns public values that identify the roots of trust of HSMs. Each change of a root of trust brings a new value.</summary>
     string[] RootVersions(IEnumerable<string> hsms);
 
-    /// <summary>Whether a backup's file is in DIR, although its region has a store.</summary>
+    /// <summary>Whether a backup's file is in DIR, although the deployment has a store.</summary>
     bool IsWaiting(BackupEntry backup);
+
+    /// <summary>The one of <see cref="StoredRegions"/> whose store has a backup, or will get it. Null if the backup stays in DIR.</summary>
+    string? StoreOf(BackupEntry backup);
+
+    /// <summary>Counts the keys that were created or changed after a backup, as far as the HSMs and the KMS answer.</summary>
+    Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel);
+
+    /// <summary>Writes or reads the notice of a stored backup's deletion now. See <see cref="Regions.DeletionNotices"/>.</summary>
+    Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel);
 
     /// <summary>When a command last set the store of one of <see cref="StoredRegions"/>.</summary>
     DateTime StoreSet(string region);
@@ -37,10 +46,9 @@ public interface IBackupFiles
     /// <summary>The regions whose backups are in a store outside DIR.</summary>
     IReadOnlyList<string> StoredRegions { get; }
 
-    /// <summary>Moves a region's backups to its store, and finds out what other deployments have changed there.</summary>
+    /// <summary>Moves backups to a region's store, checks them, and finds out what other deployments have changed there.</summary>
     /// <param name="region">One of <see cref="StoredRegions"/>.</param>
-    /// <param name="known">The region's backups that this deployment already knows.</param>
-    Task<RegionSnapshot> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel);
+    Task<RegionSnapshot> StoreAsync(string region, ApiFile records, DateTimeOffset now, CancellationToken cancel);
 
     /// <inheritdoc cref="Regions.LostBackups.DeleteDueAsync"/>
     Task<IReadOnlyList<string>> DeleteLostAsync(string region, ApiRecord record, PassedTime passed, CancellationToken cancel);

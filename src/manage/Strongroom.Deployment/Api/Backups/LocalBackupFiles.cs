@@ -4,6 +4,7 @@ using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Stores;
 
 namespace Strongroom.Deployment.Api.Backups;
 
@@ -42,7 +43,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         async Task<WrittenBackup> WriteAsync(bool withKms)
         {
             var made = await _clusters.BackupAsync(deployed, file, withKms, report: null, cancel);
-            return Written(file) with { Position = new(made.Epoch, made.Sequence), HasKms = made.KmsRecords is not null };
+            return Written(file) with { Position = made.ToPosition(), HasKms = made.KmsRecords is not null };
         }
     }
 
@@ -105,17 +106,14 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public async Task DeleteBackupAsync(BackupEntry backup, CancellationToken cancel)
     {
-        if (_regions.Read(backup.Region) is { } stored)
-        {
-            using var store = RegionFiles.Open(stored);
-            await RegionUpload.DeleteAsync(store, backup.Backup, cancel);
-        }
-
         if (Directory.Exists(layout.RegionBackups(backup.Region)))
         {
             File.Delete(BackupFileOf(backup));
             File.Delete(BackupFileOf(backup) + ".copying");
         }
+
+        using var store = _regions.OpenStoreOf(backup);
+        await (store is null ? Task.CompletedTask : RegionUpload.DeleteAsync(store, backup.Backup, cancel));
     }
 
     // Checks the existing backup files too, not only the API's records, because backups without their key would be lost. A file that can't be read may need any
@@ -155,58 +153,28 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public DateTime StoreSet(string region) => File.GetLastWriteTimeUtc(_regions.RecordFile(region));
 
-    public async Task<RegionSnapshot> StoreAsync(string region, IReadOnlyList<BackupEntry> known, CancellationToken cancel)
+    public string? StoreOf(BackupEntry backup) => _regions.StoreOf(backup);
+
+    public Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel) => NewKeys.CountAsync(layout, backup.Content, backup.Position, cancel);
+
+    public async Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel)
     {
-        if (_regions.Read(region) is not { } stored)
+        if (Array.Find(records.Current.Backups, entry => entry.Backup == backup) is { } seen && !File.Exists(BackupFileOf(seen)))
+        {
+            using var store = _regions.OpenStoreOf(seen);
+            await (store is null ? Task.CompletedTask : DeletionNotices.UpdateAsync(records, store, await store.ListByNameAsync(cancel), seen, now, cancel));
+        }
+    }
+
+    public async Task<RegionSnapshot> StoreAsync(string region, ApiFile records, DateTimeOffset now, CancellationToken cancel)
+    {
+        if (_regions.Read(region) is not { } settings)
         {
             return RegionSnapshot.Nothing;
         }
 
-        var key = _regions.ReadKey(region);
-        using var store = new VerifiedRegionStore(RegionFiles.Open(stored));
-        foreach (var backup in known.Where(backup => backup.State == BackupState.Ready && File.Exists(BackupFileOf(backup))))
-        {
-            await RegionUpload.PutAsync(layout, store, backup, BackupFileOf(backup), cancel);
-
-            // If the region has got another store meanwhile, the next step puts the file there.
-            if (_regions.Read(region) == stored)
-            {
-                File.Delete(BackupFileOf(backup));
-            }
-        }
-
-        var names = (await store.ListAsync(cancel)).ToHashSet();
-        await LostBackups.ObjectAsync(store, names, known, cancel);
-        var there = names
-            .Where(name => name.EndsWith(StoredBackupCard.Ending, StringComparison.Ordinal))
-            .Select(name => name[..^StoredBackupCard.Ending.Length])
-            .ToHashSet();
-        var (found, unreadable) = (new List<BackupEntry>(), "");
-        foreach (var id in there.Except(known.Select(backup => backup.Backup)))
-        {
-            try
-            {
-                found.Add(await TakeUpAsync(store, region, id, key, cancel));
-            }
-            catch (Exception refusal) when (refusal is IOException or DeploymentException)
-            {
-                unreadable = $"{id} in {stored.Store} can't be used: {refusal.Message}";
-            }
-        }
-
-        return new RegionSnapshot(
-            [.. found],
-            [.. known.Where(backup => backup.IsForeign && !there.Contains(backup.Backup)).Select(backup => backup.Backup)],
-            unreadable
-        )
-        {
-            Missing =
-            [
-                .. from backup in known
-                where backup is { IsForeign: false, State: BackupState.Ready } && !IsWaiting(backup) && !RegionUpload.IsListed(names, backup)
-                select backup.Backup,
-            ],
-        };
+        using var store = RegionFiles.Open(settings);
+        return await new StoreRound(layout, records, region, store, now).RunAsync(settings, cancel);
     }
 
     public Task<IReadOnlyList<string>> DeleteLostAsync(string region, ApiRecord record, PassedTime passed, CancellationToken cancel) =>
@@ -216,50 +184,23 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     public async Task<T> UseAsync<T>(BackupEntry backup, Func<string, Task<T>> use, CancellationToken cancel)
     {
         var file = BackupFileOf(backup);
-        if (File.Exists(file) || _regions.Read(backup.Region) is not { } stored)
+        using var store = File.Exists(file) ? null : _regions.OpenStoreOf(backup);
+        if (store is null)
         {
             return await use(file);
         }
 
         var fetched = file + ".fetched";
-        using (var store = RegionFiles.Open(stored))
-        {
-            await store.GetAsync(backup.Backup + Ending, fetched, cancel);
-        }
-
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
         try
         {
-            return await use(fetched);
+            var hash = await store.DownloadAsync(backup.Backup + Ending, null, fetched, cancel);
+            return hash == (backup.Sha256 ?? hash) ? await use(fetched) : throw new DeploymentException($"{backup.Backup} is damaged in its store.");
         }
         finally
         {
             File.Delete(fetched);
         }
-    }
-
-    private async Task<BackupEntry> TakeUpAsync(VerifiedRegionStore store, string region, string id, byte[] key, CancellationToken cancel)
-    {
-        if (!ResourceName.IsOf(id, "backup-"))
-        {
-            throw new IOException("its name is not a backup's name");
-        }
-
-        Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
-        var card = Path.Combine(layout.RegionBackups(region), id + ".card");
-        await store.GetAsync(id + StoredBackupCard.Ending, card, cancel);
-        var (backup, rootKey) = StoredBackupCard.Read(await File.ReadAllBytesAsync(card, cancel), key);
-        File.Delete(card);
-        if (backup.Backup != id || (backup.Hsm is { } hsm && HsmId.Parse(hsm).Value != hsm))
-        {
-            throw new IOException("its card belongs to another backup");
-        }
-
-        if (rootKey is not null && !File.Exists(_rootKeys.FileOf(backup.Hsm!)))
-        {
-            DurableFile.Replace(_rootKeys.FileOf(backup.Hsm!), rootKey, PrivateFile.OwnerOnly);
-        }
-
-        return backup;
     }
 
     private static WrittenBackup Written(string file)
@@ -268,5 +209,5 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         return new(header.Hsm, new FileInfo(file).Length) { HasKms = header.HasKms };
     }
 
-    private string BackupFileOf(BackupEntry backup) => Path.Combine(layout.RegionBackups(backup.Region), backup.Backup + Ending);
+    private string BackupFileOf(BackupEntry backup) => _regions.FileOf(backup);
 }

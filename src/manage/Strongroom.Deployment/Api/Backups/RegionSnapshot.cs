@@ -9,7 +9,4 @@ namespace Strongroom.Deployment.Api.Backups;
 public sealed record RegionSnapshot(BackupEntry[] Found, string[] Gone, string Unreadable)
 {
     public static RegionSnapshot Nothing { get; } = new([], [], "");
-
-    /// <summary>Ids of this deployment's backups that should be in the store, but are not.</summary>
-    public string[] Missing { get; init; } = [];
 }

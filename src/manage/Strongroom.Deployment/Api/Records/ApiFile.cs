@@ -60,6 +60,9 @@ public sealed class ApiFile : IDisposable
         }
     }
 
+    /// <summary>Changes one backup, if it still exists. Nothing is written if the result is equal.</summary>
+    public void ChangeBackup(string id, Func<BackupEntry, BackupEntry> change) => Change(record => record.WithBackup(id, change));
+
     /// <summary>Like <see cref="Change"/>, but begins with the current <see cref="SharedChoices"/> of a cluster and its backups, and commits them for all machines.</summary>
     /// <param name="change">May run several times.</param>
     /// <exception cref="DeploymentException">The change was not committed, or it is not known whether it was.</exception>

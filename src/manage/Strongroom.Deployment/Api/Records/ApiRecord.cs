@@ -37,6 +37,10 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
                 : [.. Backups.Select(entry => entry.Backup == changed.Backup ? changed : entry)],
         };
 
+    /// <summary>Returns the same object if the backup does not exist or does not change.</summary>
+    public ApiRecord WithBackup(string id, Func<BackupEntry, BackupEntry> change) =>
+        Array.Find(Backups, entry => entry.Backup == id) is { } old && change(old) is var changed && changed != old ? With(changed) : this;
+
     public ApiRecord WithoutBackup(string id) => this with { Backups = [.. Backups.Where(entry => entry.Backup != id)] };
 
     /// <summary>The cluster's own backups, oldest first. Backups that belong to an earlier owner of the same cluster id are not included.</summary>
@@ -56,7 +60,8 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
     /// created from.
     /// </summary>
     public BackupEntry? BackupToRestore(ClusterEntry cluster) =>
-        BackupsOf(cluster).LastOrDefault(backup => backup.State == BackupState.Ready && BackupHistory.IsSinceCreation(cluster, backup))
+        BackupsOf(cluster)
+            .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, Damage: null } && BackupHistory.IsSinceCreation(cluster, backup))
         ?? Backups.FirstOrDefault(backup => backup.State == BackupState.Ready && backup.Backup == cluster.SourceBackup);
 
     /// <summary>The newest backup since the cluster was created, even if it is not finished; null if there is none.</summary>

@@ -29,6 +29,14 @@ public sealed record BackupEntry(
     /// <summary>When it will be deleted. DeleteBackup and the cluster's retention policy set this time.</summary>
     public DateTimeOffset? Deletion { get; init; }
 
+    public DeletionCause DeletionCause { get; init; }
+
+    /// <summary>Whether the store had a notice of its deletion when this machine last wrote or read that. So the machine knows which side has changed since.</summary>
+    public bool IsAnnounced { get; init; }
+
+    /// <summary>When the store last refused its deletion. Null if the deletion is to be tried.</summary>
+    public DateTimeOffset? Refused { get; init; }
+
     /// <summary>Whether its file is being deleted, or is already deleted. RestoreBackup can't undo that.</summary>
     public bool IsDeleted { get; init; }
 
@@ -69,6 +77,21 @@ public sealed record BackupEntry(
 
     /// <summary>The size of its file.</summary>
     public long Bytes { get; init; }
+
+    /// <summary>The region whose store has it. Null until it has arrived, and in records of earlier releases.</summary>
+    public string? Store { get; init; }
+
+    /// <summary>The hash of its file, from its upload. Null until then, and in records of earlier releases.</summary>
+    public string? Sha256 { get; init; }
+
+    /// <summary>When it was last read back from the store.</summary>
+    public DateTimeOffset? Checked { get; init; }
+
+    /// <summary>What was wrong with it in the store at the last check; null if nothing was.</summary>
+    public string? Damage { get; init; }
+
+    /// <summary>Whether it was made only because of new keys. Newer backups soon replace it.</summary>
+    public bool IsExtra { get; init; }
 
     /// <summary>Whether it was made by another deployment that shares the region's store.</summary>
     public bool IsForeign { get; init; }

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Stores;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 
@@ -27,7 +28,7 @@ public sealed class S3StoreTests : IDisposable
     public async Task Delete_names_the_permissions_when_versions_remain_and_can_be_repeated()
     {
         _mayDeleteVersions = false;
-        Assert.Contains("s3:DeleteObjectVersion", (await Assert.ThrowsAsync<IOException>(() => DeleteAsync())).Message, StringComparison.Ordinal);
+        Assert.Contains("s3:DeleteObjectVersion", (await Assert.ThrowsAsync<DeletionRefusedException>(() => DeleteAsync())).Message, StringComparison.Ordinal);
         _mayDeleteVersions = true;
         await DeleteAsync();
         Assert.Equal("p/a.json", Assert.Single(_versions).Key);

@@ -1,0 +1,238 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Stores;
+
+namespace Strongroom.Deployment.Restore;
+
+/// <summary>
+/// Chooses and fetches the newest whole backup of a store. The cards only give the order. The HSM compares each card with the opened backup before it
+/// restores anything, so a forged card can't make an older backup win.
+/// </summary>
+/// <param name="keyFile">The file with the region key. Null if none was given.</param>
+public sealed class StoreRestore(
+    Layout layout,
+    RegionRecord settings,
+    string? keyFile,
+    RestoreOptions options,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    private readonly string _folder = Path.Combine(layout.Root, "restore-download");
+
+    /// <summary>Restores a backup's file with these options, and returns the parts that are missing.</summary>
+    public delegate Task<IReadOnlyList<RefusalException>> Restore(string path, BackupFile backup, RestoreOptions options);
+
+    /// <summary>The cluster to restore. Null: the only one in the store.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>The id of the backup to restore. Null: the newest that is whole.</summary>
+    public string? Backup { get; init; }
+
+    // Lists the backups that an HSM has found unusable. A pipe has the secret of only one backup, so the next run must begin with the next backup.
+    private string SkippedFile => Path.Combine(_folder, "skipped");
+
+    /// <param name="restore">Null to show only the plan.</param>
+    public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
+    {
+        var key = keyFile is null ? null : RegionFiles.ReadKeyFile(keyFile);
+        var candidates = Choose(await ListedBackup.ListAsync(settings, cancel));
+        var needsKms = Backup is null && !options.WithoutKms && candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
+        var skipped = File.Exists(SkippedFile) && Backup is null ? await File.ReadAllLinesAsync(SkippedFile, cancel) : [];
+        foreach (var backup in candidates)
+        {
+            try
+            {
+                Require(backup, needsKms, skipped);
+                var missing = await TryAsync(backup, key, restore, cancel);
+                if (restore is not null)
+                {
+                    DeleteDownloads();
+                }
+
+                return missing;
+            }
+            catch (UnusableBackupException unusable)
+            {
+                progress.Warning($"Skipped {backup.Id}: {unusable.Message.TrimEnd('.')}.");
+            }
+        }
+
+        throw new RefusalException($"{settings.Store} has no such backup that is whole.", OwnCommand.Of("backup list", "--from", settings.Store));
+    }
+
+    private void Require(ListedBackup backup, bool needsKms, string[] skipped)
+    {
+        var cause =
+            backup.Fault is { } fault && !(Backup is not null && backup.Files is not []) ? fault
+            : skipped.Contains(backup.Id) ? "an earlier run has found that it is damaged, or older than its card says"
+            : needsKms && backup.Entry!.HasKms == false ? $"it lacks the KMS. To restore it anyway, add --backup {backup.Id}"
+            : null;
+        if (cause is not null)
+        {
+            throw new UnusableBackupException(cause);
+        }
+    }
+
+    // Backups without a card come first, because they may be the newest. They are only named.
+    private ListedBackup[] Choose(ListedBackup[] all)
+    {
+        if (Backup is not null)
+        {
+            return [.. all.Where(backup => backup.Id == Backup && (Cluster is null || (backup.Entry?.Content ?? Cluster) == Cluster))];
+        }
+
+        string[] clusters = [.. all.Select(backup => backup.Entry?.Content).OfType<string>().Distinct()];
+        return Cluster is null && clusters.Length > 1
+            ? throw new RefusalException($"{settings.Store} has backups of several clusters: {string.Join(", ", clusters)}.", "Choose one with --cluster.")
+            : [.. all.Where(backup => backup.Entry is null), .. all.Where(backup => backup.Entry?.Content is { } cluster && cluster == (Cluster ?? cluster))];
+    }
+
+    private async Task<IReadOnlyList<RefusalException>> TryAsync(ListedBackup backup, string? key, Restore? restore, CancellationToken cancel)
+    {
+        var path = Path.Combine(_folder, backup.Id + RegionUpload.Ending);
+        await FetchAsync(backup, restore is null ? null : path, cancel);
+        ShowPlan(backup);
+        if (restore is null)
+        {
+            return [];
+        }
+
+        var file = BackupFile.ReadOrNull(path) ?? throw new UnusableBackupException("it is not a backup that this version can read");
+        if (backup.Entry is { } entry && (file.Cluster != entry.Content || file.Hsm != entry.Hsm || file.HasKms != (entry.HasKms ?? file.HasKms)))
+        {
+            throw new UnusableBackupException("its first line contradicts its card");
+        }
+
+        try
+        {
+            var given = options with
+            {
+                RootKey = options.RootKey ?? (file.RootOfTrust == RootsOfTrust.InFile ? WriteRootKey(backup, key) : null),
+                AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
+                Source = (settings, key),
+            };
+            return await restore(path, file, given);
+        }
+        catch (UnusableBackupException)
+        {
+            await File.AppendAllLinesAsync(SkippedFile, [backup.Id], cancel);
+            File.Delete(path);
+            throw;
+        }
+    }
+
+    // A store that fails ends the command, because the backup may be whole.
+    private async Task FetchAsync(ListedBackup backup, string? path, CancellationToken cancel)
+    {
+        try
+        {
+            using var store = RegionFiles.Open(settings);
+            foreach (var version in backup.Files)
+            {
+                if (path is not null)
+                {
+                    Directory.CreateDirectory(layout.Root);
+                    Directory.CreateDirectory(_folder, PrivateFile.OwnerOnlyDirectory);
+                }
+
+                var hash = await (
+                    path is null
+                        ? store.HashAsync(version.Name, version.Version, Stream.Null, cancel)
+                        : store.DownloadAsync(version.Name, version.Version, path, cancel)
+                );
+                if (hash == (backup.Entry?.Sha256 ?? hash))
+                {
+                    return;
+                }
+            }
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException($"Cannot fetch {backup.Id} from {settings.Store}: {failed.Message}", "Correct that, and repeat the command.", failed);
+        }
+
+        if (path is not null)
+        {
+            File.Delete(path);
+        }
+
+        throw new UnusableBackupException("its content has changed");
+    }
+
+    private void ShowPlan(ListedBackup backup)
+    {
+        if (backup.Entry is not { } entry)
+        {
+            progress.Line($"The plan: restore {backup.Id}, which has no card.");
+            return;
+        }
+
+        var age = time.GetUtcNow() - entry.Created;
+        var when =
+            age < TimeSpan.FromMinutes(-1) ? "which is in the future, so a clock was wrong"
+            : age.TotalMinutes < 2 ? "just now"
+            : age.TotalHours < 2 ? $"{(int)age.TotalMinutes} minutes ago"
+            : age.TotalDays < 2 ? $"{(int)age.TotalHours} hours ago"
+            : $"{(int)age.TotalDays} days ago";
+        var state = entry.Position is { } at
+            ? $" It has epoch {at.Epoch}, sequence {at.Sequence}{(at.KmsSequence is { } ofKms ? $", and sequence {ofKms} of the KMS" : "")}."
+            : "";
+        progress.Line(
+            $"The plan: restore {entry.Content}{(entry.HasKms == true && !options.WithoutKms ? " and its KMS" : "")} from {backup.Id} into {layout.Root}."
+        );
+        progress.Line(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{entry.Hsm} made it on {entry.Created.UtcDateTime:yyyy-MM-dd 'at' HH:mm} UTC, {when}.{state} Later changes are lost."
+            )
+        );
+        progress.Line($"You need {backup.OpensWith}, the roots of the ceremony, and the admins' passwords of that time.");
+    }
+
+    private string WriteRootKey(ListedBackup backup, string? key)
+    {
+        if (backup.Card?.RootKey is null || key is null)
+        {
+            throw new RefusalException(
+                $"The root of trust of {backup.Id} is a file.",
+                backup.Card?.RootKey is null ? "Give a copy of its HSM's root.key with --root-key." : "Give the region key with --key."
+            );
+        }
+
+        try
+        {
+            var (rootKey, file) = (backup.Card.OpenRootKey(Convert.FromHexString(key))!, Path.Combine(_folder, "root.key"));
+            DurableFile.Replace(file, rootKey, PrivateFile.OwnerOnly);
+            CryptographicOperations.ZeroMemory(rootKey);
+            return file;
+        }
+        catch (IOException failed)
+            when (failed.InnerException is CryptographicException && backup.Card.RegionKeyId == StoredBackupCard.IdOf(Convert.FromHexString(key)))
+        {
+            throw new UnusableBackupException("its card was changed");
+        }
+        catch (IOException failed) when (failed.InnerException is CryptographicException)
+        {
+            throw new RefusalException(
+                $"{keyFile} does not open {backup.Id}: {failed.Message}.",
+                "Give the key of this backup with --key, or choose another backup with --backup.",
+                failed
+            );
+        }
+    }
+
+    private void DeleteDownloads()
+    {
+        if (Path.Combine(_folder, "root.key") is var rootKey && File.Exists(rootKey))
+        {
+            PrivateFile.Shred(rootKey);
+        }
+
+        Directory.Delete(_folder, recursive: true);
+    }
+}

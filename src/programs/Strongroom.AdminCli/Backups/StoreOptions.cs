@@ -1,0 +1,60 @@
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Regions;
+
+namespace Strongroom.AdminCli.Backups;
+
+/// <summary>The options that name a store for backups.</summary>
+internal static class StoreOptions
+{
+    public static readonly Option<string?> From = new("--from")
+    {
+        Description = "the store with the backups: a folder, or an S3 location",
+        HelpName = "FOLDER|s3://BUCKET/PREFIX",
+    };
+
+    private static readonly Option<string?> Endpoint = new("--s3-endpoint") { Description = "URL of an S3 server other than Amazon's", HelpName = "URL" };
+    private static readonly Option<string> SignedFor = new("--s3-region")
+    {
+        Description = "the region that requests to the S3 server are signed for",
+        HelpName = "NAME",
+        DefaultValueFactory = _ => "us-east-1",
+    };
+    private static readonly Option<string?> Credentials = new("--s3-credentials")
+    {
+        Description = "the access key for S3, in a file in the format of ~/.aws/credentials; read again at each use",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string?> Authorities = new("--s3-ca")
+    {
+        Description = "the CAs of the S3 server, PEM (default: those that this machine trusts)",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string?> Encryption = new("--s3-encryption")
+    {
+        Description = "server-side encryption that each upload asks for (default: that of the bucket)",
+        HelpName = "AES256|aws:kms",
+    };
+    private static readonly Option<string?> KmsKey = new("--s3-kms-key")
+    {
+        Description = "the server's key for aws:kms, which it implies",
+        HelpName = "ID|ARN",
+    };
+
+    /// <summary>The options for reading a store in S3.</summary>
+    public static Option[] S3 => [Endpoint, SignedFor, Credentials, Authorities];
+
+    /// <summary>The further options for uploads.</summary>
+    public static Option[] Uploads => [Encryption, KmsKey];
+
+    public static RegionRecord Parse(ParseResult parsed, string store, string region = EndpointRecord.DefaultRegion) =>
+        RegionRecord
+            .Parse(region, store, parsed.GetValue(Endpoint), parsed.GetValue(SignedFor)!, parsed.GetValue(Credentials), Environment.CurrentDirectory)
+            .WithS3Options(parsed.GetValue(Authorities), parsed.GetValue(Encryption), parsed.GetValue(KmsKey));
+
+    /// <summary>Returns the store of --from. Without that option, it refuses the options that only it uses, and returns null.</summary>
+    public static RegionRecord? Find(ParseResult parsed, params Option[] dependent) =>
+        parsed.GetValue(From) is { } store ? Parse(parsed, store)
+        : S3.Concat(dependent).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given
+            ? throw new RefusalException($"Option '{given.Name}' needs '{From.Name}'.")
+        : null;
+}

@@ -1,0 +1,80 @@
+using System.Globalization;
+using Strongroom.Deployment.Regions;
+
+namespace Strongroom.AdminCli.Backups;
+
+/// <summary><c>strongroom backup list</c> and <c>expire</c> use only the store, so they also work on an empty machine.</summary>
+internal static class StoredBackupCommands
+{
+    private static readonly Option<int> KeepDays = new("--keep-days")
+    {
+        Description =
+            "delete no regular backup that is younger, whatever the deployment has announced. Below 7, it also shortens the time in which a deletion can be cancelled",
+        HelpName = "DAYS",
+        DefaultValueFactory = _ => StoreExpiry.DefaultKeptDays,
+    };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "only show what would be deleted" };
+
+    public static IEnumerable<Command> Create() =>
+        [
+            CommandLineOptions.Command(
+                "list",
+                "List the backups in a store, the newest of each cluster first. Without --from, it lists the deployment's stores. It needs no key, and reads only the backups' cards.",
+                "strongroom backup list --from s3://vault/site --s3-credentials credentials",
+                ListAsync,
+                [CommandLineOptions.Directory, StoreOptions.From, .. StoreOptions.S3, CommandLineOptions.Json]
+            ),
+            CommandLineOptions.Command(
+                "expire",
+                "Delete the backups whose deletion the deployment has announced, but may not carry out. Run it on another machine, with credentials that can delete. Exits with 1 if the store keeps a backup that is due.",
+                "strongroom backup expire --from s3://vault/site --s3-credentials expiry.credentials",
+                ExpireAsync,
+                [StoreOptions.From, .. StoreOptions.S3, KeepDays, DryRun]
+            ),
+        ];
+
+    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var regions = new RegionFiles(parsed.Layout());
+        RegionRecord[] stores = StoreOptions.Find(parsed) is { } given ? [given] : [.. regions.Stored.Select(region => regions.Read(region)!).Distinct()];
+        if (stores is [])
+        {
+            throw new RefusalException($"{parsed.Layout().Root} has no store for backups.", "Name a store with --from.");
+        }
+
+        var rows = new List<Cell[]>();
+        foreach (var store in stores)
+        {
+            rows.AddRange((await ListedBackup.ListAsync(store, cancel)).Select(RowOf));
+        }
+
+        Results.Print(parsed, ["backup", "cluster", "made", "epoch", "sequence", "KMS sequence", "opens with", "fault"], [.. rows]);
+        return 0;
+    }
+
+    private static Cell[] RowOf(ListedBackup backup) =>
+        [
+            backup.Id,
+            backup.Entry?.Content ?? "",
+            backup.Entry?.Created.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture) ?? "",
+            $"{backup.Entry?.Position?.Epoch}",
+            $"{backup.Entry?.Position?.Sequence}",
+            backup.Entry?.HasKms == false ? "no KMS" : $"{backup.Entry?.Position?.KmsSequence}",
+            backup.OpensWith,
+            backup.Fault ?? "",
+        ];
+
+    private static async Task<int> ExpireAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var store = StoreOptions.Find(parsed) ?? throw new RefusalException("Option '--from' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
+        return
+            await new StoreExpiry(store, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System).RunAsync(parsed.GetValue(DryRun), cancel)
+                is > 0
+                    and var kept
+            ? throw new RefusalException(
+                $"The store keeps {kept} of the backups that are due.",
+                "Use credentials that can delete versions, or wait until the object lock ends."
+            )
+            : 0;
+    }
+}

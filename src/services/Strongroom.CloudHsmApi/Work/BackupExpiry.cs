@@ -1,0 +1,137 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Stores;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmApi.Work;
+
+/// <summary>The only place that decides when one of the API's backups is deleted. Each decision is made again with the current records, in the change that carries it out.</summary>
+internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSteps regions, TimeProvider time, PassedTime passed, ILogger log)
+{
+    // An extra backup stays until this many newer backups exist. That takes at least an hour.
+    private const int KeptExtras = 6;
+
+    /// <summary>The next step of a backup; null if there is none.</summary>
+    /// <param name="isWriting">Whether this process is writing the backup with this id.</param>
+    public Func<CancellationToken, Task>? Next(BackupEntry backup, Func<string, bool> isWriting) =>
+        CauseOfDeletion(records.Current, backup, isWriting) is not null ? cancel => DeleteIfDueAsync(backup, isWriting, cancel)
+        : IsExpired(records.Current, backup) ? _ => ExpireAsync(backup)
+        : null;
+
+    // Delete the file first. An interrupted deletion is repeated as long as the record lists the backup.
+    public async Task DeleteAsync(BackupEntry backup, string cause, CancellationToken cancel)
+    {
+        try
+        {
+            await files.DeleteBackupAsync(backup, cancel);
+        }
+        catch (DeletionRefusedException)
+        {
+            // That is the recommended set-up, so it is not a failure. `strongroom doctor` names the backup.
+            records.ChangeBackup(backup.Backup, entry =>
+                entry with
+                {
+                    IsDeleted = true,
+                    Refused = time.GetUtcNow(),
+                    Deletion = entry.Deletion ?? time.GetUtcNow(),
+                }
+            );
+            return;
+        }
+
+        files.DeleteUnusedKeys(records.Current.Backups.Where(other => other.Backup != backup.Backup));
+        records.Change(record => record.WithoutBackup(backup.Backup));
+        log.BackupDeleted(backup.Backup, cause);
+    }
+
+    private static IEnumerable<BackupEntry> NewerThan(ApiRecord record, BackupEntry backup) =>
+        record.Find(backup.Content) is { } cluster ? record.BackupsOf(cluster).SkipWhile(other => other.Backup != backup.Backup).Skip(1) : [];
+
+    // The backup is not deleted immediately. As in AWS, an administrator who shortened the retention period by mistake can still restore it.
+    private Task ExpireAsync(BackupEntry backup)
+    {
+        var (isExpired, deletion) = (false, time.GetUtcNow() + DeletionNotices.Period);
+        records.ChangeSettings(backup.Content, record =>
+            record.WithBackup(backup.Backup, entry =>
+                (isExpired = IsExpired(record, entry))
+                    ? entry with
+                    {
+                        State = BackupState.PendingDeletion,
+                        Deletion = deletion,
+                        DeletionCause = DeletionCause.Expired,
+                    }
+                    : entry
+            )
+        );
+        if (isExpired)
+        {
+            log.BackupExpired(backup.Backup, backup.Content);
+            regions.Hurry(backup);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private async Task DeleteIfDueAsync(BackupEntry backup, Func<string, bool> isWriting, CancellationToken cancel)
+    {
+        string? cause = null;
+        if (backup is { IsDeleted: false, State: not BackupState.Creating })
+        {
+            // Another machine may just have been told to keep the backup. So a machine that can't read the store and the cluster's settings keeps it too.
+            await files.UpdateNoticeAsync(backup.Backup, records, time.GetUtcNow(), cancel);
+            records.ChangeSettings(backup.Content, Mark);
+        }
+        else
+        {
+            records.Change(Mark);
+        }
+
+        await (cause is null ? Task.CompletedTask : DeleteAsync(backup, cause, cancel));
+
+        ApiRecord Mark(ApiRecord record) =>
+            record.WithBackup(backup.Backup, entry => (cause = CauseOfDeletion(record, entry, isWriting)) is null ? entry : entry with { IsDeleted = true });
+    }
+
+    // Why a backup must be deleted now; null if it must not.
+    private string? CauseOfDeletion(ApiRecord record, BackupEntry backup, Func<string, bool> isWriting) =>
+        backup switch
+        {
+            { IsDeleted: true } => backup.Refused is null ? "its deletion was interrupted or refused" : null,
+            { State: BackupState.Creating, Origin: null } when !isWriting(backup.Backup) => "it was not completed",
+            { State: BackupState.PendingDeletion, IsForeign: true, DeletionCause: DeletionCause.Announced } => null,
+            { State: BackupState.PendingDeletion, Deletion: { } at }
+                when passed.IsOver(at, DeletionNotices.Period) && (backup.DeletionCause != DeletionCause.Expired || IsReplaced(record, backup)) =>
+                "it was pending deletion for 7 days",
+            { State: BackupState.Ready, IsExtra: true, IsForeign: false, NeverExpires: false, Restored: null, Tags: [], Policy: null }
+                when IsSpare(record, backup) => "it was an extra backup, and newer ones replace it",
+            _ => null,
+        };
+
+    private bool IsSpare(ApiRecord record, BackupEntry backup) =>
+        NewerThan(record, backup).Count(newer => newer is { State: BackupState.Ready, IsDeleted: false }) >= KeptExtras
+        && IsReplaced(record, backup)
+        && !record.Clusters.Any(cluster => cluster.Deleted is null && cluster.SourceBackup == backup.Backup)
+        && !record.Backups.Any(copy => copy.State == BackupState.Creating && copy.Origin?.Backup == backup.Backup);
+
+    // Copies have no cluster, so no retention policy applies to them.
+    private bool IsExpired(ApiRecord record, BackupEntry backup) =>
+        backup is { State: BackupState.Ready, IsDeleted: false, IsForeign: false, NeverExpires: false, Origin: null }
+        && record.Find(backup.Content) is { } cluster
+        && TimeSpan.FromDays(cluster.RetentionDays) is var retention
+        && passed.IsOver((backup.Restored ?? backup.Created) + retention, retention)
+        && IsReplaced(record, backup);
+
+    // Records of earlier releases do not say whether a backup has the KMS.
+    private bool IsReplaced(ApiRecord record, BackupEntry backup) =>
+        NewerThan(record, backup)
+            .Reverse()
+            .Any(newer =>
+                newer is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null }
+                && (files.StoreOf(newer) is null || (files.IsWaiting(newer) ? files.IsWaiting(backup) : IsReadBack(newer)))
+                && (newer.HasKms == true || !(backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content))))
+            );
+
+    // The servers read the newest backup every day.
+    private bool IsReadBack(BackupEntry backup) => backup.Sha256 is not null && (time.GetUtcNow() - backup.Checked)?.Duration() < TimeSpan.FromDays(2);
+}

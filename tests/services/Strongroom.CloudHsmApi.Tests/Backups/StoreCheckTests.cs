@@ -1,0 +1,144 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Stores;
+
+namespace Strongroom.CloudHsmApi.Tests.Backups;
+
+/// <summary>A store is tried when it is chosen, and each request to it ends.</summary>
+public sealed class StoreCheckTests : IAsyncLifetime
+{
+    private readonly BackupWorld _world = new();
+    private readonly TestBucket _bucket = new();
+    private ScriptedServer _server = null!;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync() => _server = await ScriptedServer.StartAsync(_bucket.AnswerAsync);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        _world.Dispose();
+    }
+
+    [Theory]
+    [InlineData("", null, null)]
+    [InlineData("can't delete", null, null)]
+    [InlineData("demands encryption", "alias/backups", null)]
+    [InlineData("demands encryption", null, "AccessDenied")]
+    [InlineData("can't read", null, "AccessDenied")]
+    [InlineData("refuses", null, "ExpiredToken")]
+    [InlineData("damages", null, "damaged when it was read back")]
+    public async Task Store_is_chosen_only_if_it_returns_a_probe(string fault, string? kmsKey, string? cause)
+    {
+        _bucket.Fault = fault;
+
+        var refusal = await Record.ExceptionAsync(() => _world.SetStoreAsync(_world.InS3(_server.Url).WithS3Options(null, null, kmsKey)));
+
+        Assert.Contains(cause ?? "", refusal?.Message ?? "", StringComparison.Ordinal);
+        Assert.Equal((cause is null, cause is null), (_world.Status.Store is not null, File.Exists(_world.PathOf("region.key"))));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("[default")]
+    [InlineData("[default]\nsecret-without-a-name")]
+    [InlineData("[default]\naws_access_key_id = id")]
+    [InlineData("[default]\naws_access_key_id = \u00e4 b\naws_secret_access_key = secret-without-a-name")]
+    [InlineData("[default]\nrole_arn = arn\ncredential_source = Ec2InstanceMetadata")]
+    public async Task Malformed_credentials_are_refused_without_quoting_them(string text)
+    {
+        var store = _world.InS3(_server.Url);
+        await File.WriteAllTextAsync(store.Credentials!, text, Cancel);
+
+        var refusal = await Assert.ThrowsAsync<DeploymentException>(() => _world.SetStoreAsync(store));
+
+        Assert.Contains("has no valid access key", refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("without-a-name", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("file", "region.key", true)]
+    [InlineData("file", "missing.key", false)]
+    [InlineData("file", "other.key", false)]
+    [InlineData("passphrase", "other.key", true)]
+    public async Task Key_must_fit_the_backups_that_need_it(string root, string key, bool isAccepted)
+    {
+        _world.RootOfTrust = root;
+        await _world.SetStoreAsync("store");
+        _world.Make();
+        await _world.SettleAsync();
+        await File.WriteAllTextAsync(_world.PathOf("other.key"), new string('a', 64), Cancel);
+
+        var refusal = await Record.ExceptionAsync(() => _world.SetStoreAsync(new(RegionRecord.CurrentFormat, _world.PathOf("store")), key: key));
+
+        Assert.Equal((isAccepted, false), (refusal is null, File.Exists(_world.PathOf("missing.key"))));
+    }
+
+    [Theory]
+    [InlineData("list")]
+    [InlineData("write")]
+    [InlineData("read")]
+    [InlineData("delete")]
+    public async Task Request_without_an_answer_ends_and_says_so(string request)
+    {
+        _bucket.Fault = "stalls";
+        using var store = new TimedRegionStore(new S3RegionStore(_world.InS3(_server.Url)), "the bucket", _world.Clock);
+        var asked = request switch
+        {
+            "list" => store.ListAsync(withVersions: false, Cancel),
+            "write" => store.PutAsync("name", Stream.Null, Cancel),
+            "read" => store.GetAsync("name", null, Stream.Null, Cancel),
+            _ => store.DeleteAsync("name", Cancel),
+        };
+
+        await Waiting.UntilAsync(() =>
+        {
+            _world.Clock.Advance(TimedRegionStore.MaxSilence);
+            return asked.IsCompleted;
+        });
+
+        Assert.Contains($"has not answered the request to {request}", (await Assert.ThrowsAsync<IOException>(() => asked)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("700", "600")]
+    [InlineData("2770", "640")]
+    public async Task Files_can_be_read_by_the_group_that_shares_the_folder(string ofFolder, string ofFiles)
+    {
+        File.SetUnixFileMode(_world.Folder("store"), (UnixFileMode)Convert.ToInt32(ofFolder, 8));
+        await _world.SetStoreAsync("store");
+        _world.Make();
+        await _world.SettleAsync();
+
+        Assert.Equal([ofFiles, ofFiles], Directory.GetFiles(_world.PathOf("store")).Select(file => Convert.ToString((int)File.GetUnixFileMode(file), 8)));
+    }
+
+    [Fact]
+    public async Task Empty_mount_point_gets_no_backup()
+    {
+        await _world.SetStoreAsync(RegionRecord.Parse(BackupWorld.Region, _world.Folder("store"), null, "", null, "/"));
+        Directory.Move(_world.PathOf("store"), _world.PathOf("mounted"));
+        _world.Folder("store");
+        _world.Make();
+
+        await _world.SettleAsync();
+
+        Assert.Empty(Directory.GetFiles(_world.PathOf("store")));
+        Assert.Contains("not mounted", Assert.Single(_world.Status.Problems, problem => problem.IsFault).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Doctor_reads_the_newest_backup_at_once()
+    {
+        await _world.SetStoreAsync(_world.InS3(_server.Url));
+        var name = $"p/{_world.Make()}.backup";
+        await _world.SettleAsync();
+        Assert.False(Assert.Single(await StoredBackupCheck.RunAsync(_world.Layout, Cancel)).IsFault);
+
+        _bucket.Objects[name][^1] ^= 1;
+
+        Assert.True(Assert.Single(await StoredBackupCheck.RunAsync(_world.Layout, Cancel)).IsFault);
+    }
+}

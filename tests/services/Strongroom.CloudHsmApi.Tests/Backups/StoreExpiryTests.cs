@@ -1,0 +1,65 @@
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.CloudHsmApi.Tests.Backups;
+
+/// <summary>A store has an old backup and a newer one. The dates of its files stand for the store's clock.</summary>
+public sealed class StoreExpiryTests
+{
+    [Theory]
+    [InlineData("", 100, 8, "new")]
+    [InlineData("", 100, 6, "old new")]
+    [InlineData("", 13, 8, "old new")]
+    [InlineData("extra", 2, 2, "new")]
+    [InlineData("no notice", 100, 8, "old new")]
+    [InlineData("notice withdrawn", 100, 8, "old new")]
+    [InlineData("dry run", 100, 8, "old new")]
+    [InlineData("this clock is ahead", 100, 6, "old new")]
+    [InlineData("both announced", 100, 8, "new")]
+    [InlineData("new one overwritten", 100, 8, "old new")]
+    [InlineData("new one lacks the KMS", 100, 8, "old new")]
+    public async Task Backup_is_deleted_only_if_it_is_announced_old_and_not_the_last(string situation, int backupDays, int noticeDays, string left)
+    {
+        using var world = new BackupWorld();
+        await world.SetStoreAsync("store");
+        var ids = new Dictionary<string, string>
+        {
+            ["old"] = world.Make(change: backup => backup with { Position = new(1, 1), IsExtra = situation == "extra" }),
+            ["new"] = world.Make(situation != "new one lacks the KMS", backup => backup with { Position = new(1, 2) }),
+        };
+        await world.SettleAsync();
+        foreach (
+            var name in situation == "no notice" ? []
+            : situation == "both announced" ? ids.Keys
+            : (IEnumerable<string>)["old"]
+        )
+        {
+            await File.WriteAllTextAsync(InStore(name, ".deleting"), situation == "notice withdrawn" ? "withdrawn" : "", TestContext.Current.CancellationToken);
+            File.SetLastWriteTimeUtc(InStore(name, ".deleting"), DateTime.UtcNow.AddDays(-noticeDays));
+        }
+
+        if (situation == "new one overwritten")
+        {
+            await File.WriteAllBytesAsync(
+                InStore("new", ".backup"),
+                new byte[new FileInfo(InStore("new", ".backup")).Length],
+                TestContext.Current.CancellationToken
+            );
+        }
+
+        Assert.All(ids.Keys, name => File.SetLastWriteTimeUtc(InStore(name, ".backup"), DateTime.UtcNow.AddDays(-backupDays)));
+        world.Clock.Advance(TimeSpan.FromDays(36_500));
+
+        var expiry = new StoreExpiry(
+            new(RegionRecord.CurrentFormat, world.PathOf("store")),
+            StoreExpiry.DefaultKeptDays,
+            ProgressReport.Ignored,
+            situation == "this clock is ahead" ? world.Clock : TimeProvider.System
+        );
+        Assert.Equal(0, await expiry.RunAsync(situation == "dry run", TestContext.Current.CancellationToken));
+
+        Assert.Equal(left, string.Join(' ', ids.Keys.Where(name => Directory.GetFiles(world.PathOf("store"), ids[name] + ".*").Length > 0)));
+
+        string InStore(string name, string ending) => Path.Combine(world.PathOf("store"), ids[name] + ending);
+    }
+}

@@ -1,0 +1,82 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Restore;
+
+namespace Strongroom.CloudHsmApi.Tests.Backups;
+
+/// <summary>The choice among three backups. The oldest has the latest date, and the two others differ only in the KMS's sequence.</summary>
+public sealed class StoreRestoreTests : IProgress<ProgressReport>
+{
+    private string _reported = "";
+
+    [Theory]
+    [InlineData("", "newest", null)]
+    [InlineData("cut", "middle", "its size has changed")]
+    [InlineData("overwritten", "middle", "its content has changed")]
+    [InlineData("missing", "middle", "its file is missing")]
+    [InlineData("without a card", "middle", "it has no card")]
+    [InlineData("with a damaged card", "middle", "its card can't be read")]
+    [InlineData("refused by the HSM", "middle", "older than its card says")]
+    [InlineData("without the KMS", "middle", "it lacks the KMS")]
+    [InlineData("not chosen", "oldest", null)]
+    public async Task Newest_whole_backup_is_restored_and_the_skipped_one_is_named(string newest, string expected, string? cause)
+    {
+        using var lost = new BackupWorld { RootOfTrust = "file" };
+        await lost.SetStoreAsync("store");
+        var ids = new Dictionary<string, string>
+        {
+            ["oldest"] = lost.Make(change: backup => backup with { Position = new(1, 90, 90), Created = backup.Created.AddDays(300) }),
+            ["newest"] = lost.Make(newest != "without the KMS", backup => backup with { Position = new(2, 5, 8) }),
+            ["middle"] = lost.Make(change: backup => backup with { Position = new(2, 5, 7), Created = backup.Created.AddDays(1) }),
+        };
+        await lost.SettleAsync();
+        Damage(Path.Combine(lost.PathOf("store"), ids["newest"]), newest);
+        var (empty, restored) = (new Layout(lost.PathOf("empty")), new List<string>());
+        var restore = new StoreRestore(
+            empty,
+            new(RegionRecord.CurrentFormat, lost.PathOf("store")),
+            lost.PathOf("region.key"),
+            new(null, null, false, false, false),
+            this,
+            lost.Clock
+        )
+        {
+            Backup = newest == "not chosen" ? ids["oldest"] : null,
+        };
+
+        await restore.RunAsync(
+            (path, _, options) =>
+            {
+                Assert.Equal("root key", File.ReadAllText(options.RootKey!));
+                restored.Add(
+                    newest == "refused by the HSM" && options.AtLeast!.KmsSequence == 8
+                        ? throw new UnusableBackupException("it is older than its card says")
+                        : Path.GetFileNameWithoutExtension(path)
+                );
+                return Task.FromResult<IReadOnlyList<RefusalException>>([]);
+            },
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.Equal([ids[expected]], restored);
+        Assert.Equal(cause is not null, _reported.Contains($"Skipped {ids["newest"]}", StringComparison.Ordinal));
+        Assert.Contains(cause ?? "You need the region key", _reported, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFileSystemEntries(empty.Root));
+    }
+
+    void IProgress<ProgressReport>.Report(ProgressReport value) => _reported += value.Text;
+
+    private static void Damage(string stem, string how)
+    {
+        var file = stem + (how.EndsWith("card", StringComparison.Ordinal) ? ".json" : ".backup");
+        if (how is "missing" or "without a card")
+        {
+            File.Delete(file);
+        }
+        else if (how is "cut" or "overwritten" or "with a damaged card")
+        {
+            File.WriteAllBytes(file, new byte[how == "cut" ? 1 : new FileInfo(file).Length]);
+        }
+    }
+}

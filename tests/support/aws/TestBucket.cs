@@ -1,0 +1,64 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Http;
+
+namespace Strongroom.Tests;
+
+/// <summary>An S3 bucket without versions, with the faults and the rules of Amazon and R2 that MinIO does not have.</summary>
+internal sealed class TestBucket
+{
+    public ConcurrentDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Empty, or: refuses, damages, stalls, can't read, can't delete, demands encryption.</summary>
+    public string Fault { get; set; } = "";
+
+    public async Task AnswerAsync(HttpContext http)
+    {
+        var (request, key) = (http.Request, http.Request.Path.Value!["/bucket".Length..].TrimStart('/'));
+        using var body = new MemoryStream();
+        await request.Body.CopyToAsync(body, http.RequestAborted);
+#pragma warning disable CA5351 // S3 defines this checksum.
+        var checksum = Convert.ToBase64String(MD5.HashData(body.ToArray()));
+#pragma warning restore CA5351
+        var (status, text) = (request.Method, Fault) switch
+        {
+            (_, "refuses") => Error(403, "ExpiredToken"),
+            ("GET", _) when request.Query.ContainsKey("versions") => Error(501, "NotImplemented"),
+            ("GET", _) when key.Length == 0 => (200, List(request.Query["prefix"].ToString())),
+            ("GET", "can't read") or ("DELETE", "can't delete") => Error(403, "AccessDenied"),
+            ("PUT", "demands encryption") when request.Headers["x-amz-server-side-encryption"] != "aws:kms" => Error(403, "AccessDenied"),
+            ("PUT", _) when request.Headers["Content-MD5"] != checksum => Error(400, "InvalidRequest"),
+            ("PUT", _) when request.Headers["x-amz-content-sha256"].ToString().StartsWith("STREAMING", StringComparison.Ordinal) => Error(
+                501,
+                "NotImplemented"
+            ),
+            ("GET", _) when !Objects.ContainsKey(key) => Error(404, "NoSuchKey"),
+            _ => (200, null),
+        };
+        await (Fault == "stalls" ? new TaskCompletionSource().Task.WaitAsync(http.RequestAborted) : Task.CompletedTask);
+        http.Response.StatusCode = status;
+        if (text is not null)
+        {
+            http.Response.ContentType = "application/xml";
+            await http.Response.WriteAsync(text, http.RequestAborted);
+        }
+        else if (request.Method == "PUT")
+        {
+            Objects[key] = Fault == "damages" ? [.. body.ToArray().Take(10)] : body.ToArray();
+        }
+        else if (request.Method == "DELETE")
+        {
+            Objects.TryRemove(key, out _);
+        }
+        else
+        {
+            http.Response.ContentLength = Objects[key].Length;
+            await http.Response.Body.WriteAsync(Objects[key], http.RequestAborted);
+        }
+    }
+
+    private static (int, string?) Error(int status, string code) => (status, $"<Error><Code>{code}</Code><Message>Refused</Message></Error>");
+
+    private string List(string prefix) =>
+        $"<ListBucketResult>{string.Concat(Objects.Where(one => one.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(one => $"<Contents><Key>{one.Key}</Key><Size>{one.Value.Length}</Size></Contents>"))}</ListBucketResult>";
+}
