@@ -72,7 +72,10 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
             bool isTrusted = item.Has(ObjectFlags.Trusted);
             foreach (HsmObject trusted in tokenObjects.TrustedKeys)
             {
-                isTrusted |= trusted.KeyType == KeyType.Aes && sealedKeys.HaveSameValue(item, trusted);
+                if (trusted.KeyType == KeyType.Aes)
+                {
+                    isTrusted |= sealedKeys.HaveSameValue(item, trusted);
+                }
             }
 
             return isTrusted ? refusal : null;
