@@ -29,6 +29,14 @@ public static class DeletionNotices
         var isAnnounced = files.HasNotice(name);
         if (seen.IsDeleted || seen.State == BackupState.Creating)
         {
+            // As long as the store has refused the deletion, other machines can still cancel it.
+            if (seen.Refused is not null && isPending && !isAnnounced && RegionUpload.IsListed(files, seen))
+            {
+                records.ChangeBackup(seen.Backup, entry =>
+                    entry == seen ? Follow(entry, isAnnounced: false, now) with { IsDeleted = false, Refused = null } : entry
+                );
+            }
+
             return;
         }
 

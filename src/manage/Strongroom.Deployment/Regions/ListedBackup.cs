@@ -32,6 +32,9 @@ public sealed class ListedBackup
 
     internal StoredBackupCard? Card { get; }
 
+    /// <summary>When its file reached the store, by the store's clock.</summary>
+    internal DateTimeOffset? Arrived => Files.FirstOrDefault()?.Written;
+
     /// <summary>The versions of its file that have the right size, the oldest first.</summary>
     internal StoredFile[] Files { get; }
 
@@ -75,10 +78,9 @@ public sealed class ListedBackup
         var (files, fault) = (versions[id + RegionUpload.Ending].ToArray(), "it has no card");
         foreach (var version in versions[id + StoredBackupCard.Ending].Take(4))
         {
-            var text = version.Bytes > Transfers.MaxSmallBytes ? [] : await store.ReadSmallAsync(version.Name, version.Version, cancel);
             try
             {
-                var card = StoredBackupCard.Parse(text, id);
+                var card = StoredBackupCard.Parse(await store.ReadSmallAsync(version.Name, version.Version, cancel), id);
                 var fitting = Array.FindAll(files, file => card.Backup.Bytes == 0 || file.Bytes == card.Backup.Bytes);
                 return new(
                     id,

@@ -81,9 +81,12 @@ public sealed class LostBackups(Layout layout, string named)
         // This deployment's requests end even if the store is unreachable. Otherwise they could be due when it returns.
         Array.ForEach(backups, DeleteRequest);
         using var store = RegionFiles.Open(stored);
-        foreach (var backup in backups)
+        var files = await store.ListByNameAsync(cancel);
+
+        // A deletion that the store has refused has left a notice of the second kind.
+        foreach (var notice in backups.SelectMany(backup => (string[])[backup + ExpiryRequest.Ending, backup + Notices.Deleting]).Where(files.HasNotice))
         {
-            await store.WithdrawAsync(backup + ExpiryRequest.Ending, cancel);
+            await store.WithdrawAsync(notice, cancel);
         }
     }
 

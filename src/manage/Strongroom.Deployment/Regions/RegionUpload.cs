@@ -31,9 +31,9 @@ internal static class RegionUpload
     }
 
     /// <exception cref="DeletionRefusedException">The store keeps the backup. A notice then lets <c>strongroom backup expire</c> delete it.</exception>
-    public static async Task DeleteAsync(IRegionStore store, string backup, CancellationToken cancel)
+    public static async Task DeleteAsync(IRegionStore store, string backup, CancellationToken cancel, string ending = Notices.Deleting)
     {
-        var notice = backup + Notices.Deleting;
+        var notice = backup + ending;
         try
         {
             await store.DeleteAsync(backup + StoredBackupCard.Ending, cancel);
@@ -48,6 +48,9 @@ internal static class RegionUpload
 
         await store.WithdrawAsync(notice, cancel);
     }
+
+    /// <summary>The ending of the notice with which a refused deletion is announced.</summary>
+    public static string NoticeOf(BackupEntry backup) => backup is { IsExtra: true, State: BackupState.Ready } ? Notices.Replaced : Notices.Deleting;
 
     /// <summary>Whether a store's files include a backup and its card.</summary>
     public static bool IsListed(IReadOnlyDictionary<string, StoredFile> files, BackupEntry backup) =>

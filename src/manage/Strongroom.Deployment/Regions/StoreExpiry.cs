@@ -4,19 +4,22 @@ using Strongroom.Deployment.Stores;
 namespace Strongroom.Deployment.Regions;
 
 /// <summary>
-/// Deletes the backups that a deployment may not delete itself. This runs elsewhere, with other credentials, and does not trust the deployment: a thief on
-/// one of its machines can write any card and any notice. So it also goes by the store's own dates, which the thief can't change.
+/// Deletes the backups that a deployment may not delete itself. This runs elsewhere, with other credentials. A thief on one of the deployment's machines can
+/// write any card and any notice, even a card that makes junk look like the newest backup. The thief can't change the store's own dates, so only the age of a
+/// backup really protects it.
 /// </summary>
 /// <param name="keptDays">No regular backup that is younger is deleted.</param>
 public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    /// <summary>The shortest retention and the 7 days of a pending deletion. So this default delays no backup that simply expires.</summary>
-    public const int DefaultKeptDays = 14;
+    private static readonly string[] NoticeEndings = [ExpiryRequest.Ending, Notices.Replaced, Notices.Deleting];
+
+    /// <summary>The cluster whose last backups may be deleted too; null if there is none.</summary>
+    public string? IncludingLastOf { get; init; }
 
     private static readonly TimeSpan ExtraKept = TimeSpan.FromDays(1);
 
     /// <param name="isDryRun">Whether only to report what would be deleted.</param>
-    /// <returns>The number of backups that are due, but that the store still keeps.</returns>
+    /// <returns>The number of backups that are due, but that the credentials may not delete. Locked backups do not count.</returns>
     public async Task<int> RunAsync(bool isDryRun, CancellationToken cancel)
     {
         if (keptDays is < 0 or > 3650)
@@ -43,26 +46,43 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         // If this machine's clock is ahead, the store's newest file limits it.
         var now = files.Select(file => file.Written).DefaultIfEmpty().Max() is var newest && newest < time.GetUtcNow() ? newest : time.GetUtcNow();
         var due = listed.Where(IsDue).ToArray();
+        if (listed.Count(backup => AgeOfNotice(backup, Notices.Deleting) is not null && AgeOf(backup).TotalDays < keptDays) is > 0 and var early)
+        {
+            progress.Warning(
+                $"The deletion of {early} of the backups is announced, but they stay until they are {keptDays} days old. If nobody has asked for that, a machine may be compromised."
+            );
+        }
+
         var last = await FindLastAsync(store, listed.Where(backup => due.Any(one => one.Entry?.Content == backup.Entry?.Content)), cancel);
         var (deleted, refused) = (0, 0);
         foreach (var backup in due)
         {
-            if (last.Contains(backup))
+            if (last.Contains(backup) && backup.Entry!.Content != IncludingLastOf)
             {
-                progress.Line($"{backup.Id} stays, because it is the last whole backup of {backup.Entry!.Content} with these parts.");
+                progress.Line(
+                    $"{backup.Id} stays, because it is the last whole backup of {backup.Entry!.Content} with these parts. To give it up, add --including-last {backup.Entry.Content}."
+                );
             }
             else if (isDryRun)
             {
                 progress.Line($"{backup.Id} would be deleted.");
             }
-            else if (await TryDeleteAsync(store, [.. Endings.Select(ending => backup.Id + ending).Where(versions.Contains)], cancel))
-            {
-                progress.Line($"{backup.Id} is deleted.");
-                deleted++;
-            }
             else
             {
-                refused++;
+                // The notices go last, so that an interrupted run continues.
+                string[] names =
+                [
+                    .. NoticeEndings
+                        .Prepend(RegionUpload.Ending)
+                        .Prepend(StoredBackupCard.Ending)
+                        .Select(ending => backup.Id + ending)
+                        .Where(versions.Contains),
+                ];
+                var refusal = await TryDeleteAsync(store, names, cancel);
+                progress.Line(
+                    $"{backup.Id} {(refusal is null ? "is deleted" : refusal.IsLocked ? "stays until its object lock ends" : $"stays: {refusal.Message.TrimEnd('.')}")}."
+                );
+                (deleted, refused) = (deleted + (refusal is null ? 1 : 0), refused + (refusal is { IsLocked: false } ? 1 : 0));
             }
         }
 
@@ -76,22 +96,23 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         progress.Done(isDryRun ? "nothing was deleted" : $"deleted {deleted} of {listed.Length} backups in {settings.Store}");
         return refused;
 
-        bool IsDue(ListedBackup backup)
-        {
-            var notice = versions[backup.Id + Notices.Deleting].FirstOrDefault(file => file is { Version: null, Bytes: 0 });
-            var stored = versions[backup.Id + RegionUpload.Ending].Select(file => file.Written).DefaultIfEmpty().Min();
-            var kept = TimeSpan.FromDays(backup.Entry is { IsExtra: true } ? Math.Min(keptDays, ExtraKept.Days) : keptDays);
-            return now - stored >= kept && now - notice?.Written >= (kept < DeletionNotices.Period ? kept : DeletionNotices.Period);
-        }
-    }
+        bool IsDue(ListedBackup backup) =>
+            (AgeOf(backup).TotalDays >= keptDays && AgeOfNotice(backup, Notices.Deleting)?.TotalDays >= Math.Min(keptDays, DeletionNotices.Period.Days))
+            || (
+                (backup.Entry?.IsExtra ?? AgeOf(backup).TotalDays >= keptDays)
+                && AgeOfNotice(backup, Notices.Replaced)?.TotalDays >= Math.Min(keptDays, ExtraKept.Days)
+            );
 
-    // The notice goes last, so that an interrupted run continues.
-    private static string[] Endings => [StoredBackupCard.Ending, RegionUpload.Ending, ExpiryRequest.Ending, Notices.Deleting];
+        TimeSpan AgeOf(ListedBackup backup) => now - versions[backup.Id + RegionUpload.Ending].Select(file => file.Written).DefaultIfEmpty().Min();
+
+        TimeSpan? AgeOfNotice(ListedBackup backup, string ending) =>
+            now - versions[backup.Id + ending].FirstOrDefault(file => file is { Version: null, Bytes: 0 })?.Written;
+    }
 
     private static bool IsLeftOver(string name, HashSet<string> backups) =>
         ResourceName.IsOf(name, "probe-")
         || (
-            Path.GetExtension(name) is Notices.Deleting or ExpiryRequest.Ending
+            NoticeEndings.Contains(Path.GetExtension(name))
             && Path.GetFileNameWithoutExtension(name) is var id
             && ResourceName.IsOf(id, "backup-")
             && !backups.Contains(id)
@@ -117,7 +138,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         return last;
     }
 
-    private async Task<bool> TryDeleteAsync(IRegionStore store, string[] names, CancellationToken cancel)
+    private static async Task<DeletionRefusedException?> TryDeleteAsync(IRegionStore store, string[] names, CancellationToken cancel)
     {
         try
         {
@@ -126,12 +147,11 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
                 await store.DeleteAsync(name, cancel);
             }
 
-            return true;
+            return null;
         }
         catch (DeletionRefusedException refusal)
         {
-            progress.Warning(refusal.Message);
-            return false;
+            return refusal;
         }
     }
 }

@@ -11,6 +11,10 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
 {
     private const string WrongSize = "its size has changed";
 
+    // Anybody who can write to the store can add cards. With these limits, they can't make cloudhsm-api.json too large to read.
+    private const int MaxForeign = 5000,
+        MaxEntryBytes = 8 << 10;
+
     private static readonly TimeSpan ReadDamagedEvery = TimeSpan.FromHours(1),
         DeleteAgainAfter = TimeSpan.FromDays(1);
 
@@ -49,12 +53,13 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
         );
         string[] gone =
         [
-            .. known
-                .Where(backup => backup is { IsForeign: true, IsDeleted: false } && !files.ContainsKey(backup.Backup + StoredBackupCard.Ending))
-                .Select(backup => backup.Backup),
+            .. known.Where(backup => backup is { IsForeign: true, IsDeleted: false } && !IsOffered(files, backup.Backup)).Select(backup => backup.Backup),
         ];
         return new(found, gone, uncopied ?? unreadable);
     }
+
+    private static bool IsOffered(Dictionary<string, StoredFile> files, string id) =>
+        files.ContainsKey(id + StoredBackupCard.Ending) && !files.HasNotice(id + Notices.Replaced);
 
     private static BackupEntry Compare(BackupEntry entry, Dictionary<string, StoredFile> files)
     {
@@ -121,7 +126,7 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     {
         var refused = known.Where(backup => backup.Refused is not null).ToArray();
         var due = refused
-            .Where(backup => !files.HasNotice(backup.Backup + Notices.Deleting))
+            .Where(backup => !files.HasNotice(backup.Backup + RegionUpload.NoticeOf(backup)))
             .Concat(refused.Where(backup => (now - backup.Refused!.Value).Duration() > DeleteAgainAfter).OrderBy(backup => backup.Refused).Take(1));
         records.Change(record => due.Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => entry with { Refused = null })));
     }
@@ -133,11 +138,22 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     )
     {
         var (found, unreadable) = (new List<BackupEntry>(), "");
-        foreach (var id in RegionUpload.IdsIn(files.Values, StoredBackupCard.Ending).Except(records.Current.Backups.Select(backup => backup.Backup)))
+        var room = MaxForeign - records.Current.Backups.Count(backup => backup.IsForeign);
+        foreach (
+            var id in RegionUpload
+                .IdsIn(files.Values.OrderBy(file => file.Written), StoredBackupCard.Ending)
+                .Except(records.Current.Backups.Select(backup => backup.Backup))
+                .Where(id => IsOffered(files, id))
+        )
         {
+            if (found.Count >= room)
+            {
+                return ([.. found], $"{settings.Store} has more than {MaxForeign} backups of other machines. The API lists no further ones");
+            }
+
             try
             {
-                found.Add(await TakeUpAsync(id, files.HasNotice(id + Notices.Deleting), cancel));
+                found.Add(await TakeUpAsync(settings, id, files.HasNotice(id + Notices.Deleting), cancel));
             }
             catch (IOException refusal)
             {
@@ -149,10 +165,19 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     }
 
     // A backup of this deployment's cluster keeps its region if that region uses this store. Other backups are listed in the store's region.
-    private async Task<BackupEntry> TakeUpAsync(string id, bool isAnnounced, CancellationToken cancel)
+    private async Task<BackupEntry> TakeUpAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
     {
         var card = StoredBackupCard.Parse(await store.ReadSmallAsync(id + StoredBackupCard.Ending, null, cancel), id);
         var (backup, copy) = (card.Backup, new RootKeyCopies(layout).FileOf(card.Backup.Hsm!));
+        backup = backup with { Policy = null, PolicyIds = null };
+        backup = SizeOf(backup) > MaxEntryBytes ? backup with { Tags = [] } : backup;
+        if (SizeOf(backup) > MaxEntryBytes)
+        {
+            throw new IOException("its card is too large");
+        }
+
+        var isSamePlace = _regions.ReadTarget(backup.Region) is { } target && (target.Store, target.S3Endpoint) == (settings.Store, settings.S3Endpoint);
+        var isOfThisCluster = isSamePlace && records.Current.Find(backup.Content) is { Deleted: null };
         if (card.OpenRootKey(_key) is { } rootKey && !File.Exists(copy))
         {
             Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
@@ -161,8 +186,8 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
 
         return backup with
         {
-            Region = records.Current.Find(backup.Content) is { Deleted: null } && _regions.TargetOf(backup.Region) == name ? backup.Region : name,
-            Store = name,
+            Region = isOfThisCluster ? backup.Region : name,
+            Store = isOfThisCluster ? _regions.TargetOf(backup.Region) : name,
             IsForeign = true,
             State = isAnnounced ? BackupState.PendingDeletion : BackupState.Ready,
             Deletion = isAnnounced ? now + DeletionNotices.Period : null,
@@ -173,9 +198,9 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
             IsMissing = false,
             Checked = null,
             Damage = null,
-            Policy = null,
-            PolicyIds = null,
             Sharing = new(),
         };
+
+        static int SizeOf(BackupEntry entry) => new StoredBackupCard(StoredBackupCard.CurrentFormat, entry, null).Write().Length;
     }
 }

@@ -50,7 +50,7 @@ internal sealed record StoredBackupCard(int Format, BackupEntry Backup, byte[]? 
                         && RegionName.IsValid(region)
                         && card.RootOfTrust is null or "file" or "passphrase" or "shares" => card with
                 {
-                    Backup = backup with { Tags = backup.Tags ?? [] },
+                    Backup = backup with { Tags = Array.FindAll(backup.Tags ?? [], tag => tag is { Key: not null, Value: not null }) },
                     RegionKeyId = card.RegionKeyId is { Length: 16 } key && key.All(char.IsAsciiHexDigit) ? key : null,
                     Shares = card.Shares?.Set?.All(letter => letter is > ' ' and <= '~') == true ? card.Shares : null,
                 },

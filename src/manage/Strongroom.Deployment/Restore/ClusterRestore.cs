@@ -38,6 +38,14 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         Prepare(cluster, backup, begun);
         var shares = BackupShares.Read(path);
         var root = _clusters.Hsms(cluster) is [var first, ..] ? first.RootOfTrust : wanted.RootOfTrust ?? DefaultRoot(backup, shares);
+        if (options.AtLeast is not null && wanted.RootOfTrust is null && root == RootsOfTrust.InFile && backup.RootOfTrust != root)
+        {
+            throw new RefusalException(
+                $"The new HSM was created for another backup, whose root of trust is a file. The root of trust of {Path.GetFileName(path)} is stronger.",
+                $"Restore it into an empty --dir, with --backup {Path.GetFileNameWithoutExtension(path)}."
+            );
+        }
+
         var hsm = await _provisioner.FindOrCreateFirstAsync(cluster, wanted with { RootOfTrust = root, Backup = path }, cancel);
         if (!layout.HasJoined(HsmId.Parse(hsm.Hsm)))
         {
@@ -195,7 +203,12 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         var failed = $"{hsm.Hsm} did not restore the backup; the line above says why.";
         if (!isPiped)
         {
-            return new(failed, "Correct that, and repeat the command.");
+            return new(
+                failed,
+                options.AtLeast is null
+                    ? "Correct that, and repeat the command."
+                    : "Correct that, and repeat the command. Or choose another backup with --backup."
+            );
         }
 
         await new SupervisorControl(layout, time).RestartAsync(hsm.Hsm, cancel);

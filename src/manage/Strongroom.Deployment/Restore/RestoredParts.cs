@@ -161,7 +161,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             await RegionFiles.TryAsync(store, cancel);
             ServiceFolders.Require(layout, store);
             progress.Done($"its daily backups go to {store.Store}");
-            if (takesStores)
+            if (takesStores && source is null)
             {
                 progress.Line("If this is only a trial, stop here, and restore into another --dir with --without-region-store.");
             }

@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Restore;
 
 /// <summary>
 /// Chooses and fetches the newest whole backup of a store. The cards only give the order. The HSM compares each card with the opened backup before it
-/// restores anything, so a forged card can't make an older backup win.
+/// restores anything, so a card can't claim too much. It can claim too little: the store's dates reveal that.
 /// </summary>
 /// <param name="keyFile">The file with the region key. Null if none was given.</param>
 public sealed class StoreRestore(
@@ -22,6 +22,9 @@ public sealed class StoreRestore(
     TimeProvider time
 )
 {
+    // Several machines upload at the same time, and a change of the store copies in any order.
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
+
     private readonly string _folder = Path.Combine(layout.Root, "restore-download");
 
     /// <summary>Restores a backup's file with these options, and returns the parts that are missing.</summary>
@@ -32,6 +35,9 @@ public sealed class StoreRestore(
 
     /// <summary>The id of the backup to restore. Null: the newest that is whole.</summary>
     public string? Backup { get; init; }
+
+    /// <summary>Whether a backup that reached the store later was not chosen, only because of its card. A person should check that before admins accept the cluster.</summary>
+    public bool IsDoubtful { get; private set; }
 
     // Lists the backups that an HSM has found unusable. A pipe has the secret of only one backup, so the next run must begin with the next backup.
     private string SkippedFile => Path.Combine(_folder, "skipped");
@@ -48,7 +54,11 @@ public sealed class StoreRestore(
             try
             {
                 Require(backup, needsKms, skipped);
-                var missing = await TryAsync(backup, key, restore, cancel);
+                var later = candidates
+                    .SkipWhile(other => other != backup)
+                    .Where(other => other.Arrived - backup.Arrived > MaxDelay)
+                    .MaxBy(other => other.Arrived);
+                var missing = await TryAsync(backup, later, key, restore, cancel);
                 if (restore is not null)
                 {
                     DeleteDownloads();
@@ -92,13 +102,30 @@ public sealed class StoreRestore(
             : [.. all.Where(backup => backup.Entry is null), .. all.Where(backup => backup.Entry?.Content is { } cluster && cluster == (Cluster ?? cluster))];
     }
 
-    private async Task<IReadOnlyList<RefusalException>> TryAsync(ListedBackup backup, string? key, Restore? restore, CancellationToken cancel)
+    private async Task<IReadOnlyList<RefusalException>> TryAsync(
+        ListedBackup backup,
+        ListedBackup? later,
+        string? key,
+        Restore? restore,
+        CancellationToken cancel
+    )
     {
         var path = Path.Combine(_folder, backup.Id + RegionUpload.Ending);
         await FetchAsync(backup, restore is null ? null : path, cancel);
+        var rootKey = options.RootKey is null && backup.Card?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
         ShowPlan(backup);
+        IsDoubtful = later is not null;
+        if (later is not null)
+        {
+            progress.Warning(
+                $"{later.Id} reached the store later, but its card says that it is older. A clock was wrong, a trial has written to the store, or a card was forged. "
+                    + $"Compare the two with `strongroom backup list`. To restore that backup, use an empty --dir, and add --backup {later.Id}."
+            );
+        }
+
         if (restore is null)
         {
+            CryptographicOperations.ZeroMemory(rootKey);
             return [];
         }
 
@@ -112,7 +139,7 @@ public sealed class StoreRestore(
         {
             var given = options with
             {
-                RootKey = options.RootKey ?? (file.RootOfTrust == RootsOfTrust.InFile ? WriteRootKey(backup, key) : null),
+                RootKey = options.RootKey ?? (file.RootOfTrust == RootsOfTrust.InFile ? WriteRootKey(backup, rootKey) : null),
                 AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
                 Source = (settings, key),
             };
@@ -192,31 +219,43 @@ public sealed class StoreRestore(
             )
         );
         progress.Line($"You need {backup.OpensWith}, the roots of the ceremony, and the admins' passwords of that time.");
-    }
-
-    private string WriteRootKey(ListedBackup backup, string? key)
-    {
-        if (backup.Card?.RootKey is null || key is null)
+        if (!options.WithoutRegionStore && !options.WithoutKms)
         {
-            throw new RefusalException(
-                $"The root of trust of {backup.Id} is a file.",
-                backup.Card?.RootKey is null ? "Give a copy of its HSM's root.key with --root-key." : "Give the region key with --key."
+            progress.Line(
+                "The restored cluster will write its backups to the store, and they will count as the newest. For a trial, add --without-region-store."
             );
         }
+    }
 
+    private string WriteRootKey(ListedBackup backup, byte[]? rootKey)
+    {
+        var file = Path.Combine(_folder, "root.key");
+        DurableFile.Replace(
+            file,
+            rootKey
+                ?? throw new RefusalException(
+                    $"The root of trust of {backup.Id} is a file.",
+                    backup.Card?.RootKey is null
+                        ? "Give a copy of its HSM's root.key with --root-key, or choose another backup with --backup."
+                        : "Give the region key with --key."
+                ),
+            PrivateFile.OwnerOnly
+        );
+        CryptographicOperations.ZeroMemory(rootKey);
+        return file;
+    }
+
+    private byte[]? OpenRootKey(ListedBackup backup, string key)
+    {
         try
         {
-            var (rootKey, file) = (backup.Card.OpenRootKey(Convert.FromHexString(key))!, Path.Combine(_folder, "root.key"));
-            DurableFile.Replace(file, rootKey, PrivateFile.OwnerOnly);
-            CryptographicOperations.ZeroMemory(rootKey);
-            return file;
+            return backup.Card!.OpenRootKey(Convert.FromHexString(key));
         }
-        catch (IOException failed)
-            when (failed.InnerException is CryptographicException && backup.Card.RegionKeyId == StoredBackupCard.IdOf(Convert.FromHexString(key)))
+        catch (IOException) when (backup.Card!.RegionKeyId == StoredBackupCard.IdOf(Convert.FromHexString(key)))
         {
             throw new UnusableBackupException("its card was changed");
         }
-        catch (IOException failed) when (failed.InnerException is CryptographicException)
+        catch (IOException failed)
         {
             throw new RefusalException(
                 $"{keyFile} does not open {backup.Id}: {failed.Message}.",

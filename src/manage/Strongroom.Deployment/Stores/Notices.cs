@@ -9,6 +9,9 @@ internal static class Notices
     /// <summary>The ending of the notice for a backup that is PENDING_DELETION, or whose deletion the store has refused.</summary>
     public const string Deleting = ".deleting";
 
+    /// <summary>The ending of the notice for an extra backup that newer ones replace, and whose deletion the store has refused. Nobody can cancel that.</summary>
+    public const string Replaced = ".replaced";
+
     public static bool HasNotice(this IReadOnlyDictionary<string, StoredFile> files, string name) => files.GetValueOrDefault(name) is { Bytes: 0 };
 
     public static Task AnnounceAsync(this IRegionStore store, string name, CancellationToken cancel) => store.UploadAsync(name, [], cancel);

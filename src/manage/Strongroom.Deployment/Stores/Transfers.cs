@@ -5,7 +5,7 @@ namespace Strongroom.Deployment.Stores;
 /// <summary>Moves files to and from a store. A store can confirm an upload and still damage it, so each upload is read back. Hashes are SHA-256 in hexadecimal digits.</summary>
 internal static class Transfers
 {
-    public const int MaxSmallBytes = 256 << 10;
+    private const int MaxSmallBytes = 256 << 10;
 
     public static async Task<Dictionary<string, StoredFile>> ListByNameAsync(this IRegionStore store, CancellationToken cancel) =>
         (await store.ListAsync(withVersions: false, cancel)).DistinctBy(file => file.Name).ToDictionary(file => file.Name, StringComparer.Ordinal);

@@ -15,7 +15,7 @@ internal static class RegionCommand
     };
     private static readonly Option<string?> OwnRegion = new("--region")
     {
-        Description = "the region that gets this store as its own (default: the endpoint's region). Regions without a store use the deployment's",
+        Description = "the region that gets this store as its own (default: set or replace the deployment's store, which all regions without their own use)",
         HelpName = "REGION",
     };
     private static readonly Option<string> Store = new("--store")
@@ -93,13 +93,14 @@ internal static class RegionCommand
     private static async Task<int> StoreAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var region = parsed.GetValue(OwnRegion) ?? new RegionFiles(layout).HomeRegion;
+        var regions = new RegionFiles(layout);
+        var region = parsed.GetValue(OwnRegion) ?? regions.TargetOf(regions.HomeRegion) ?? regions.HomeRegion;
         var record = StoreOptions.Parse(parsed, parsed.GetValue(Store)!, region);
         ServiceFolders.Require(layout, record);
         layout.Create();
         var key = Path.GetFullPath(parsed.GetValue(Key)!);
         var isNew = !File.Exists(key);
-        await new RegionFiles(layout).WriteAsync(region, record, key, cancel);
+        await regions.WriteAsync(region, record, key, cancel);
         Screen.Done($"{region} has its backups in {record.Store}");
         if (isNew)
         {

@@ -111,18 +111,21 @@ internal static class RestoreCommand
 
         // The roots' passphrase is asked only once, even if several backups are tried.
         (string? cluster, byte[]? passphrase) = (null, null);
+        var stored = from is null
+            ? null
+            : new StoreRestore(layout, from, parsed.GetValue(Key), options, Screen.Progress, TimeProvider.System)
+            {
+                Cluster = parsed.GetValue(Cluster),
+                Backup = given,
+            };
         int code;
         try
         {
             code = Report(
                 await (
-                    from is null
+                    stored is null
                         ? RestoreAsync(Path.GetFullPath(given!), BackupFile.Read(Path.GetFullPath(given!)), options)
-                        : new StoreRestore(layout, from, parsed.GetValue(Key), options, Screen.Progress, TimeProvider.System)
-                        {
-                            Cluster = parsed.GetValue(Cluster),
-                            Backup = given,
-                        }.RunAsync(parsed.GetValue(DryRun) ? null : RestoreAsync, cancel)
+                        : stored.RunAsync(parsed.GetValue(DryRun) ? null : RestoreAsync, cancel)
                 )
             );
         }
@@ -131,7 +134,13 @@ internal static class RestoreCommand
             CryptographicOperations.ZeroMemory(passphrase);
         }
 
-        return cluster is not null && options.IsAcceptedNext ? Math.Max(code, await StoreCommand.AcceptAsync(parsed, cluster, cancel)) : code;
+        return cluster is null || !options.IsAcceptedNext ? code
+            : stored is { IsDoubtful: true }
+                ? throw new RefusalException(
+                    "The cluster is restored but not accepted, because of the warning above. If this is the right backup, run:",
+                    OwnCommand.In(layout, "store accept", "--cluster", cluster)
+                )
+            : Math.Max(code, await StoreCommand.AcceptAsync(parsed, cluster, cancel));
 
         ClusterRestore RestoreWith(RestoreOptions chosen) => new(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, chosen);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Regions;
 
 namespace Strongroom.AdminCli.Backups;
@@ -9,9 +10,14 @@ internal static class StoredBackupCommands
     private static readonly Option<int> KeepDays = new("--keep-days")
     {
         Description =
-            "delete no regular backup that is younger, whatever the deployment has announced. Below 7, it also shortens the time in which a deletion can be cancelled",
+            "delete no regular backup that is younger, whatever the deployment has announced. Set it to the cluster's retention. Below 7, it also shortens the time in which a deletion can be cancelled",
         HelpName = "DAYS",
-        DefaultValueFactory = _ => StoreExpiry.DefaultKeptDays,
+        DefaultValueFactory = _ => ClusterEntry.DefaultRetentionDays,
+    };
+    private static readonly Option<string?> IncludingLast = new("--including-last")
+    {
+        Description = "also delete the last backups of this cluster, if their deletion is announced",
+        HelpName = "CLUSTER",
     };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "only show what would be deleted" };
 
@@ -26,10 +32,10 @@ internal static class StoredBackupCommands
             ),
             CommandLineOptions.Command(
                 "expire",
-                "Delete the backups whose deletion the deployment has announced, but may not carry out. Run it on another machine, with credentials that can delete. Exits with 1 if the store keeps a backup that is due.",
+                "Delete the backups whose deletion the deployment has announced, but may not carry out. Run it on another machine, with credentials that can delete. Exits with 1 if they may not delete a backup that is due.",
                 "strongroom backup expire --from s3://vault/site --s3-credentials expiry.credentials",
                 ExpireAsync,
-                [StoreOptions.From, .. StoreOptions.S3, KeepDays, DryRun]
+                [StoreOptions.From, .. StoreOptions.S3, KeepDays, IncludingLast, DryRun]
             ),
         ];
 
@@ -68,12 +74,15 @@ internal static class StoredBackupCommands
     {
         var store = StoreOptions.Find(parsed) ?? throw new RefusalException("Option '--from' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
         return
-            await new StoreExpiry(store, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System).RunAsync(parsed.GetValue(DryRun), cancel)
+            await new StoreExpiry(store, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
+            {
+                IncludingLastOf = parsed.GetValue(IncludingLast),
+            }.RunAsync(parsed.GetValue(DryRun), cancel)
                 is > 0
                     and var kept
             ? throw new RefusalException(
                 $"The store keeps {kept} of the backups that are due.",
-                "Use credentials that can delete versions, or wait until the object lock ends."
+                "Use credentials that allow s3:DeleteObject and s3:DeleteObjectVersion."
             )
             : 0;
     }

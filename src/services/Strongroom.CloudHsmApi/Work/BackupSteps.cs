@@ -81,7 +81,10 @@ internal sealed class BackupSteps(
         return async cancel =>
         {
             _counted[cluster.Cluster] = time.GetTimestamp();
-            await (await files.CountNewKeysAsync(last, cancel) > 0 ? MakeAsync(cluster, cancel, isExtra: true) : Task.CompletedTask);
+            var whole = records
+                .Current.BackupsOf(cluster)
+                .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null });
+            await (whole is null || await files.CountNewKeysAsync(whole, cancel) > 0 ? MakeAsync(cluster, cancel, isExtra: true) : Task.CompletedTask);
         };
     }
 

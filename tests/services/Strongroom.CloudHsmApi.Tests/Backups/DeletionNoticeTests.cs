@@ -94,6 +94,36 @@ public sealed class DeletionNoticeTests : IAsyncLifetime
             UnexpiringBackups.Find(_owner.Layout, _owner.Clock.Now).Where(finding => finding.Text.Contains(_old, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task Deletion_that_the_store_has_refused_can_still_be_cancelled()
+    {
+        _bucket.Fault = "can't delete";
+        await SettleAsync(91 * Day);
+        await SettleAsync(8 * Day);
+        Assert.True(_owner.Find(_old)!.IsDeleted);
+
+        Change("other", BackupState.Ready);
+        await SettleAsync(1);
+        await SettleAsync(1);
+
+        Assert.All([_owner, _other], world => Assert.Equal((BackupState.Ready, false), (world.Find(_old)!.State, world.Find(_old)!.IsDeleted)));
+        Assert.NotEmpty(_bucket.Objects[$"p/{_old}.deleting"]);
+    }
+
+    [Theory]
+    [InlineData("xx-central-1")]
+    [InlineData("aa-west-1")]
+    public async Task Backup_of_the_same_cluster_keeps_its_region_whichever_region_has_the_store(string store)
+    {
+        await _other.SetStoreAsync(_other.InS3(_server.Url), store);
+        var backup = _owner.Make(change: entry => entry with { Content = _other.Cluster.Cluster });
+        var large = _owner.Make(change: entry => entry with { KmsFault = new string('x', 100_000) });
+
+        await SettleAsync(1);
+
+        Assert.Equal((BackupWorld.Region, null), (_other.Find(backup)!.Region, _other.Find(large)));
+    }
+
     private BackupWorld Machine(string name) => name == "owner" ? _owner : _other;
 
     private void Change(string name, BackupState state) =>

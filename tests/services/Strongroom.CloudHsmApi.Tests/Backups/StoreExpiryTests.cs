@@ -9,8 +9,11 @@ public sealed class StoreExpiryTests
     [Theory]
     [InlineData("", 100, 8, "new")]
     [InlineData("", 100, 6, "old new")]
-    [InlineData("", 13, 8, "old new")]
-    [InlineData("extra", 2, 2, "new")]
+    [InlineData("", 89, 8, "old new")]
+    [InlineData("replaced extra", 2, 2, "new")]
+    [InlineData("replaced regular", 2, 2, "old new")]
+    [InlineData("deleted extra", 2, 2, "old new")]
+    [InlineData("both announced, and given up", 100, 8, "")]
     [InlineData("no notice", 100, 8, "old new")]
     [InlineData("notice withdrawn", 100, 8, "old new")]
     [InlineData("dry run", 100, 8, "old new")]
@@ -24,18 +27,19 @@ public sealed class StoreExpiryTests
         await world.SetStoreAsync("store");
         var ids = new Dictionary<string, string>
         {
-            ["old"] = world.Make(change: backup => backup with { Position = new(1, 1), IsExtra = situation == "extra" }),
+            ["old"] = world.Make(change: backup => backup with { Position = new(1, 1), IsExtra = situation.EndsWith("extra", StringComparison.Ordinal) }),
             ["new"] = world.Make(situation != "new one lacks the KMS", backup => backup with { Position = new(1, 2) }),
         };
         await world.SettleAsync();
+        var notice = situation.StartsWith("replaced", StringComparison.Ordinal) ? ".replaced" : ".deleting";
         foreach (
             var name in situation == "no notice" ? []
-            : situation == "both announced" ? ids.Keys
+            : situation.StartsWith("both", StringComparison.Ordinal) ? ids.Keys
             : (IEnumerable<string>)["old"]
         )
         {
-            await File.WriteAllTextAsync(InStore(name, ".deleting"), situation == "notice withdrawn" ? "withdrawn" : "", TestContext.Current.CancellationToken);
-            File.SetLastWriteTimeUtc(InStore(name, ".deleting"), DateTime.UtcNow.AddDays(-noticeDays));
+            await File.WriteAllTextAsync(InStore(name, notice), situation == "notice withdrawn" ? "withdrawn" : "", TestContext.Current.CancellationToken);
+            File.SetLastWriteTimeUtc(InStore(name, notice), DateTime.UtcNow.AddDays(-noticeDays));
         }
 
         if (situation == "new one overwritten")
@@ -52,10 +56,13 @@ public sealed class StoreExpiryTests
 
         var expiry = new StoreExpiry(
             new(RegionRecord.CurrentFormat, world.PathOf("store")),
-            StoreExpiry.DefaultKeptDays,
+            90,
             ProgressReport.Ignored,
             situation == "this clock is ahead" ? world.Clock : TimeProvider.System
-        );
+        )
+        {
+            IncludingLastOf = situation.EndsWith("given up", StringComparison.Ordinal) ? world.Cluster.Cluster : null,
+        };
         Assert.Equal(0, await expiry.RunAsync(situation == "dry run", TestContext.Current.CancellationToken));
 
         Assert.Equal(left, string.Join(' ', ids.Keys.Where(name => Directory.GetFiles(world.PathOf("store"), ids[name] + ".*").Length > 0)));

@@ -19,6 +19,8 @@ public sealed class StoreRestoreTests : IProgress<ProgressReport>
     [InlineData("with a damaged card", "middle", "its card can't be read")]
     [InlineData("refused by the HSM", "middle", "older than its card says")]
     [InlineData("without the KMS", "middle", "it lacks the KMS")]
+    [InlineData("with an endless card", "middle", "more than")]
+    [InlineData("stored before the others", "newest", null)]
     [InlineData("not chosen", "oldest", null)]
     public async Task Newest_whole_backup_is_restored_and_the_skipped_one_is_named(string newest, string expected, string? cause)
     {
@@ -60,6 +62,7 @@ public sealed class StoreRestoreTests : IProgress<ProgressReport>
         );
 
         Assert.Equal([ids[expected]], restored);
+        Assert.Equal(newest == "stored before the others", restore.IsDoubtful);
         Assert.Equal(cause is not null, _reported.Contains($"Skipped {ids["newest"]}", StringComparison.Ordinal));
         Assert.Contains(cause ?? "You need the region key", _reported, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(empty.Root));
@@ -73,6 +76,14 @@ public sealed class StoreRestoreTests : IProgress<ProgressReport>
         if (how is "missing" or "without a card")
         {
             File.Delete(file);
+        }
+        else if (how == "stored before the others")
+        {
+            File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddDays(-30));
+        }
+        else if (how == "with an endless card")
+        {
+            File.WriteAllBytes(file, new byte[1 << 20]);
         }
         else if (how is "cut" or "overwritten" or "with a damaged card")
         {

@@ -113,7 +113,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         }
 
         using var store = _regions.OpenStoreOf(backup);
-        await (store is null ? Task.CompletedTask : RegionUpload.DeleteAsync(store, backup.Backup, cancel));
+        await (store is null ? Task.CompletedTask : RegionUpload.DeleteAsync(store, backup.Backup, cancel, RegionUpload.NoticeOf(backup)));
     }
 
     // Checks the existing backup files too, not only the API's records, because backups without their key would be lost. A file that can't be read may need any
@@ -155,7 +155,11 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public string? StoreOf(BackupEntry backup) => _regions.StoreOf(backup);
 
-    public Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel) => NewKeys.CountAsync(layout, backup.Content, backup.Position, cancel);
+    // Without its positions, a backup may lack any key.
+    public Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel) =>
+        backup is { Position: null } or { HasKms: true, Position.KmsSequence: null }
+            ? Task.FromResult(1ul)
+            : NewKeys.CountAsync(layout, backup.Content, backup.Position, cancel);
 
     public async Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel)
     {
