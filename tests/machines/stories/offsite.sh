@@ -84,7 +84,9 @@ grep "$newest .* its size has changed" listed
 restore=(restored restore --from "${root[@]}" --key region.key --ceremony /srv/site/roots --address "${address[restored]}")
 on "${restore[@]}" --dry-run
 [ ! -e /srv/restored ]
-on "${restore[@]}" "${admin[@]}" 2>&1 | tee said
+on "${restore[@]}" 2>&1 | tee said
+refused "already restored" on "${restore[@]}" --without-region-store
+on "${restore[@]}" "${admin[@]}"
 grep "Skipped $forged: its card was changed" said
 grep "Skipped $of_b: .* older than its card says" said
 grep "Skipped $newest" said

@@ -12,6 +12,9 @@ internal sealed class TestBucket
     /// <summary>Empty, or: refuses, damages, stalls, can't read, can't delete, demands encryption.</summary>
     public string Fault { get; set; } = "";
 
+    /// <summary>An object that can't be read; null if there is none.</summary>
+    public string? Withheld { get; set; }
+
     public async Task AnswerAsync(HttpContext http)
     {
         var (request, key) = (http.Request, http.Request.Path.Value!["/bucket".Length..].TrimStart('/'));
@@ -25,6 +28,7 @@ internal sealed class TestBucket
             (_, "refuses") => Error(403, "ExpiredToken"),
             ("GET", _) when request.Query.ContainsKey("versions") => Error(501, "NotImplemented"),
             ("GET", _) when key.Length == 0 => (200, List(request.Query["prefix"].ToString())),
+            ("GET", _) when key == Withheld => Error(403, "AccessDenied"),
             ("GET", "can't read") or ("DELETE", "can't delete") => Error(403, "AccessDenied"),
             ("PUT", "demands encryption") when request.Headers["x-amz-server-side-encryption"] != "aws:kms" => Error(403, "AccessDenied"),
             ("PUT", _) when request.Headers["Content-MD5"] != checksum => Error(400, "InvalidRequest"),

@@ -18,6 +18,9 @@ public sealed class ListedBackup
     /// <summary>Why it can't be restored, as far as the listing shows that; null if it seems to be whole.</summary>
     public string? Fault { get; }
 
+    /// <summary>Whether the store failed when its card was read. It may then be the newest whole backup of any cluster.</summary>
+    public bool IsUnread { get; private init; }
+
     /// <summary>What a person must provide to open it.</summary>
     public string OpensWith =>
         Card switch
@@ -50,6 +53,20 @@ public sealed class ListedBackup
         catch (IOException failed)
         {
             throw new DeploymentException($"The store can't be read: {failed.Message}", inner: failed);
+        }
+    }
+
+    /// <summary>Refuses a listing that can't be trusted to show the store's backups. An empty one is usually that of a mistyped prefix.</summary>
+    public static void RequireComplete(IReadOnlyCollection<ListedBackup> listed, string store)
+    {
+        if (listed.Count == 0)
+        {
+            throw new RefusalException($"{store} has no backups.", "Check its name, and that it is mounted if it is a folder.");
+        }
+
+        if (listed.FirstOrDefault(backup => backup.IsUnread) is { } unread)
+        {
+            throw new RefusalException($"{unread.Id} may be the newest backup, but {unread.Fault}", "Repeat the command when the store works.");
         }
     }
 
@@ -91,9 +108,13 @@ public sealed class ListedBackup
                         : null
                 );
             }
-            catch (IOException damaged)
+            catch (DamagedCardException damaged)
             {
                 fault = damaged.Message;
+            }
+            catch (IOException failed)
+            {
+                return new(id, null, files, $"the store did not return its card: {failed.Message}") { IsUnread = true };
             }
         }
 

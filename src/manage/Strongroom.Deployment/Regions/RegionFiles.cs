@@ -84,6 +84,11 @@ public sealed class RegionFiles(Layout layout)
     {
         ArgumentNullException.ThrowIfNull(record);
         var isNew = !File.Exists(keyFile);
+        if (isNew && !Directory.Exists(Path.GetDirectoryName(keyFile)))
+        {
+            throw new DeploymentException($"There is no folder {Path.GetDirectoryName(keyFile)} for the new key. Nothing was changed.");
+        }
+
         var key = isNew ? Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes)) : ReadKeyFile(keyFile);
         await StoreProbe.RunAsync(record, Convert.FromHexString(key), keyFile, cancel);
         if (isNew)
@@ -94,9 +99,12 @@ public sealed class RegionFiles(Layout layout)
         new SharedSettings(layout).Set(new RegionStoreSetting(layout, region), RegionStoreSetting.ValueOf(record, key), () => Replace(region, record, key));
         await CopyBackupsAsync(region, record, cancel);
 
-        // Makes the servers list the store again now, because it has changed since they saw the new record. File times always use the real clock.
-        File.SetLastWriteTimeUtc(RecordFile(region), DateTime.UtcNow);
+        // The store has changed since the servers saw the new record.
+        CheckSoon(region);
     }
+
+    /// <summary>Makes the servers list a region's store and read its newest backups now. File times always use the real clock.</summary>
+    internal void CheckSoon(string region) => File.SetLastWriteTimeUtc(RecordFile(region), DateTime.UtcNow);
 
     /// <inheritdoc cref="CheckKey"/>
     internal static string ReadKeyFile(string file) =>

@@ -45,7 +45,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
 
         // If this machine's clock is ahead, the store's newest file limits it.
         var now = files.Select(file => file.Written).DefaultIfEmpty().Max() is var newest && newest < time.GetUtcNow() ? newest : time.GetUtcNow();
-        var due = listed.Where(IsDue).ToArray();
+        var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();
         if (listed.Count(backup => AgeOfNotice(backup, Notices.Deleting) is not null && AgeOf(backup).TotalDays < keptDays) is > 0 and var early)
         {
             progress.Warning(
@@ -93,6 +93,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
             await TryDeleteAsync(store, [left.Key], cancel);
         }
 
+        ListedBackup.RequireComplete(listed, settings.Store);
         progress.Done(isDryRun ? "nothing was deleted" : $"deleted {deleted} of {listed.Length} backups in {settings.Store}");
         return refused;
 

@@ -41,7 +41,7 @@ internal static class StoreProbe
     // The key matters only for backups whose root of trust is a file. It may fit only some of them, because earlier releases let people change it.
     private static async Task<string?> FindMisfitAsync(IRegionStore store, byte[] key, CancellationToken cancel)
     {
-        string? misfit = null;
+        (string? misfit, IOException? unread) = (null, null);
         var files = await store.ListAsync(withVersions: false, cancel);
         foreach (var id in RegionUpload.IdsIn(files.OrderByDescending(file => file.Written), StoredBackupCard.Ending))
         {
@@ -54,13 +54,17 @@ internal static class StoreProbe
                     return null;
                 }
             }
-            catch (IOException)
+            catch (DamagedCardException)
             {
                 misfit ??= card is null ? null : id;
             }
+            catch (IOException failed)
+            {
+                unread = failed;
+            }
         }
 
-        return misfit;
+        return unread is null ? misfit : throw unread;
     }
 
     private static async Task TryAsync(IRegionStore store, byte[] key, CancellationToken cancel)

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Strongroom.Aws.Signatures;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Stores;
 
 namespace Strongroom.Deployment.Regions;
 
@@ -35,14 +36,14 @@ internal sealed record StoredBackupCard(int Format, BackupEntry Backup, byte[]? 
 
     /// <summary>Anybody who can write to the store can write a card, so its content is only a hint.</summary>
     /// <param name="id">The backup after which the card is named.</param>
-    /// <exception cref="IOException">The card can't be read, is of another version, or belongs to another backup.</exception>
+    /// <exception cref="DamagedCardException">The card can't be read, is of another version, or belongs to another backup.</exception>
     public static StoredBackupCard Parse(byte[] text, string id)
     {
         try
         {
             return JsonSerializer.Deserialize(text, ApiJson.Default.StoredBackupCard) switch
             {
-                { Format: not CurrentFormat } => throw new IOException("its card is of another version"),
+                { Format: not CurrentFormat } => throw new DamagedCardException("its card is of another version"),
                 { Backup: { Content: { } cluster, Hsm: { } hsm, Region: { } region, Mode: "FIPS" or "NON_FIPS", HsmType: not null } backup } card
                     when backup.Backup == id
                         && ResourceName.IsOf(cluster, "cluster-")
@@ -54,19 +55,19 @@ internal sealed record StoredBackupCard(int Format, BackupEntry Backup, byte[]? 
                     RegionKeyId = card.RegionKeyId is { Length: 16 } key && key.All(char.IsAsciiHexDigit) ? key : null,
                     Shares = card.Shares?.Set?.All(letter => letter is > ' ' and <= '~') == true ? card.Shares : null,
                 },
-                _ => throw new IOException("its card is incomplete, or belongs to another backup"),
+                _ => throw new DamagedCardException("its card is incomplete, or belongs to another backup"),
             };
         }
         catch (JsonException error)
         {
-            throw new IOException("its card can't be read", error);
+            throw new DamagedCardException("its card can't be read", error);
         }
     }
 
     public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this, ApiJson.Default.StoredBackupCard);
 
     /// <returns>Null if a passphrase or shares open the backup.</returns>
-    /// <exception cref="IOException">The root key was encrypted under another region key.</exception>
+    /// <exception cref="DamagedCardException">The root key was encrypted under another region key.</exception>
     public byte[]? OpenRootKey(byte[] regionKey)
     {
         try
@@ -75,7 +76,7 @@ internal sealed record StoredBackupCard(int Format, BackupEntry Backup, byte[]? 
         }
         catch (CryptographicException error)
         {
-            throw new IOException(
+            throw new DamagedCardException(
                 RegionKeyId == IdOf(regionKey)
                     ? "its card was changed"
                     : $"it was made with another region key{(RegionKeyId is { } id ? $", {id}," : "")} than {IdOf(regionKey)}",

@@ -117,6 +117,19 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
             }
         }
 
+        if (
+            options.WithoutRegionStore
+            && begun.Options is { } first
+            && !first.Intersect(["--without-region-store", "--without-kms"]).Any()
+            && hsms.Any(hsm => layout.HasJoined(HsmId.Parse(hsm.Hsm)))
+        )
+        {
+            throw new RefusalException(
+                $"{cluster.Cluster} was already restored into {layout.Root} with its store for backups.",
+                "For a trial, stop that deployment, and restore into another --dir."
+            );
+        }
+
         if (hsms is [])
         {
             kms.DiscardWaiting(cluster.Cluster);
@@ -214,7 +227,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         await new SupervisorControl(layout, time).RestartAsync(hsm.Hsm, cancel);
         await _provisioner.StartProcessAsync(hsm, cancel);
         return new(
-            $"{failed} It is sealed again. In a pipe, give the new HSM's passphrase or shares first, and then those of the backup if they differ. Or use two commands:",
+            $"{failed} It is sealed again, and keeps the secret that it got first. If that was mistyped, begin again in an empty --dir. In a pipe, give the new HSM's passphrase or shares first, and then those of the backup if they differ. Or use two commands:",
             $"{OwnCommand.In(layout, "unseal")}\n{again}"
         );
     }

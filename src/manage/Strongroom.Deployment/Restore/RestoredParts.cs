@@ -161,6 +161,13 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             await RegionFiles.TryAsync(store, cancel);
             ServiceFolders.Require(layout, store);
             progress.Done($"its daily backups go to {store.Store}");
+            if (takesStores && source?.Store.Store is { } fetched && fetched != store.Store)
+            {
+                progress.Warning(
+                    $"That was the store when the backup was made. If {fetched} has replaced it, choose that again with `strongroom region store`."
+                );
+            }
+
             if (takesStores && source is null)
             {
                 progress.Line("If this is only a trial, stop here, and restore into another --dir with --without-region-store.");

@@ -45,8 +45,27 @@ public sealed class StoreRestore(
     /// <param name="restore">Null to show only the plan.</param>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
     {
+        var isDone = false;
+        try
+        {
+            var missing = await TryEachAsync(restore, cancel);
+            isDone = true;
+            return missing;
+        }
+        finally
+        {
+            if (restore is not null)
+            {
+                DeleteDownloads(isDone);
+            }
+        }
+    }
+
+    private async Task<IReadOnlyList<RefusalException>> TryEachAsync(Restore? restore, CancellationToken cancel)
+    {
         var key = keyFile is null ? null : RegionFiles.ReadKeyFile(keyFile);
-        var candidates = Choose(await ListedBackup.ListAsync(settings, cancel));
+        var listed = await ListedBackup.ListAsync(settings, cancel);
+        var candidates = Choose(listed);
         var needsKms = Backup is null && !options.WithoutKms && candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
         var skipped = File.Exists(SkippedFile) && Backup is null ? await File.ReadAllLinesAsync(SkippedFile, cancel) : [];
         foreach (var backup in candidates)
@@ -58,13 +77,8 @@ public sealed class StoreRestore(
                     .SkipWhile(other => other != backup)
                     .Where(other => other.Arrived - backup.Arrived > MaxDelay)
                     .MaxBy(other => other.Arrived);
-                var missing = await TryAsync(backup, later, key, restore, cancel);
-                if (restore is not null)
-                {
-                    DeleteDownloads();
-                }
-
-                return missing;
+                var lastEpoch = listed.Where(other => other.Entry?.Content == backup.Entry?.Content).Max(other => other.Entry?.Position?.Epoch);
+                return await TryAsync(backup, later, lastEpoch, key, restore, cancel);
             }
             catch (UnusableBackupException unusable)
             {
@@ -72,7 +86,10 @@ public sealed class StoreRestore(
             }
         }
 
-        throw new RefusalException($"{settings.Store} has no such backup that is whole.", OwnCommand.Of("backup list", "--from", settings.Store));
+        var sought = candidates is []
+            ? $"no backup{(Backup is null ? "" : $" {Backup}")}{(Cluster is null ? "" : $" of {Cluster}")}"
+            : "no such backup that is whole";
+        throw new RefusalException($"{settings.Store} has {sought}.", "`strongroom backup list` shows its backups. It takes the same options for the store.");
     }
 
     private void Require(ListedBackup backup, bool needsKms, string[] skipped)
@@ -91,6 +108,7 @@ public sealed class StoreRestore(
     // Backups without a card come first, because they may be the newest. They are only named.
     private ListedBackup[] Choose(ListedBackup[] all)
     {
+        ListedBackup.RequireComplete(all.Any(backup => backup.Id == Backup) ? [.. all.Where(backup => backup.Id == Backup)] : all, settings.Store);
         if (Backup is not null)
         {
             return [.. all.Where(backup => backup.Id == Backup && (Cluster is null || (backup.Entry?.Content ?? Cluster) == Cluster))];
@@ -105,6 +123,7 @@ public sealed class StoreRestore(
     private async Task<IReadOnlyList<RefusalException>> TryAsync(
         ListedBackup backup,
         ListedBackup? later,
+        ulong? lastEpoch,
         string? key,
         Restore? restore,
         CancellationToken cancel
@@ -113,7 +132,7 @@ public sealed class StoreRestore(
         var path = Path.Combine(_folder, backup.Id + RegionUpload.Ending);
         await FetchAsync(backup, restore is null ? null : path, cancel);
         var rootKey = options.RootKey is null && backup.Card?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
-        ShowPlan(backup);
+        ShowPlan(backup, lastEpoch);
         IsDoubtful = later is not null;
         if (later is not null)
         {
@@ -191,7 +210,7 @@ public sealed class StoreRestore(
         throw new UnusableBackupException("its content has changed");
     }
 
-    private void ShowPlan(ListedBackup backup)
+    private void ShowPlan(ListedBackup backup, ulong? lastEpoch)
     {
         if (backup.Entry is not { } entry)
         {
@@ -219,10 +238,17 @@ public sealed class StoreRestore(
             )
         );
         progress.Line($"You need {backup.OpensWith}, the roots of the ceremony, and the admins' passwords of that time.");
-        if (!options.WithoutRegionStore && !options.WithoutKms)
+        if (options.WithoutRegionStore || options.WithoutKms)
         {
-            progress.Line(
-                "The restored cluster will write its backups to the store, and they will count as the newest. For a trial, add --without-region-store."
+            return;
+        }
+
+        progress.Line("The restored cluster will write its backups to the store that it used at that time. For a trial, add --without-region-store.");
+        if (lastEpoch > entry.Position?.Epoch)
+        {
+            progress.Warning(
+                $"The store has backups up to epoch {lastEpoch}, and a later restore would prefer them to new ones. "
+                    + $"After the acceptance, run `strongroom cluster rotate-key` until the cluster's epoch is above {lastEpoch}."
             );
         }
     }
@@ -265,13 +291,22 @@ public sealed class StoreRestore(
         }
     }
 
-    private void DeleteDownloads()
+    // The root key is in plaintext, so it must not stay after a failure. The next run fetches everything again.
+    private void DeleteDownloads(bool isDone)
     {
+        if (!Directory.Exists(_folder))
+        {
+            return;
+        }
+
         if (Path.Combine(_folder, "root.key") is var rootKey && File.Exists(rootKey))
         {
             PrivateFile.Shred(rootKey);
         }
 
-        Directory.Delete(_folder, recursive: true);
+        if (isDone || !File.Exists(SkippedFile))
+        {
+            Directory.Delete(_folder, recursive: true);
+        }
     }
 }

@@ -81,6 +81,7 @@ public sealed class BackupCheck
         [
             .. StoreProblems(),
             .. ScheduledDeletions(),
+            .. Outranking(),
             .. KmsProblem(last, manual.Select(file => file.Backup).MaxBy(backup => backup.Made)) is { } kms ? [kms] : Array.Empty<BackupProblem>(),
         ];
         if (_now - (last ?? _cluster.Created) > MaxAge && !problems.Any(problem => problem.IsFault))
@@ -154,6 +155,33 @@ public sealed class BackupCheck
                 false
             );
         }
+    }
+
+    // The record lists backups in the order in which this machine learned of them, and an automatic one before it begins. So no clock is needed here.
+    private IEnumerable<BackupProblem> Outranking()
+    {
+        var stored = Array.FindAll(_record.Backups, backup =>
+            backup is { Position: not null, Origin: null, IsDeleted: false, IsMissing: false, Damage: null }
+            && backup.Content == _cluster.Cluster
+            && _regions.StoreOf(backup) == _target
+        );
+        var last = Array.FindLastIndex(stored, backup => backup is { IsForeign: false, IsFound: false });
+        if (_store is null || last < 1)
+        {
+            yield break;
+        }
+
+        var (earlier, newest) = (stored[..last].MaxBy(Rank)!, stored[last..].Where(backup => !backup.IsForeign).Max(Rank));
+        if (Rank(earlier).CompareTo(newest) > 0)
+        {
+            yield return new(
+                BackupProblemKind.Outranked,
+                $"a restore of {_cluster.Cluster} would choose {earlier.Backup} of epoch {earlier.Position!.Epoch}, although it is older than the newest backup",
+                false
+            );
+        }
+
+        static (ulong, ulong) Rank(BackupEntry backup) => (backup.Position!.Epoch, backup.Position.Sequence);
     }
 
     // Backups that simply expire are not worth a warning.

@@ -60,6 +60,7 @@ public static class BackupFindings
             BackupProblemKind.NotStored => $"The backups of {cluster} do not reach their store.",
             BackupProblemKind.Missing => $"Backups of {cluster} have disappeared from their store.",
             BackupProblemKind.Damaged => $"Backups of {cluster} are damaged in their store.",
+            BackupProblemKind.Outranked => $"A restore of {cluster} would not choose its newest backup.",
             BackupProblemKind.Scheduled => $"Backups of {cluster} will be deleted early.",
             BackupProblemKind.KmsNotRestored => $"The restored KMS of {cluster} is not in use yet.",
             _ => $"The newest backup of {cluster} lacks the KMS.",
@@ -74,6 +75,8 @@ public static class BackupFindings
             BackupProblemKind.NotStored => ToReachStore(backup),
             BackupProblemKind.Missing => $"Check that the store is mounted, and that nothing else deletes its files. To make a new backup:\n{backup}",
             BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{backup}",
+            BackupProblemKind.Outranked =>
+                $"Stop any trial that writes to the store. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{backup}",
             BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
             BackupProblemKind.KmsNotRestored => ToUseKms(layout),
             _ => $"This command makes a complete backup, or says what is wrong:\n{backup}",

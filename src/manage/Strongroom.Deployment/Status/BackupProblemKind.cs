@@ -26,4 +26,7 @@ public enum BackupProblemKind
 
     /// <summary>The cluster was restored, but the KMS of its backup is not in use yet.</summary>
     KmsNotRestored,
+
+    /// <summary>The store has backups of an abandoned history, which a restore would prefer to this cluster's newest.</summary>
+    Outranked,
 }

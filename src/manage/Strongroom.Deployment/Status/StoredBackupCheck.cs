@@ -33,7 +33,13 @@ internal static class StoredBackupCheck
         try
         {
             using var store = RegionFiles.Open(settings);
-            return await ReadBack.FindDamageAsync(store, backup, regions.ReadKey(name), cancel) is { } damage
+            var damage = await ReadBack.FindDamageAsync(store, backup, regions.ReadKey(name), cancel);
+            if (damage is not null)
+            {
+                regions.CheckSoon(name);
+            }
+
+            return damage is not null
                     ? new(
                         $"{backup.Backup} of {backup.Content} is damaged in {settings.Store}: {damage}",
                         $"Find out what has changed the file. To make a new backup:\n{again}",

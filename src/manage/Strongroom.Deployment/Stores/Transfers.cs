@@ -54,7 +54,7 @@ internal static class Transfers
         }
         catch (NotSupportedException)
         {
-            throw new IOException($"{name} has more than {MaxSmallBytes} bytes.");
+            throw new DamagedCardException($"{name} has more than {MaxSmallBytes} bytes.");
         }
     }
 

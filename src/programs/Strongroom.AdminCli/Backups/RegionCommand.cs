@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Backups;
@@ -109,7 +110,19 @@ internal static class RegionCommand
             );
         }
 
+        if (IsInside(key, record.Store))
+        {
+            Screen.Progress.Warning($"{key} is in the store, so anyone who can read the store can read the keys. Move it elsewhere.");
+        }
+
+        if (IsInside(record.Store, layout.Root))
+        {
+            Screen.Progress.Warning($"{record.Store} is in the deployment's folder. Unless it is a mounted file system, it is lost with this machine.");
+        }
+
         return 0;
+
+        static bool IsInside(string path, string folder) => path.StartsWith(Path.TrimEndingDirectorySeparator(folder) + "/", StringComparison.Ordinal);
     }
 
     private static async Task<int> ExpireAsync(ParseResult parsed, CancellationToken cancel)

@@ -109,6 +109,11 @@ internal static class RestoreCommand
             return Report(await RestoreWith(options).ReplaceEndpointAsync(cancel));
         }
 
+        if (parsed.GetValue(DryRun) && RootsOption.Again(parsed).Any())
+        {
+            CryptographicOperations.ZeroMemory(RootsOption.ReadPassphrase(parsed, RootsOption.Find(parsed)));
+        }
+
         // The roots' passphrase is asked only once, even if several backups are tried.
         (string? cluster, byte[]? passphrase) = (null, null);
         var stored = from is null
@@ -154,16 +159,19 @@ internal static class RestoreCommand
             {
                 Options = NewHsmOptions.Given(parsed),
             };
-            return RestoreWith(chosen).RunAsync(path, backup, wanted, [.. passphrase], OptionsToContinue(parsed, chosen, path), cancel);
+            return RestoreWith(chosen).RunAsync(path, backup, wanted, [.. passphrase], OptionsToContinue(parsed, path), cancel);
         }
     }
 
     // The options that still matter after the HSM was created.
-    private static string[] OptionsToContinue(ParseResult parsed, RestoreOptions options, string path) =>
+    private static string[] OptionsToContinue(ParseResult parsed, string path) =>
         [
-            Backup.Name,
-            path,
-            .. options.RootKeyArguments(),
+            .. StoreOptions.Again(parsed),
+            .. RootOfTrustOptions.Pair(Backup, parsed.GetValue(StoreOptions.From) is null ? path : parsed.GetValue(Backup)),
+            .. RootOfTrustOptions.Pair(Cluster, parsed.GetValue(Cluster)),
+            .. new[] { Key, RootKey }.SelectMany(option =>
+                RootOfTrustOptions.Pair(option, parsed.GetValue(option) is { } file ? Path.GetFullPath(file) : null)
+            ),
             .. RootOfTrustOptions.Pair(Address, parsed.GetValue(Address)?.ToString()),
             .. new[] { WithoutKms, WithoutRegionStore, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
             .. RootsOption.Again(parsed),

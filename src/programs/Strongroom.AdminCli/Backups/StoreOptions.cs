@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Regions;
 
@@ -50,6 +51,20 @@ internal static class StoreOptions
         RegionRecord
             .Parse(region, store, parsed.GetValue(Endpoint), parsed.GetValue(SignedFor)!, parsed.GetValue(Credentials), Environment.CurrentDirectory)
             .WithS3Options(parsed.GetValue(Authorities), parsed.GetValue(Encryption), parsed.GetValue(KmsKey));
+
+    /// <summary>Returns --from and its options for a command that continues this one, possibly in another folder.</summary>
+    public static IEnumerable<string> Again(ParseResult parsed) =>
+        Find(parsed) is not { } store
+            ? []
+            :
+            [
+                From.Name,
+                store.Store,
+                .. RootOfTrustOptions.Pair(Endpoint, store.S3Endpoint),
+                .. RootOfTrustOptions.Pair(SignedFor, store.Bucket is null ? null : store.S3Region),
+                .. RootOfTrustOptions.Pair(Credentials, store.Credentials),
+                .. RootOfTrustOptions.Pair(Authorities, parsed.GetValue(Authorities) is { } file ? Path.GetFullPath(file) : null),
+            ];
 
     /// <summary>Returns the store of --from. Without that option, it refuses the options that only it uses, and returns null.</summary>
     public static RegionRecord? Find(ParseResult parsed, params Option[] dependent) =>

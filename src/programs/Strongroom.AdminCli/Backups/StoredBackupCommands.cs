@@ -25,7 +25,7 @@ internal static class StoredBackupCommands
         [
             CommandLineOptions.Command(
                 "list",
-                "List the backups in a store, the newest of each cluster first. Without --from, it lists the deployment's stores. It needs no key, and reads only the backups' cards.",
+                "List the backups in a store, the newest of each cluster first. Without --from, it lists the deployment's stores. It needs no key, and reads only the backups' cards. Exits with 1 if no backup is whole.",
                 "strongroom backup list --from s3://vault/site --s3-credentials credentials",
                 ListAsync,
                 [CommandLineOptions.Directory, StoreOptions.From, .. StoreOptions.S3, CommandLineOptions.Json]
@@ -48,14 +48,15 @@ internal static class StoredBackupCommands
             throw new RefusalException($"{parsed.Layout().Root} has no store for backups.", "Name a store with --from.");
         }
 
-        var rows = new List<Cell[]>();
+        var listed = new List<ListedBackup>();
         foreach (var store in stores)
         {
-            rows.AddRange((await ListedBackup.ListAsync(store, cancel)).Select(RowOf));
+            listed.AddRange(await ListedBackup.ListAsync(store, cancel));
         }
 
-        Results.Print(parsed, ["backup", "cluster", "made", "epoch", "sequence", "KMS sequence", "opens with", "fault"], [.. rows]);
-        return 0;
+        Results.Print(parsed, ["backup", "cluster", "made", "epoch", "sequence", "KMS sequence", "opens with", "fault"], [.. listed.Select(RowOf)]);
+        ListedBackup.RequireComplete(listed, stores[0].Store);
+        return listed.Exists(backup => backup.Fault is null) ? 0 : throw new RefusalException("No backup is whole.");
     }
 
     private static Cell[] RowOf(ListedBackup backup) =>

@@ -13,8 +13,9 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    // When each region's store was last used, and when a command had last set it then.
-    private readonly ConcurrentDictionary<string, (long When, DateTime Set)> _looked = new(StringComparer.Ordinal);
+    // When each region's store was last used, and when a command had last set it or asked for a check.
+    private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, DateTime> _set = new(StringComparer.Ordinal);
 
     // Separate from the troubles of other steps, because a new backup or a new store ends the pause after a failure.
     private readonly Troubles _troubles = new(time);
@@ -22,8 +23,8 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     /// <summary>The next step of a region; null if there is none.</summary>
     public Func<CancellationToken, Task>? Next(string region) =>
         !_looked.TryGetValue(region, out var last)
-        || last.Set != files.StoreSet(region)
-        || (_troubles.Of(region) is null ? time.GetElapsedTime(last.When) >= Interval : _troubles.MayTry(region))
+        || _set.GetValueOrDefault(region) != files.StoreSet(region)
+        || (_troubles.Of(region) is null ? time.GetElapsedTime(last) >= Interval : _troubles.MayTry(region))
             ? cancel => StoreAsync(region, cancel)
             : null;
 
@@ -32,7 +33,13 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
 
     private async Task StoreAsync(string region, CancellationToken cancel)
     {
-        _looked[region] = (time.GetTimestamp(), files.StoreSet(region));
+        var set = files.StoreSet(region);
+        if (_set.GetOrAdd(region, set) != set)
+        {
+            ReadAgain(region);
+        }
+
+        (_looked[region], _set[region]) = (time.GetTimestamp(), set);
         BackupEntry[] known = [.. records.Current.Backups.Where(backup => files.StoreOf(backup) == region)];
         RegionSnapshot snapshot;
         try
@@ -76,6 +83,14 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
             log.BackupDeleted(lost, "`strongroom region expire` has declared its deployment lost");
         }
     }
+
+    // The next round reads the newest backups that have no date of a check.
+    private void ReadAgain(string region) =>
+        records.Change(record =>
+            record
+                .Backups.Where(backup => backup is { IsForeign: false, Damage: null } && files.StoreOf(backup) == region)
+                .Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => entry with { Checked = null }))
+        );
 
     // Commands read the result of the last attempt from the API's record.
     private void Record(string region, StoreFault? fault) =>

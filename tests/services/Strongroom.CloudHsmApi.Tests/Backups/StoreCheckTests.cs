@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Restore;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Stores;
 
@@ -140,5 +141,59 @@ public sealed class StoreCheckTests : IAsyncLifetime
         _bucket.Objects[name][^1] ^= 1;
 
         Assert.True(Assert.Single(await StoredBackupCheck.RunAsync(_world.Layout, Cancel)).IsFault);
+        await _world.SettleAsync(minutes: 0);
+        Assert.Equal(BackupProblemKind.Damaged, Assert.Single(_world.Status.Problems, problem => problem.IsFault).Kind);
+    }
+
+    [Theory]
+    [InlineData("restore", "", "may be the newest")]
+    [InlineData("restore this", "", "may be the newest")]
+    [InlineData("expire", "", "may be the newest")]
+    [InlineData("choose", "", "AccessDenied")]
+    [InlineData("restore", "-typo", "has no backups")]
+    [InlineData("expire", "-typo", "has no backups")]
+    public async Task Card_that_the_store_withholds_is_not_taken_for_damage(string act, string suffix, string cause)
+    {
+        var (store, progress) = (_world.InS3(_server.Url), new Progress<Deployment.Reporting.ProgressReport>());
+        await _world.SetStoreAsync(store);
+        var (_, newest) = (_world.Make(), _world.Make());
+        await _world.SettleAsync();
+        (_bucket.Withheld, store) = ($"p/{newest}.json", store with { Store = store.Store + suffix });
+
+        var refusal = await Record.ExceptionAsync(() =>
+            act switch
+            {
+                "expire" => new StoreExpiry(store, 0, progress, _world.Clock).RunAsync(isDryRun: false, Cancel),
+                "choose" => _world.SetStoreAsync(store, key: "other.key"),
+                _ => new StoreRestore(new(_world.PathOf("empty")), store, null, new(null, null, false, false, false), progress, _world.Clock)
+                {
+                    Backup = act == "restore" ? null : newest,
+                }.RunAsync(null, Cancel),
+            }
+        );
+
+        Assert.Contains(cause, refusal?.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(3, 9, 2, 50, true)]
+    [InlineData(2, 51, 2, 50, true)]
+    [InlineData(2, 50, 2, 50, false)]
+    [InlineData(3, 9, 4, 1, false)]
+    public async Task Backup_of_an_abandoned_history_is_named_until_a_new_one_outranks_it(
+        ulong oldEpoch,
+        ulong oldSequence,
+        ulong epoch,
+        ulong sequence,
+        bool isNamed
+    )
+    {
+        await _world.SetStoreAsync("store");
+        _world.Make(change: backup => backup with { Position = new(oldEpoch, oldSequence) });
+        _world.Make(change: backup => backup with { Position = new(epoch, sequence) });
+
+        await _world.SettleAsync();
+
+        Assert.Equal(isNamed, _world.Status.Problems.Any(problem => problem.Kind == BackupProblemKind.Outranked));
     }
 }

@@ -68,6 +68,21 @@ public sealed class StoreRestoreTests : IProgress<ProgressReport>
         Assert.Empty(Directory.GetFileSystemEntries(empty.Root));
     }
 
+    [Fact]
+    public async Task Failed_restore_leaves_no_root_key()
+    {
+        using var lost = new BackupWorld { RootOfTrust = "file" };
+        await lost.SetStoreAsync("store");
+        lost.Make();
+        await lost.SettleAsync();
+        var (empty, store) = (new Layout(lost.PathOf("empty")), new RegionRecord(RegionRecord.CurrentFormat, lost.PathOf("store")));
+        var restore = new StoreRestore(empty, store, lost.PathOf("region.key"), new(null, null, false, false, false), this, lost.Clock);
+
+        await Assert.ThrowsAsync<TimeoutException>(() => restore.RunAsync((_, _, _) => throw new TimeoutException(), TestContext.Current.CancellationToken));
+
+        Assert.Empty(Directory.GetFileSystemEntries(empty.Root));
+    }
+
     void IProgress<ProgressReport>.Report(ProgressReport value) => _reported += value.Text;
 
     private static void Damage(string stem, string how)
