@@ -59,7 +59,7 @@ public sealed class BackupTest(
         await using (var control = new ControlClient(hsm.Socket))
         {
             var accepted = await control.AcceptStoreAsync([.. secrets.Admins], cancel);
-            if (newest.Entry.Position is { } listed && listed != new BackupPosition(accepted.Epoch, accepted.Sequence))
+            if (newest.HasOtherHash || (newest.Entry.Position is { } listed && (listed.Epoch, listed.Sequence) != (accepted.Epoch, accepted.Sequence)))
             {
                 throw Replaced(newest);
             }

@@ -18,6 +18,9 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
 
     public BackupEntry Entry => entry;
 
+    /// <summary>Whether the fetched file differs from the one that was uploaded.</summary>
+    public bool HasOtherHash { get; private set; }
+
     /// <summary>Null if the region's backups stay in DIR.</summary>
     public RegionRecord? Store => _regions.StoreOf(entry) is { } name ? _regions.Read(name) : null;
 
@@ -63,7 +66,8 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
         try
         {
             using var store = RegionFiles.Open(place);
-            await store.DownloadAsync(name, null, file, cancel);
+            var hash = await store.DownloadAsync(name, null, file, cancel);
+            HasOtherHash = hash != (entry.Sha256 ?? hash);
             if (BackupFile.Read(file) is not { RootOfTrust: Hsms.RootsOfTrust.InFile, Hsm: var maker })
             {
                 return (file, null);
