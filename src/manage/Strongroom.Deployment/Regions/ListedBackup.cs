@@ -21,7 +21,7 @@ public sealed class ListedBackup
     /// <summary>Whether the store failed when its card was read. It may then be the newest whole backup of any cluster.</summary>
     public bool IsUnread { get; private init; }
 
-    /// <summary>What a person must provide to open it.</summary>
+    /// <summary>The secret that a person must provide to open it.</summary>
     public string OpensWith =>
         Card switch
         {

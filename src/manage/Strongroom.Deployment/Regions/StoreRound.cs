@@ -5,7 +5,7 @@ using Strongroom.Deployment.Stores;
 
 namespace Strongroom.Deployment.Regions;
 
-/// <summary>What the servers do with a store every minute: upload new backups, check the stored ones, and find those of other machines.</summary>
+/// <summary>Every minute, the servers upload new backups, check the stored ones, and find those of other machines.</summary>
 /// <param name="name">The region that has the store.</param>
 internal sealed class StoreRound(Layout layout, ApiFile records, string name, IRegionStore store, DateTimeOffset now)
 {

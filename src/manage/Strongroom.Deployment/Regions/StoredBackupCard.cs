@@ -24,7 +24,7 @@ internal sealed record StoredBackupCard(int Format, BackupEntry Backup, byte[]? 
     /// <summary>Identifies the region key of the deployment that wrote the card. Null in cards of earlier releases.</summary>
     public string? RegionKeyId { get; init; }
 
-    /// <summary>What opens the backup: file, passphrase or shares. Null in cards of earlier releases.</summary>
+    /// <summary>The kind of secret that opens the backup: file, passphrase or shares. Null in cards of earlier releases.</summary>
     public string? RootOfTrust { get; init; }
 
     public BackupShares? Shares { get; init; }

@@ -15,7 +15,7 @@ public enum BackupProblemKind
     /// <summary>Backups that had arrived are no longer in the store.</summary>
     Missing,
 
-    /// <summary>Backups in the store differ from what was uploaded.</summary>
+    /// <summary>Backups in the store differ from the uploaded files.</summary>
     Damaged,
 
     /// <summary>Somebody has scheduled the deletion of backups whose retention time is not over.</summary>

@@ -1,6 +1,6 @@
 namespace Strongroom.Kms.Maintenance;
 
-/// <summary>What a KMS server needs from admins, and how far it has come with what they have ordered.</summary>
+/// <summary>The approvals that a KMS server needs from admins, and the progress of its checks and rotations.</summary>
 /// <param name="Older">The encoded acceptance that its records need; null if they need none.</param>
 /// <param name="Damaged">See <see cref="DamagedRecords.Found"/>.</param>
 /// <param name="SetAside">The paths of the records that any server has set aside.</param>

@@ -1,6 +1,6 @@
 namespace Strongroom.Kms.Maintenance;
 
-/// <summary>What a command asks of this machine's KMS server, which need not serve. An empty request only asks for the report.</summary>
+/// <summary>A command's request to this machine's KMS server, which need not serve. An empty request only asks for the report.</summary>
 public sealed record MaintenanceRequest
 {
     /// <summary>Whether to check again if the records are older, and if the HSMs can use all keys.</summary>

@@ -87,7 +87,7 @@ public sealed record BackupEntry(
     /// <summary>When it was last read back from the store.</summary>
     public DateTimeOffset? Checked { get; init; }
 
-    /// <summary>What was wrong with it in the store at the last check; null if nothing was.</summary>
+    /// <summary>The damage that the last check found in the store; null if there was none.</summary>
     public string? Damage { get; init; }
 
     /// <summary>Whether it was made only because of new keys. Newer backups soon replace it.</summary>
