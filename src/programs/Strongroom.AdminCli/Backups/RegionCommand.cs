@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Backups;
