@@ -45,18 +45,15 @@ public sealed class StoreRestore(
     /// <param name="restore">Null to show only the plan.</param>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
     {
-        var isDone = false;
         try
         {
-            var missing = await TryEachAsync(restore, cancel);
-            isDone = true;
-            return missing;
+            return await TryEachAsync(restore, cancel);
         }
         finally
         {
             if (restore is not null)
             {
-                DeleteDownloads(isDone);
+                DeleteDownloads();
             }
         }
     }
@@ -291,8 +288,8 @@ public sealed class StoreRestore(
         }
     }
 
-    // The root key is in plaintext, so it must not stay after a failure. The next run fetches everything again.
-    private void DeleteDownloads(bool isDone)
+    // The root key is in plaintext, so it must not stay after a failure. The next run fetches everything again, and needs only the skipped list.
+    private void DeleteDownloads()
     {
         if (!Directory.Exists(_folder))
         {
@@ -304,9 +301,10 @@ public sealed class StoreRestore(
             PrivateFile.Shred(rootKey);
         }
 
-        if (isDone || !File.Exists(SkippedFile))
+        Array.ForEach([.. Directory.GetFiles(_folder).Except([SkippedFile])], File.Delete);
+        if (!File.Exists(SkippedFile))
         {
-            Directory.Delete(_folder, recursive: true);
+            Directory.Delete(_folder);
         }
     }
 }

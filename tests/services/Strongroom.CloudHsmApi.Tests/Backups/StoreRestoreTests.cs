@@ -65,7 +65,10 @@ public sealed class StoreRestoreTests : IProgress<ProgressReport>
         Assert.Equal(newest == "stored before the others", restore.IsDoubtful);
         Assert.Equal(cause is not null, _reported.Contains($"Skipped {ids["newest"]}", StringComparison.Ordinal));
         Assert.Contains(cause ?? "You need the region key", _reported, StringComparison.Ordinal);
-        Assert.Empty(Directory.GetFileSystemEntries(empty.Root));
+        Assert.Equal(
+            newest == "refused by the HSM" ? ["skipped"] : [],
+            Directory.GetFiles(empty.Root, "*", SearchOption.AllDirectories).Select(Path.GetFileName)
+        );
     }
 
     [Fact]
