@@ -14,7 +14,9 @@ internal static class HsmActs
         [
             new("add-hsm", 8, 250, (site, _) => HasRoom(site) ? new("add an HSM", cancel => AddAsync(site, cancel)) : null) { NeedsApprovals = true },
             new("remove-hsm", 5, 200, (site, number) => Act.On(Spare(site), number, hsm => Remove(site, hsm.Hsm))) { NeedsApprovals = true },
-            new("restart-hsm", 4, 40, (site, number) => Act.On(site.Hsms.Length == 1 ? site.Hsms : Spare(site), number, hsm => Restart(site, hsm.Hsm))),
+            new("restart-hsm", 4, 40, (site, number) =>
+                Act.On(site is { Hsms.Length: 1, IsAnyAway: false } ? site.Hsms : Spare(site), number, hsm => Restart(site, hsm.Hsm))
+            ),
             new("seal-hsm", 4, 0, (site, number) =>
                 Act.On(Spare(site).Where(hsm => RootsOfTrust.NeedsPerson(hsm.RootOfTrust)), number, hsm => Seal(site, hsm.Hsm))
             ),
