@@ -94,7 +94,10 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         var parts = new RestoredParts(layout, _clusters.Find(waiting), progress, time);
         new SharedSettings(layout).PrepareRestoreOfKms();
         await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
-        await parts.InstallStoresAsync(!options.WithoutRegionStore, cancel);
+
+        // A trial stays a trial, even if another command finishes it.
+        var isTrial = options.WithoutRegionStore || new BegunRestore(layout, waiting).Options?.Contains("--without-region-store") == true;
+        await parts.InstallStoresAsync(!isTrial, cancel);
         return parts.Missing;
     }
 

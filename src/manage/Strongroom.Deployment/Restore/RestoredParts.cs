@@ -97,7 +97,10 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
         catch (DeploymentException unusable)
         {
-            progress.Note($"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}");
+            progress.Warning(
+                $"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}\n"
+                    + "If these credentials can delete, choose others with `strongroom region store`."
+            );
         }
 
         if (key is not null)
