@@ -206,6 +206,9 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public async Task<ulong> CountNewKeysAsync(ulong sequence, CancellationToken cancel = default) =>
         (await CallAsync<CountNewKeysRequest, CountNewKeysReply>(new(sequence), cancel, DescribeWithin).ConfigureAwait(false)).Keys;
 
+    /// <summary>Makes the acceptance of a restored backup begin an epoch after this one.</summary>
+    public Task SkipEpochsAsync(ulong last, CancellationToken cancel = default) => CallAsync<SkipEpochsRequest, SkipEpochsReply>(new(last), cancel);
+
     /// <summary>Closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {

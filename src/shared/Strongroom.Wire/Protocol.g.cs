@@ -296,6 +296,7 @@ public enum Function : ulong
     WriteSharedRecord = 234,
     InspectBackup = 235,
     CountNewKeys = 236,
+    SkipEpochs = 237,
 }
 
 /// <summary>Tells which requests a client may send again if the reply was lost.</summary>
@@ -8674,5 +8675,44 @@ public readonly record struct CountNewKeysReply(ulong Keys) : IWireFields<CountN
     public void Write(CborWriter writer)
     {
         Fields.Write(writer, Keys);
+    }
+}
+
+/// <summary>Makes the acceptance of a restored backup begin a later epoch than other backups of the cluster have. Does nothing unless the HSM waits for that acceptance.</summary>
+/// <param name="Last">the highest epoch of these backups, at most 1,000,000</param>
+public readonly record struct SkipEpochsRequest(ulong Last) : IWireRequest<SkipEpochsRequest, SkipEpochsReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<SkipEpochsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<SkipEpochsRequest, SkipEpochsReply>.Function => Function.SkipEpochs;
+
+    public static SkipEpochsRequest Read(CborReader reader)
+    {
+        var @last = Fields.UInt(reader);
+        return new SkipEpochsRequest(@last);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Last);
+    }
+}
+
+/// <summary>Answers SkipEpochs.</summary>
+public readonly record struct SkipEpochsReply() : IWireFields<SkipEpochsReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<SkipEpochsReply>.Count => FieldCount;
+
+    public static SkipEpochsReply Read(CborReader reader)
+    {
+        return new SkipEpochsReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
     }
 }

@@ -13,7 +13,7 @@ internal static class HsmActs
     public static Act[] All =>
         [
             new("add-hsm", 8, 250, (site, _) => HasRoom(site) ? new("add an HSM", cancel => AddAsync(site, cancel)) : null) { NeedsApprovals = true },
-            new("remove-hsm", 5, 200, (site, number) => Act.On(Spare(site), number, hsm => Remove(site, hsm.Hsm))) { NeedsApprovals = true },
+            new("remove-hsm", 5, 200, (site, number) => Act.On(Removable(site), number, hsm => Remove(site, hsm.Hsm))) { NeedsApprovals = true },
             new("restart-hsm", 4, 40, (site, number) =>
                 Act.On(site is { Hsms.Length: 1, IsAnyAway: false } ? site.Hsms : Spare(site), number, hsm => Restart(site, hsm.Hsm))
             ),
@@ -21,8 +21,8 @@ internal static class HsmActs
                 Act.On(Spare(site).Where(hsm => RootsOfTrust.NeedsPerson(hsm.RootOfTrust)), number, hsm => Seal(site, hsm.Hsm))
             ),
             new("unseal-hsms", 12, 40, (site, _) => site.Model.LeftSealed.Count > 0 ? new("unseal all HSMs", _ => UnsealAllAsync(site)) : null),
-            new("zeroize-hsm", 2, 20, (site, number) => Act.On(Spare(site), number, hsm => Zeroize(site, hsm.Hsm))) { RunsAlone = true },
-            new("replace-hsms", 1, 0, (site, _) => HasRoom(site) ? ReplaceAll(site) : null),
+            new("zeroize-hsm", 2, 20, (site, number) => Act.On(Removable(site), number, hsm => Zeroize(site, hsm.Hsm))) { RunsAlone = true },
+            new("replace-hsms", 1, 0, (site, _) => HasRoom(site) && !site.IsAnyAway ? ReplaceAll(site) : null),
             new("make-audit-durable", 3, 0, (site, _) => !site.HasSharedStores && site.Model.Is(DurableAudit, Facts.Absent) ? MakeAuditDurable(site) : null),
         ];
 
@@ -79,6 +79,9 @@ internal static class HsmActs
 
     // The HSMs without which another one of this machine still serves.
     private static IEnumerable<HsmRecord> Spare(Site site) => site.Hsms.Where(hsm => site.UnsealedHsms.Any(other => other.Hsm != hsm.Hsm));
+
+    // An HSM can't return if all HSMs that it knows were replaced while it was away: docs/operate/hsms.md.
+    private static IEnumerable<HsmRecord> Removable(Site site) => site.IsAnyAway ? [] : Spare(site);
 
     private static Plan Remove(Site site, string hsm)
     {

@@ -49,10 +49,13 @@ echo "== every machine shows a scheduled deletion, and can cancel it"
 eventually cloudhsm c DeleteBackup '{"BackupId": "'"$first"'"}'
 cloudhsm a RestoreBackup '{"BackupId": "'"$first"'"}'
 cloudhsm a DeleteBackup '{"BackupId": "'"$first"'"}'
+strongroom backup list --from "${root[@]}" | grep "$first .* scheduled"
 strongroom backup expire --from "${root[@]}"
 refused "keeps 1 of the backups" strongroom backup expire --from "${writer[@]}" --keep-days 0
 strongroom backup expire --from "${root[@]}" --keep-days 0
 [ "$(versions_of "$first")" -eq 0 ]
+refused "DELETED|not exist|NotFound" cloudhsm a RestoreBackup '{"BackupId": "'"$first"'"}'
+refused "no backup of" strongroom backup expire --from "${root[@]}" --including-last cluster-mistypedname
 
 echo "== the newest backup is damaged, and a thief overwrites another"
 new_alias b late
@@ -94,3 +97,14 @@ has_alias restored late
 refused NotFound has_alias restored lost
 grep -q writer.credentials "/srv/restored/regions/$region/region.json"
 back_up restored
+
+echo "== a trial writes to the store by mistake. Its epoch is above all others, and the cluster notices it"
+on trial restore --from "${root[@]}" --key region.key --ceremony /srv/site/roots --address 127.0.0.22 --backup "$whole" "${admin[@]}" | grep 'epoch 3 has begun'
+back_up trial
+on trial stop
+eventually refused "would choose .* of epoch 3" on restored status
+on restored cluster rotate-key "${admin[@]}"
+on restored cluster rotate-key "${admin[@]}"
+back_up restored
+on restored status
+on empty restore --from "${root[@]}" --dry-run | grep 'It has epoch 4'

@@ -62,6 +62,19 @@ public sealed class BackupTests
     }
 
     [Fact]
+    public async Task One_backup_follows_each_change_of_the_store()
+    {
+        using var world = new ApiWorld();
+        await world.ActiveClusterAsync();
+        foreach (var (store, backups) in new[] { ("", 1), ("/first", 2), ("/first", 2), ("s3://second", 3) })
+        {
+            world.Fleet.Target = store;
+            await world.SettleAsync();
+            Assert.Equal(backups, (await world.BackupsAsync()).Length);
+        }
+    }
+
+    [Fact]
     public async Task Lowering_the_retention_can_be_undone_for_seven_days()
     {
         using var world = new ApiWorld();

@@ -216,6 +216,10 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public string[] RootVersions(IEnumerable<string> hsms) => Roots;
 
+    public string Target { get; set; } = "";
+
+    public string TargetOf(string region) => Target;
+
     public bool IsWaiting(BackupEntry backup) => false;
 
     public DateTime StoreSet(string region) => default;

@@ -136,7 +136,8 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             }
 
             epochKey = SecretBuffer.Random(ClusterKeys.KeyLength);
-            var epoch = Math.Max(identity.Keys.CurrentEpoch, StoreAcceptance.LastEpochBefore(accepted)) + 1;
+            var epoch =
+                new[] { identity.Keys.CurrentEpoch, StoreAcceptance.LastEpochBefore(accepted), new StoreAcceptance(state, root).LastSkippedEpoch }.Max() + 1;
             identity.Keys.Add(epoch, SecretBuffer.CopyOf(epochKey.Span));
 
             // A backup contains the HSMs that were members at that time, but none of them has the restored store. So this HSM is the only

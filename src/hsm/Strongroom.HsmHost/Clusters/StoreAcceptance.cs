@@ -1,4 +1,5 @@
 using System.Formats.Cbor;
+using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Authentication;
@@ -17,6 +18,17 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
 {
     /// <summary>The file that contains the decision.</summary>
     public const string Item = "acceptance.sealed";
+
+    /// <summary>The limit keeps a forged backup from using up the numbers.</summary>
+    public const ulong MaxSkippedEpoch = 1_000_000;
+
+    private const string SkippedItem = "skipped-epochs";
+
+    /// <summary>The highest epoch that other backups of the restored cluster have; 0 if none is known.</summary>
+    public ulong LastSkippedEpoch =>
+        ulong.TryParse(state.ReadText(SkippedItem), CultureInfo.InvariantCulture, out var last) ? Math.Min(last, MaxSkippedEpoch) : 0;
+
+    public void SkipEpochs(ulong last) => state.WriteText(SkippedItem, Math.Max(last, LastSkippedEpoch).ToString(CultureInfo.InvariantCulture));
 
     /// <summary>
     /// Checks whether enough admins accept the store. Their records are in this store, although the anchor does not match it. Nothing is
@@ -101,7 +113,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
             await module.Audit.RecordAsync(AuditOperation.AcceptStore, $"without the damaged record {path}");
         }
 
-        state.Remove(RestoreClaim.Item, Item, ClusterIdentity.RestoredItem);
+        state.Remove(RestoreClaim.Item, SkippedItem, Item, ClusterIdentity.RestoredItem);
     }
 
     /// <summary>

@@ -145,6 +145,13 @@ internal static class ControlFunctions
         Of<CountNewKeysRequest, CountNewKeysReply>(
             (hsm, request, _) => Task.FromResult<Outcome<CountNewKeysReply>>(new CountNewKeysReply(hsm.Backups.CountNewKeys(request.Sequence)))
         ),
+        Of<SkipEpochsRequest, SkipEpochsReply>(
+            async (hsm, request, cancel) =>
+            {
+                await hsm.Acceptance.SkipEpochsAsync(request.Last, cancel);
+                return new SkipEpochsReply();
+            }
+        ),
     }.ToDictionary(f => f.Function);
 
     /// <summary>Returns the function with this number, or null.</summary>

@@ -45,6 +45,26 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             cancel
         );
 
+    /// <summary>Makes the acceptance of a restored backup begin an epoch after this one. New backups then rank above those of abandoned histories.</summary>
+    public Task SkipEpochsAsync(ulong last, CancellationToken cancel) =>
+        steps.RunAsync(
+            () =>
+            {
+                if (last > StoreAcceptance.MaxSkippedEpoch)
+                {
+                    throw new NotNowException($"epoch {last} is above {StoreAcceptance.MaxSkippedEpoch}");
+                }
+
+                if (running.Unaccepted is { IsOfBackup: true })
+                {
+                    new StoreAcceptance(state, running.Root!).SkipEpochs(last);
+                }
+
+                return Task.CompletedTask;
+            },
+            cancel
+        );
+
     // Returns false if a name, a password or a second factor is wrong.
     private async Task<bool> TryAcceptAsync(Acceptance asked, RootKey root, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
     {

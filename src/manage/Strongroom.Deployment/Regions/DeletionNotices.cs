@@ -40,7 +40,12 @@ public static class DeletionNotices
             return;
         }
 
-        if (isPending != seen.IsAnnounced)
+        // `strongroom backup expire` has deleted it. An empty listing may only be an empty mount point.
+        if (seen.IsAnnounced && files.Count > 0 && !files.Keys.Any(file => file.StartsWith(seen.Backup + ".", StringComparison.Ordinal)))
+        {
+            records.ChangeBackup(seen.Backup, entry => entry with { IsDeleted = true });
+        }
+        else if (isPending != seen.IsAnnounced)
         {
             await (
                 isPending == isAnnounced ? Task.CompletedTask

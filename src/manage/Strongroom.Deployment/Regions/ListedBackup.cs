@@ -21,6 +21,9 @@ public sealed class ListedBackup
     /// <summary>Whether the store failed when its card was read. It may then be the newest whole backup of any cluster.</summary>
     public bool IsUnread { get; private init; }
 
+    /// <summary>Whether the store has a notice of its deletion.</summary>
+    public bool IsDeletionScheduled { get; private init; }
+
     /// <summary>The secret that a person must provide to open it.</summary>
     public string OpensWith =>
         Card switch
@@ -106,7 +109,10 @@ public sealed class ListedBackup
                     files is [] ? "its file is missing"
                         : fitting is [] ? "its size has changed"
                         : null
-                );
+                )
+                {
+                    IsDeletionScheduled = versions[id + Notices.Deleting].Any(notice => notice is { Version: null, Bytes: 0 }),
+                };
             }
             catch (DamagedCardException damaged)
             {

@@ -43,6 +43,11 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         var files = await store.ListAsync(withVersions: true, cancel);
         var (listed, versions) = (await ListedBackup.ListAsync(store, files, cancel), files.ToLookup(file => file.Name));
 
+        if (IncludingLastOf is { } cluster && listed is not [] && !listed.Any(backup => backup.IsUnread || backup.Entry?.Content == cluster))
+        {
+            throw new RefusalException($"{settings.Store} has no backup of {cluster}.", "`strongroom backup list` shows the clusters.");
+        }
+
         // If this machine's clock is ahead, the store's newest file limits it.
         var now = files.Select(file => file.Written).DefaultIfEmpty().Max() is var newest && newest < time.GetUtcNow() ? newest : time.GetUtcNow();
         var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();
@@ -94,7 +99,8 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         }
 
         ListedBackup.RequireComplete(listed, settings.Store);
-        progress.Done(isDryRun ? "nothing was deleted" : $"deleted {deleted} of {listed.Length} backups in {settings.Store}");
+        var summary = isDryRun ? "nothing was deleted" : $"deleted {deleted} of {listed.Length} backups in {settings.Store}";
+        (refused == 0 ? progress.Done : (Action<string>)progress.Line)(summary);
         return refused;
 
         bool IsDue(ListedBackup backup) =>

@@ -1,4 +1,6 @@
 using System.Net;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
@@ -109,6 +111,21 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
     }
 
+    // A restore chooses by epoch. So the restored cluster needs a higher epoch than any earlier history of it has reached, such as that of a trial.
+    private async Task OutrankStoredBackupsAsync(RegionRecord store, CancellationToken cancel)
+    {
+        const ulong MaxEpoch = 1_000_000;
+        var last = (await ListedBackup.ListAsync(store, cancel))
+            .Where(backup => backup.Entry is { Position.Epoch: <= MaxEpoch } entry && entry.Content == cluster.Cluster)
+            .Max(backup => backup.Entry!.Position?.Epoch);
+        var clusters = new ClusterControl(layout);
+        foreach (var hsm in last is null ? [] : clusters.Hsms(cluster))
+        {
+            await using var control = new ControlClient(clusters.ControlSocket(hsm));
+            await control.SkipEpochsAsync(last!.Value, cancel);
+        }
+    }
+
     private void SetAside(string what)
     {
         if (_kms.SetAside(time) is { } aside)
@@ -161,7 +178,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         var unused = $"The backups of {cluster.Cluster} go to {store.Store}, but don't arrive there yet.";
         try
         {
-            await RegionFiles.TryAsync(store, cancel);
+            await OutrankStoredBackupsAsync(store, cancel);
             ServiceFolders.Require(layout, store);
             progress.Done($"its daily backups go to {store.Store}");
             if (takesStores && source?.Store.Store is { } fetched && fetched != store.Store)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Hsms;
@@ -22,10 +23,17 @@ public sealed class StoreRestore(
     TimeProvider time
 )
 {
+    private const string RootKeyName = "root.key";
+
+    private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
+
     // Several machines upload at the same time, and a change of the store copies in any order.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
-    private readonly string _folder = Path.Combine(layout.Root, "restore-download");
+    private readonly string _folder = FolderIn(layout);
+
+    // Lets only one thread shred the root key.
+    private readonly Lock _shredding = new();
 
     /// <summary>Restores a backup's file with these options, and returns the parts that are missing.</summary>
     public delegate Task<IReadOnlyList<RefusalException>> Restore(string path, BackupFile backup, RestoreOptions options);
@@ -42,9 +50,14 @@ public sealed class StoreRestore(
     // Lists the backups that an HSM has found unusable. A pipe has the secret of only one backup, so the next run must begin with the next backup.
     private string SkippedFile => Path.Combine(_folder, "skipped");
 
+    /// <summary>Returns the plaintext root key that a killed restore has left behind; null if there is none.</summary>
+    public static string? FindLeftRootKey(Layout layout) => Path.Combine(FolderIn(layout), RootKeyName) is var file && File.Exists(file) ? file : null;
+
     /// <param name="restore">Null to show only the plan.</param>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
     {
+        // A signal can end the process while it waits for a person.
+        var handlers = Array.ConvertAll(restore is null ? [] : Signals, signal => PosixSignalRegistration.Create(signal, _ => ShredRootKey()));
         try
         {
             return await TryEachAsync(restore, cancel);
@@ -55,8 +68,12 @@ public sealed class StoreRestore(
             {
                 DeleteDownloads();
             }
+
+            Array.ForEach(handlers, handler => handler.Dispose());
         }
     }
+
+    private static string FolderIn(Layout layout) => Path.Combine(layout.Root, "restore-download");
 
     private async Task<IReadOnlyList<RefusalException>> TryEachAsync(Restore? restore, CancellationToken cancel)
     {
@@ -74,8 +91,7 @@ public sealed class StoreRestore(
                     .SkipWhile(other => other != backup)
                     .Where(other => other.Arrived - backup.Arrived > MaxDelay)
                     .MaxBy(other => other.Arrived);
-                var lastEpoch = listed.Where(other => other.Entry?.Content == backup.Entry?.Content).Max(other => other.Entry?.Position?.Epoch);
-                return await TryAsync(backup, later, lastEpoch, key, restore, cancel);
+                return await TryAsync(backup, later, key, restore, cancel);
             }
             catch (UnusableBackupException unusable)
             {
@@ -120,7 +136,6 @@ public sealed class StoreRestore(
     private async Task<IReadOnlyList<RefusalException>> TryAsync(
         ListedBackup backup,
         ListedBackup? later,
-        ulong? lastEpoch,
         string? key,
         Restore? restore,
         CancellationToken cancel
@@ -129,7 +144,7 @@ public sealed class StoreRestore(
         var path = Path.Combine(_folder, backup.Id + RegionUpload.Ending);
         await FetchAsync(backup, restore is null ? null : path, cancel);
         var rootKey = options.RootKey is null && backup.Card?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
-        ShowPlan(backup, lastEpoch);
+        ShowPlan(backup);
         IsDoubtful = later is not null;
         if (later is not null)
         {
@@ -207,11 +222,11 @@ public sealed class StoreRestore(
         throw new UnusableBackupException("its content has changed");
     }
 
-    private void ShowPlan(ListedBackup backup, ulong? lastEpoch)
+    private void ShowPlan(ListedBackup backup)
     {
         if (backup.Entry is not { } entry)
         {
-            progress.Line($"The plan: restore {backup.Id}, which has no card.");
+            progress.Line($"The plan: restore {backup.Id}. It has no card, so only the restore itself can show that it is whole.");
             return;
         }
 
@@ -235,24 +250,20 @@ public sealed class StoreRestore(
             )
         );
         progress.Line($"You need {backup.OpensWith}, the roots of the ceremony, and the admins' passwords of that time.");
-        if (options.WithoutRegionStore || options.WithoutKms)
+        if (backup.IsDeletionScheduled)
         {
-            return;
+            progress.Warning($"The deletion of {backup.Id} is scheduled. If nobody has asked for that, a machine may have been compromised.");
         }
 
-        progress.Line("The restored cluster will write its backups to the store that it used at that time. For a trial, add --without-region-store.");
-        if (lastEpoch > entry.Position?.Epoch)
+        if (!options.WithoutRegionStore && !options.WithoutKms)
         {
-            progress.Warning(
-                $"The store has backups up to epoch {lastEpoch}, and a later restore would prefer them to new ones. "
-                    + $"After the acceptance, run `strongroom cluster rotate-key` until the cluster's epoch is above {lastEpoch}."
-            );
+            progress.Line("The restored cluster will write its backups to the store that it used at that time. For a trial, add --without-region-store.");
         }
     }
 
     private string WriteRootKey(ListedBackup backup, byte[]? rootKey)
     {
-        var file = Path.Combine(_folder, "root.key");
+        var file = Path.Combine(_folder, RootKeyName);
         DurableFile.Replace(
             file,
             rootKey
@@ -288,6 +299,17 @@ public sealed class StoreRestore(
         }
     }
 
+    private void ShredRootKey()
+    {
+        lock (_shredding)
+        {
+            if (FindLeftRootKey(layout) is { } rootKey)
+            {
+                PrivateFile.Shred(rootKey);
+            }
+        }
+    }
+
     // The root key is in plaintext, so it must not stay after a failure. The next run fetches everything again, and needs only the skipped list.
     private void DeleteDownloads()
     {
@@ -296,10 +318,7 @@ public sealed class StoreRestore(
             return;
         }
 
-        if (Path.Combine(_folder, "root.key") is var rootKey && File.Exists(rootKey))
-        {
-            PrivateFile.Shred(rootKey);
-        }
+        ShredRootKey();
 
         Array.ForEach([.. Directory.GetFiles(_folder).Except([SkippedFile])], File.Delete);
         if (!File.Exists(SkippedFile))

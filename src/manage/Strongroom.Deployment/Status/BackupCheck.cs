@@ -21,6 +21,7 @@ public sealed class BackupCheck
     private readonly Layout _layout;
     private readonly DeployedCluster _cluster;
     private readonly DateTimeOffset _now;
+    private readonly ulong _epoch;
     private readonly ApiRecord _record;
     private readonly RegionFiles _regions;
     private readonly string _region;
@@ -31,8 +32,9 @@ public sealed class BackupCheck
     // The cluster's own backups that can be restored, oldest first.
     private readonly BackupEntry[] _own;
 
-    private BackupCheck(Layout layout, DeployedCluster cluster, DateTimeOffset now)
+    private BackupCheck(Layout layout, DeployedCluster cluster, DateTimeOffset now, ulong epoch)
     {
+        _epoch = epoch;
         (_layout, _cluster, _now, _record, _regions) = (layout, cluster, now, ApiFile.ReadFrom(layout), new RegionFiles(layout));
         _region = _regions.RegionOf(cluster);
         _target = _regions.TargetOf(_region);
@@ -53,14 +55,19 @@ public sealed class BackupCheck
     }
 
     /// <summary>Checks the backups of each cluster of a deployment.</summary>
-    public static BackupStatus[] Run(Layout layout, DateTimeOffset now) =>
-        [.. DeploymentFile.Read(layout).Clusters.Select(cluster => Run(layout, cluster, now))];
+    /// <param name="hsms">The HSMs of this machine, if their state is known.</param>
+    public static BackupStatus[] Run(Layout layout, DateTimeOffset now, HsmStatus[]? hsms = null) =>
+        [
+            .. from cluster in DeploymentFile.Read(layout).Clusters
+            let epoch = hsms?.Where(hsm => hsm.Cluster == cluster.Cluster && hsm.IsServing).Max(hsm => (ulong?)hsm.Epoch)
+            select Run(layout, cluster, now, epoch ?? ulong.MaxValue),
+        ];
 
-    private static BackupStatus Run(Layout layout, DeployedCluster cluster, DateTimeOffset now)
+    private static BackupStatus Run(Layout layout, DeployedCluster cluster, DateTimeOffset now, ulong epoch)
     {
         try
         {
-            return new BackupCheck(layout, cluster, now).Run();
+            return new BackupCheck(layout, cluster, now, epoch).Run();
         }
         catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
         {
@@ -165,6 +172,16 @@ public sealed class BackupCheck
             && backup.Content == _cluster.Cluster
             && _regions.StoreOf(backup) == _target
         );
+        if (_store is not null && stored.MaxBy(Rank) is { } highest && highest.Position!.Epoch > _epoch)
+        {
+            yield return new(
+                BackupProblemKind.Outranked,
+                $"a restore of {_cluster.Cluster} would choose {highest.Backup} of epoch {highest.Position.Epoch}, which is from a copy of the cluster. The cluster itself has epoch {_epoch}",
+                true
+            );
+            yield break;
+        }
+
         var last = Array.FindLastIndex(stored, backup => backup is { IsForeign: false, IsFound: false });
         if (_store is null || last < 1)
         {
@@ -177,7 +194,7 @@ public sealed class BackupCheck
             yield return new(
                 BackupProblemKind.Outranked,
                 $"a restore of {_cluster.Cluster} would choose {earlier.Backup} of epoch {earlier.Position!.Epoch}, although it is older than the newest backup",
-                false
+                true
             );
         }
 

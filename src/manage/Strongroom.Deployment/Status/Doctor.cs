@@ -35,6 +35,7 @@ public static class Doctor
                     .. Clock(layout),
                     .. ServiceFolders.Check(layout),
                 ],
+            .. OfRestore(layout),
             .. UnexpiringBackups.Find(layout, time.GetUtcNow()),
         ];
     }
@@ -62,6 +63,17 @@ public static class Doctor
             yield return new DoctorFinding(
                 $"an interrupted backup test has left {layout.BackupTest.Root}, which can contain a backup, its root key and the secrets of its KMS server",
                 "Delete the folder, or repeat `strongroom backup test`."
+            );
+        }
+    }
+
+    private static IEnumerable<DoctorFinding> OfRestore(Layout layout)
+    {
+        if (Restore.StoreRestore.FindLeftRootKey(layout) is { } file)
+        {
+            yield return new DoctorFinding(
+                $"{file} is a backup's root key in plaintext",
+                "If no restore is running, repeat the interrupted one, or delete the file."
             );
         }
     }

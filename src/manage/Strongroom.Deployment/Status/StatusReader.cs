@@ -91,7 +91,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Kms = kms,
             ServersVersion = reports.Values.Select(report => report.SenderVersion ?? OlderPrograms.UnreportedVersion).FirstOrDefault(),
             OtherServers = kms is { IsServing: true } ? ReadOtherServers(status) : [],
-            Backups = BackupCheck.Run(layout, _time.GetUtcNow()),
+            Backups = BackupCheck.Run(layout, _time.GetUtcNow(), status.Hsms),
             Settings = new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster =>
                 status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.State == HsmRunState.Active)
             ),

@@ -54,7 +54,7 @@ internal static class StoredBackupCommands
             listed.AddRange(await ListedBackup.ListAsync(store, cancel));
         }
 
-        Results.Print(parsed, ["backup", "cluster", "made", "epoch", "sequence", "KMS sequence", "opens with", "fault"], [.. listed.Select(RowOf)]);
+        Results.Print(parsed, ["backup", "cluster", "made", "epoch", "sequence", "KMS sequence", "opens with", "deletion", "fault"], [.. listed.Select(RowOf)]);
         ListedBackup.RequireComplete(listed, stores[0].Store);
         return listed.Exists(backup => backup.Fault is null) ? 0 : throw new RefusalException("No backup is whole.");
     }
@@ -68,6 +68,7 @@ internal static class StoredBackupCommands
             $"{backup.Entry?.Position?.Sequence}",
             backup.Entry?.HasKms == false ? "no KMS" : $"{backup.Entry?.Position?.KmsSequence}",
             backup.OpensWith,
+            backup.IsDeletionScheduled ? "scheduled" : "",
             backup.Fault ?? "",
         ];
 

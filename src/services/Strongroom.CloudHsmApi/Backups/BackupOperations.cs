@@ -51,9 +51,13 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
 
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
-        // Another machine may just have scheduled the deletion.
+        // Another machine may just have scheduled the deletion, or carried it out.
         var before = records.Current.OwnBackup(call, call.Input.Text("BackupId"));
-        await (before is { State: BackupState.Ready, IsAnnounced: false } ? UpdateNoticeAsync(call, cancel) : Task.CompletedTask);
+        await (
+            before is { State: BackupState.Ready, IsAnnounced: false } or { State: BackupState.PendingDeletion, IsAnnounced: true }
+                ? UpdateNoticeAsync(call, cancel)
+                : Task.CompletedTask
+        );
 
         // A backup that is ready but announced is from an earlier call that could not reach the store.
         var answer = await ChangeAsync(call, backup =>

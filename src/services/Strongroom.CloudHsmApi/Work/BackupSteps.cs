@@ -47,8 +47,8 @@ internal sealed class BackupSteps(
     public DateTimeOffset Now => time.GetUtcNow();
 
     /// <summary>
-    /// Whether an active cluster needs a backup: it has none, its newest regular one is a day old, its newest one is damaged or lacks the KMS, or its HSMs or
-    /// their roots have changed. A new automatic backup is the newest, whatever its date is. So a clock that was set forward and back causes only one backup.
+    /// Whether an active cluster needs a backup: it has none, its newest regular one is a day old, its newest one is damaged or lacks the KMS, or its HSMs,
+    /// their roots or its store have changed. A new automatic backup is the newest, whatever its date is. So a clock that was set forward and back causes only one backup.
     /// </summary>
     public bool IsDue(ClusterEntry cluster) =>
         cluster is { IsDeployed: true, Stage: ClusterStage.Active }
@@ -59,6 +59,7 @@ internal sealed class BackupSteps(
                     || (last.Damage is not null && IsPast(last.Created, ReplaceDamagedAfter))
                     || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
                     || HasNewRoot(cluster)
+                    || HasNewStore(cluster)
                     || NeedsKms(cluster, last)
                     || MayHaveLostKms(cluster, last)
         );
@@ -112,6 +113,7 @@ internal sealed class BackupSteps(
             ClusterMade = cluster.Created,
             Hsms = HsmsOf(cluster),
             RootVersions = files.RootVersions(HsmsOf(cluster)),
+            NamedStore = files.TargetOf(cluster.Region),
         };
         Write(backup.Backup, isWriting: true);
         try
@@ -217,6 +219,10 @@ internal sealed class BackupSteps(
     // People discard the earlier secret, and the new one does not open earlier backups.
     private bool HasNewRoot(ClusterEntry cluster) =>
         files.RootVersions(HsmsOf(cluster)).Except(records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.RootVersions ?? []).Any();
+
+    // A restored cluster writes to the store that its backup names.
+    private bool HasNewStore(ClusterEntry cluster) =>
+        records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.NamedStore is { } named && named != files.TargetOf(cluster.Region);
 
     // A failure is retried only once. Otherwise a damaged KMS would fill the store with incomplete backups.
     private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>

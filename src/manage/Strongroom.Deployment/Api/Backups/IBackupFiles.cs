@@ -14,6 +14,9 @@ public interface IBackupFiles
     /// <summary>Returns public values that identify the roots of trust of HSMs. Each change of a root of trust brings a new value.</summary>
     string[] RootVersions(IEnumerable<string> hsms);
 
+    /// <summary>The folder or bucket that gets a region's new backups; empty if they stay in DIR.</summary>
+    string TargetOf(string region);
+
     /// <summary>Whether a backup's file is in DIR, although the deployment has a store.</summary>
     bool IsWaiting(BackupEntry backup);
 

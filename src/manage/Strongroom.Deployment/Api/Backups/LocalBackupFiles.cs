@@ -62,6 +62,8 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     public string[] RootVersions(IEnumerable<string> hsms) =>
         [.. hsms.Select(hsm => Hsms.RootsOfTrust.VersionOf(layout.Hsm(HsmId.Parse(hsm)))).OfType<string>()];
 
+    public string TargetOf(string region) => _regions.ReadTarget(region)?.Store ?? "";
+
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known)
     {
         if (!Directory.Exists(layout.Regions))

@@ -58,6 +58,9 @@ public sealed record BackupEntry(
     /// <summary>Identifies the roots of trust of these HSMs when the backup began. Null for found files, and in records of earlier releases.</summary>
     public string[]? RootVersions { get; init; }
 
+    /// <summary>The store that its settings name, or "" for none. Null for found files, and in records of earlier releases.</summary>
+    public string? NamedStore { get; init; }
+
     /// <summary>The source of a copy; null if this backup is not a copy.</summary>
     public BackupOrigin? Origin { get; init; }
 
