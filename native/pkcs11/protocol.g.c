@@ -596,6 +596,43 @@ static bool get_sr_store_member(sr_reader *r, sr_arena *a, sr_store_member *out)
     return true;
 }
 
+static bool get_sr_pending_request(sr_reader *r, sr_arena *a, sr_pending_request *out)
+{
+    size_t fields = 0;
+    (void)a;
+    if (!sr_get_array(r, &fields) || fields != 9u) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->number)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->id, 32u)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->expires)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->acts, 4096u)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->question, 4096u)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->answer, 8192u)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->approvers, 1024u)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->missing)) {
+        return false;
+    }
+    if (!sr_get_bool(r, &out->used)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_hello(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_hello_request *r)
 {
     size_t mark = sr_frame_begin(w);
@@ -3752,6 +3789,88 @@ bool sr_write_schedule_cluster_rotation(sr_writer *w, uint64_t id, uint64_t epoc
 }
 
 bool sr_read_schedule_cluster_rotation(sr_reader *r, sr_arena *a, sr_schedule_cluster_rotation_reply *out)
+{
+    (void)r;
+    (void)out;
+    (void)a;
+    return true;
+}
+
+bool sr_write_list_requests(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_list_requests_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_LIST_REQUESTS);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_list_requests(sr_reader *r, sr_arena *a, sr_list_requests_reply *out)
+{
+    size_t requests_items_count = 0;
+    if (!sr_get_array(r, &requests_items_count) || requests_items_count > 32u) {
+        return false;
+    }
+    sr_pending_request *requests_items = sr_arena_take(a, (requests_items_count ? requests_items_count : 1u) * sizeof *requests_items);
+    if (requests_items == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < requests_items_count; i++) {
+        if (!get_sr_pending_request(r, a, &requests_items[i])) {
+            return false;
+        }
+    }
+    out->requests.items = requests_items;
+    out->requests.count = requests_items_count;
+    out->requests.present = true;
+    return true;
+}
+
+bool sr_write_approve_request(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_approve_request_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 8u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_APPROVE_REQUEST);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_text(w, r->id.data, r->id.size);
+    sr_put_text(w, r->user.data, r->user.size);
+    sr_put_bytes(w, r->signature.data, r->signature.size);
+    sr_put_text(w, r->answer.data, r->answer.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_approve_request(sr_reader *r, sr_arena *a, sr_approve_request_reply *out)
+{
+    (void)a;
+    if (!get_sr_pending_request(r, a, &out->request)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_replace_password(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_replace_password_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 7u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_REPLACE_PASSWORD);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_text(w, r->name.data, r->name.size);
+    sr_put_bytes(w, r->password.data, r->password.size);
+    sr_put_uint(w, r->overlap);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_replace_password(sr_reader *r, sr_arena *a, sr_replace_password_reply *out)
 {
     (void)r;
     (void)out;

@@ -207,6 +207,9 @@
 #define SR_FUNCTION_CHANGE_SETTINGS 173u
 #define SR_FUNCTION_ROTATE_CLUSTER_KEY 174u
 #define SR_FUNCTION_SCHEDULE_CLUSTER_ROTATION 175u
+#define SR_FUNCTION_LIST_REQUESTS 116u
+#define SR_FUNCTION_APPROVE_REQUEST 117u
+#define SR_FUNCTION_REPLACE_PASSWORD 118u
 #define SR_FUNCTION_GET_CLUSTER_ROTATION 176u
 #define SR_FUNCTION_LIST_HSMS 180u
 #define SR_FUNCTION_GET_CLUSTER_HEALTH 181u
@@ -338,6 +341,9 @@
 #define SR_RETRY_OF_change_settings SR_RETRY_ALWAYS
 #define SR_RETRY_OF_rotate_cluster_key SR_RETRY_UNSENT
 #define SR_RETRY_OF_schedule_cluster_rotation SR_RETRY_ALWAYS
+#define SR_RETRY_OF_list_requests SR_RETRY_ALWAYS
+#define SR_RETRY_OF_approve_request SR_RETRY_ALWAYS
+#define SR_RETRY_OF_replace_password SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_cluster_rotation SR_RETRY_ALWAYS
 #define SR_RETRY_OF_list_hsms SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_cluster_health SR_RETRY_ALWAYS
@@ -506,7 +512,7 @@ typedef struct sr_shared_record {
     sr_bytes content; /* empty if the record is deleted */
 } sr_shared_record;
 
-/* An admin's credentials, for functions of the control socket that need an admin's approval. */
+/* An admin's credentials, for functions of the control socket that need an admin's approval. One without a user stands for the approvals of a request; if they are missing, the HSM opens that request. */
 typedef struct sr_admin_word {
     sr_bytes user; /* name of the admin in the cluster's store */
     sr_bytes password; /* UTF-8 */
@@ -579,6 +585,19 @@ typedef struct sr_store_member {
     sr_bytes name; /* as etcd lists it */
     bool up; /* whether it answers this HSM */
 } sr_store_member;
+
+/* A request for the approvals of admins. It is a record of the cluster. */
+typedef struct sr_pending_request {
+    uint64_t number; /* for people */
+    sr_bytes id; /* random */
+    uint64_t expires; /* Unix time */
+    sr_bytes acts; /* what it permits, one act in each line */
+    sr_bytes question; /* a certificate signing request for the admin who has the roots; or empty */
+    sr_bytes answer; /* the certificates from that admin; or empty */
+    sr_bytes approvers; /* the admins whose approvals count, separated by commas */
+    uint64_t missing; /* how many more admins must approve */
+    bool used; /* whether one of its acts was carried out */
+} sr_pending_request;
 
 /* A counter or gauge, with the name that it has in /metrics. */
 typedef struct sr_counter {
@@ -2112,6 +2131,47 @@ typedef struct sr_schedule_cluster_rotation_reply {
 } sr_schedule_cluster_rotation_reply;
 bool sr_write_schedule_cluster_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_schedule_cluster_rotation_request *r);
 bool sr_read_schedule_cluster_rotation(sr_reader *r, sr_arena *a, sr_schedule_cluster_rotation_reply *out);
+
+/* Lists the requests that wait for admins. No login needed. */
+typedef struct sr_list_requests_request {
+    char unused; /* no fields */
+} sr_list_requests_request;
+
+/* Answers ListRequests. */
+typedef struct sr_list_requests_reply {
+    struct { const struct sr_pending_request *items; size_t count; bool present; } requests; /* the oldest first */
+} sr_list_requests_reply;
+bool sr_write_list_requests(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_list_requests_request *r);
+bool sr_read_list_requests(sr_reader *r, sr_arena *a, sr_list_requests_reply *out);
+
+/* Adds an admin's approval to a request. The signature replaces a login. */
+typedef struct sr_approve_request_request {
+    sr_bytes id; /* of the request */
+    sr_bytes user; /* the admin */
+    sr_bytes signature; /* by the admin's key for approvals, over the SHA-256 of these lines, each with a line feed: strongroom request 1, the cluster, id, expires, acts */
+    sr_bytes answer; /* replaces the request's answer, unless it is empty */
+} sr_approve_request_request;
+
+/* Answers ApproveRequest. */
+typedef struct sr_approve_request_reply {
+    sr_pending_request request; /* with this approval */
+} sr_approve_request_reply;
+bool sr_write_approve_request(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_approve_request_request *r);
+bool sr_read_approve_request(sr_reader *r, sr_arena *a, sr_approve_request_reply *out);
+
+/* Sets a crypto-user's password. The present password and its logins stay valid for some time. Needs the same rights as ChangePassword by an admin. */
+typedef struct sr_replace_password_request {
+    sr_bytes name; /* the crypto-user */
+    sr_bytes password; /* UTF-8 */
+    uint64_t overlap; /* seconds; at most 30 days */
+} sr_replace_password_request;
+
+/* Answers ReplacePassword. */
+typedef struct sr_replace_password_reply {
+    char unused; /* no fields */
+} sr_replace_password_reply;
+bool sr_write_replace_password(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_replace_password_request *r);
+bool sr_read_replace_password(sr_reader *r, sr_arena *a, sr_replace_password_reply *out);
 
 /* Returns the progress of the cluster key's rotation. No login needed. */
 typedef struct sr_get_cluster_rotation_request {

@@ -209,6 +209,15 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <summary>Makes the acceptance of a restored backup begin an epoch after this one.</summary>
     public Task SkipEpochsAsync(ulong last, CancellationToken cancel = default) => CallAsync<SkipEpochsRequest, SkipEpochsReply>(new(last), cancel);
 
+    /// <summary>Returns the request for these acts. Returns null if there is none and <paramref name="request"/> does not ask to create it.</summary>
+    public async Task<WirePendingRequest?> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel = default) =>
+        (await CallAsync<OpenRequestRequest, OpenRequestReply>(request, cancel).ConfigureAwait(false)).Requests is [var found] ? found : null;
+
+    /// <summary>Enrols a KMS server. With an empty key, withdraws it and orders a new metadata key.</summary>
+    /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
+    public async Task<ulong> ChangeKmsServerAsync(string name, ReadOnlyMemory<byte> publicKey, WireAdminWord[] words, CancellationToken cancel = default) =>
+        (await CallAsync<ChangeKmsServerRequest, ChangeKmsServerReply>(new(name, publicKey, words), cancel).ConfigureAwait(false)).Epoch;
+
     /// <summary>Closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -52,6 +52,7 @@ public sealed partial class Module : IAsyncDisposable
         Crypto = new CryptoRequests(parts.Mode, parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.Operations);
         Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
         SharedRecords = new SharedRecordRequests(parts.State, parts.Committer, parts.Journal, new Time.Clock(parts.Options.Clock, parts.Options.BootClock));
+        Approvals = parts.Requests;
         Quorum = new QuorumRequests(
             parts.Options,
             parts.State,
@@ -158,6 +159,9 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Stores the settings that the cluster's machines share.</summary>
     public SharedRecordRequests SharedRecords { get; }
+
+    /// <summary>The requests that wait for admins.</summary>
+    public Quorum.ApprovalRequests Approvals { get; }
 
     /// <summary>Approves operations that need several users.</summary>
     public QuorumRequests Quorum { get; }

@@ -39,14 +39,15 @@ internal sealed class ModuleParts : IDisposable
         Creations = new AuditedCreations(Sessions, Journal);
         Instances = new Instances(options.BootClock, Sessions, Budget, live.Forget);
         Tokens = new QuorumTokens(options.Cluster, options.Hsm, Logins, options.BootClock);
-        Gate = new QuorumGate(state, Logins, Tokens);
+        Requests = new ApprovalRequests(options.Cluster, state, committer, Journal, clock);
+        Gate = new QuorumGate(state, Logins, Tokens, Requests);
         Ring = new KeyRing(state.Objects, Logins, Gate, new TrustedWrapping(() => state.Settings, state.Objects, SealedKeys), SealedKeys, live);
         Quorum = new QuorumKeeper(state, committer);
         Mtls = new MtlsKeeper(state, committer);
         Accounts = new Accounts(state, committer, Mode, options.Passwords, clock);
         Handover = new KeyHandover(state, committer, Accounts);
         var passwords = new PasswordCheck(state, committer, Mode, options.Passwords, clock);
-        AdminCredentials = new AdminCredentials(passwords, state);
+        AdminCredentials = new AdminCredentials(passwords, state, Requests);
         Attempts = new LoginAttempts(Lasting);
         LoginService = new LoginService(Logins, Accounts, passwords, new LoginThrottle(options.BootClock, wall), Attempts, state.Users, Gate, Tickets, clock);
         Keeper = new ObjectKeeper(state.Objects, state.Recent, Handles, Ring, Logins, committer, live, clock);
@@ -97,6 +98,8 @@ internal sealed class ModuleParts : IDisposable
     public Logins Logins { get; }
 
     public QuorumTokens Tokens { get; }
+
+    public ApprovalRequests Requests { get; }
 
     public QuorumGate Gate { get; }
 

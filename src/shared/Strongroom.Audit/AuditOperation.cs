@@ -115,4 +115,8 @@ public enum AuditOperation
     ScheduleKmsRotation = 151,
     ReplaceKmsIdentity = 152, // withdraws the old identity
     UseMetadataKey = 153, // from now on, the KMS's records are encrypted under a new key
+
+    // ---- requests for approvals ----
+    OpenRequest = 160,
+    ApproveRequest = 161,
 }

@@ -241,6 +241,9 @@ public enum Function : ulong
     ChangeSettings = 173,
     RotateClusterKey = 174,
     ScheduleClusterRotation = 175,
+    ListRequests = 116,
+    ApproveRequest = 117,
+    ReplacePassword = 118,
     GetClusterRotation = 176,
     ListHsms = 180,
     GetClusterHealth = 181,
@@ -297,6 +300,8 @@ public enum Function : ulong
     InspectBackup = 235,
     CountNewKeys = 236,
     SkipEpochs = 237,
+    OpenRequest = 238,
+    ChangeKmsServer = 239,
 }
 
 /// <summary>Tells which requests a client may send again if the reply was lost.</summary>
@@ -907,7 +912,7 @@ public readonly record struct WireSharedRecord(string Name, ReadOnlyMemory<byte>
     }
 }
 
-/// <summary>An admin's credentials, for functions of the control socket that need an admin's approval.</summary>
+/// <summary>An admin's credentials, for functions of the control socket that need an admin's approval. One without a user stands for the approvals of a request; if they are missing, the HSM opens that request.</summary>
 /// <param name="User">name of the admin in the cluster's store</param>
 /// <param name="Password">UTF-8</param>
 /// <param name="Signature">for an admin with a second factor: signature by that key over the 32 bytes that the HSM names when it refuses a request without it; else empty</param>
@@ -1194,6 +1199,52 @@ public readonly record struct WireStoreMember(string Name, bool Up)
         writer.WriteStartArray(FieldCount);
         Fields.Write(writer, Name);
         Fields.Write(writer, Up);
+        writer.WriteEndArray();
+    }
+}
+
+/// <summary>A request for the approvals of admins. It is a record of the cluster.</summary>
+/// <param name="Number">for people</param>
+/// <param name="Id">random</param>
+/// <param name="Expires">Unix time</param>
+/// <param name="Acts">what it permits, one act in each line</param>
+/// <param name="Question">a certificate signing request for the admin who has the roots; or empty</param>
+/// <param name="Answer">the certificates from that admin; or empty</param>
+/// <param name="Approvers">the admins whose approvals count, separated by commas</param>
+/// <param name="Missing">how many more admins must approve</param>
+/// <param name="Used">whether one of its acts was carried out</param>
+public readonly record struct WirePendingRequest(ulong Number, string Id, ulong Expires, string Acts, string Question, string Answer, string Approvers, ulong Missing, bool Used)
+{
+    public const int FieldCount = 9;
+
+    public static WirePendingRequest Read(CborReader reader)
+    {
+        Fields.Start(reader, FieldCount, "WirePendingRequest");
+        var @number = Fields.UInt(reader);
+        var @id = Fields.Text(reader, 32, "WirePendingRequest.Id");
+        var @expires = Fields.UInt(reader);
+        var @acts = Fields.Text(reader, 4096, "WirePendingRequest.Acts");
+        var @question = Fields.Text(reader, 4096, "WirePendingRequest.Question");
+        var @answer = Fields.Text(reader, 8192, "WirePendingRequest.Answer");
+        var @approvers = Fields.Text(reader, 1024, "WirePendingRequest.Approvers");
+        var @missing = Fields.UInt(reader);
+        var @used = reader.ReadBoolean();
+        reader.ReadEndArray();
+        return new WirePendingRequest(@number, @id, @expires, @acts, @question, @answer, @approvers, @missing, @used);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        writer.WriteStartArray(FieldCount);
+        Fields.Write(writer, Number);
+        Fields.Write(writer, Id);
+        Fields.Write(writer, Expires);
+        Fields.Write(writer, Acts);
+        Fields.Write(writer, Question);
+        Fields.Write(writer, Answer);
+        Fields.Write(writer, Approvers);
+        Fields.Write(writer, Missing);
+        Fields.Write(writer, Used);
         writer.WriteEndArray();
     }
 }
@@ -6158,6 +6209,141 @@ public readonly record struct ScheduleClusterRotationReply() : IWireFields<Sched
     }
 }
 
+/// <summary>Lists the requests that wait for admins. No login needed.</summary>
+public readonly record struct ListRequestsRequest() : IWireRequest<ListRequestsRequest, ListRequestsReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ListRequestsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ListRequestsRequest, ListRequestsReply>.Function => Function.ListRequests;
+
+    public static ListRequestsRequest Read(CborReader reader)
+    {
+        return new ListRequestsRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers ListRequests.</summary>
+/// <param name="Requests">the oldest first</param>
+public readonly record struct ListRequestsReply(WirePendingRequest[] Requests) : IWireFields<ListRequestsReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ListRequestsReply>.Count => FieldCount;
+
+    public static ListRequestsReply Read(CborReader reader)
+    {
+        var @requests = Fields.List(reader, 32, WirePendingRequest.Read, "ListRequestsReply.Requests");
+        return new ListRequestsReply(@requests);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.WriteList(writer, Requests, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Adds an admin's approval to a request. The signature replaces a login.</summary>
+/// <param name="Id">of the request</param>
+/// <param name="User">the admin</param>
+/// <param name="Signature">by the admin's key for approvals, over the SHA-256 of these lines, each with a line feed: strongroom request 1, the cluster, id, expires, acts</param>
+/// <param name="Answer">replaces the request's answer, unless it is empty</param>
+public readonly record struct ApproveRequestRequest(string Id, string User, ReadOnlyMemory<byte> Signature, string Answer) : IWireRequest<ApproveRequestRequest, ApproveRequestReply>
+{
+    public const int FieldCount = 4;
+
+    static int IWireFields<ApproveRequestRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ApproveRequestRequest, ApproveRequestReply>.Function => Function.ApproveRequest;
+
+    public static ApproveRequestRequest Read(CborReader reader)
+    {
+        var @id = Fields.Text(reader, 32, "ApproveRequestRequest.Id");
+        var @user = Fields.Text(reader, 31, "ApproveRequestRequest.User");
+        var @signature = Fields.Bytes(reader, 1024, "ApproveRequestRequest.Signature");
+        var @answer = Fields.Text(reader, 8192, "ApproveRequestRequest.Answer");
+        return new ApproveRequestRequest(@id, @user, @signature, @answer);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Id);
+        Fields.Write(writer, User);
+        Fields.Write(writer, Signature);
+        Fields.Write(writer, Answer);
+    }
+}
+
+/// <summary>Answers ApproveRequest.</summary>
+/// <param name="Request">with this approval</param>
+public readonly record struct ApproveRequestReply(WirePendingRequest Request) : IWireFields<ApproveRequestReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ApproveRequestReply>.Count => FieldCount;
+
+    public static ApproveRequestReply Read(CborReader reader)
+    {
+        var @request = WirePendingRequest.Read(reader);
+        return new ApproveRequestReply(@request);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Request.Write(writer);
+    }
+}
+
+/// <summary>Sets a crypto-user's password. The present password and its logins stay valid for some time. Needs the same rights as ChangePassword by an admin.</summary>
+/// <param name="Name">the crypto-user</param>
+/// <param name="Password">UTF-8</param>
+/// <param name="Overlap">seconds; at most 30 days</param>
+public readonly record struct ReplacePasswordRequest(string Name, ReadOnlyMemory<byte> Password, ulong Overlap) : IWireRequest<ReplacePasswordRequest, ReplacePasswordReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<ReplacePasswordRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ReplacePasswordRequest, ReplacePasswordReply>.Function => Function.ReplacePassword;
+
+    public static ReplacePasswordRequest Read(CborReader reader)
+    {
+        var @name = Fields.Text(reader, 31, "ReplacePasswordRequest.Name");
+        var @password = Fields.Bytes(reader, 64, "ReplacePasswordRequest.Password");
+        var @overlap = Fields.UInt(reader);
+        return new ReplacePasswordRequest(@name, @password, @overlap);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Name);
+        Fields.Write(writer, Password);
+        Fields.Write(writer, Overlap);
+    }
+}
+
+/// <summary>Answers ReplacePassword.</summary>
+public readonly record struct ReplacePasswordReply() : IWireFields<ReplacePasswordReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ReplacePasswordReply>.Count => FieldCount;
+
+    public static ReplacePasswordReply Read(CborReader reader)
+    {
+        return new ReplacePasswordReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
 /// <summary>Returns the progress of the cluster key's rotation. No login needed.</summary>
 public readonly record struct GetClusterRotationRequest() : IWireRequest<GetClusterRotationRequest, GetClusterRotationReply>
 {
@@ -8714,5 +8900,104 @@ public readonly record struct SkipEpochsReply() : IWireFields<SkipEpochsReply>
 
     public void Write(CborWriter writer)
     {
+    }
+}
+
+/// <summary>Returns the request for these acts, and creates it if there is none. It is valid for a day, and permits each act once.</summary>
+/// <param name="Acts">one in each line, at most 32</param>
+/// <param name="Question">as in PendingRequest</param>
+/// <param name="Service">a QuorumService: User or Cluster</param>
+/// <param name="Create">false: only look for it</param>
+public readonly record struct OpenRequestRequest(string Acts, string Question, ulong Service, bool Create) : IWireRequest<OpenRequestRequest, OpenRequestReply>
+{
+    public const int FieldCount = 4;
+
+    static int IWireFields<OpenRequestRequest>.Count => FieldCount;
+
+    static Function IWireRequest<OpenRequestRequest, OpenRequestReply>.Function => Function.OpenRequest;
+
+    public static OpenRequestRequest Read(CborReader reader)
+    {
+        var @acts = Fields.Text(reader, 4096, "OpenRequestRequest.Acts");
+        var @question = Fields.Text(reader, 4096, "OpenRequestRequest.Question");
+        var @service = Fields.UInt(reader);
+        var @create = reader.ReadBoolean();
+        return new OpenRequestRequest(@acts, @question, @service, @create);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Acts);
+        Fields.Write(writer, Question);
+        Fields.Write(writer, Service);
+        Fields.Write(writer, Create);
+    }
+}
+
+/// <summary>Answers OpenRequest.</summary>
+/// <param name="Requests">empty if there is none</param>
+public readonly record struct OpenRequestReply(WirePendingRequest[] Requests) : IWireFields<OpenRequestReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<OpenRequestReply>.Count => FieldCount;
+
+    public static OpenRequestReply Read(CborReader reader)
+    {
+        var @requests = Fields.List(reader, 1, WirePendingRequest.Read, "OpenRequestReply.Requests");
+        return new OpenRequestReply(@requests);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.WriteList(writer, Requests, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Enrols a KMS server. Or withdraws it, and replaces the KMS's metadata key. Admins must approve this. Can be repeated.</summary>
+/// <param name="Name">of the server</param>
+/// <param name="PublicKey">its identity; empty to withdraw it</param>
+/// <param name="Words">one for each admin</param>
+public readonly record struct ChangeKmsServerRequest(string Name, ReadOnlyMemory<byte> PublicKey, WireAdminWord[] Words) : IWireRequest<ChangeKmsServerRequest, ChangeKmsServerReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<ChangeKmsServerRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ChangeKmsServerRequest, ChangeKmsServerReply>.Function => Function.ChangeKmsServer;
+
+    public static ChangeKmsServerRequest Read(CborReader reader)
+    {
+        var @name = Fields.Text(reader, 64, "ChangeKmsServerRequest.Name");
+        var @publicKey = Fields.Bytes(reader, 32, "ChangeKmsServerRequest.PublicKey");
+        var @words = Fields.List(reader, 16, WireAdminWord.Read, "ChangeKmsServerRequest.Words");
+        return new ChangeKmsServerRequest(@name, @publicKey, @words);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Name);
+        Fields.Write(writer, PublicKey);
+        Fields.WriteList(writer, Words, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Answers ChangeKmsServer.</summary>
+/// <param name="Epoch">the oldest epoch whose metadata key no withdrawn server knows</param>
+public readonly record struct ChangeKmsServerReply(ulong Epoch) : IWireFields<ChangeKmsServerReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ChangeKmsServerReply>.Count => FieldCount;
+
+    public static ChangeKmsServerReply Read(CborReader reader)
+    {
+        var @epoch = Fields.UInt(reader);
+        return new ChangeKmsServerReply(@epoch);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Epoch);
     }
 }

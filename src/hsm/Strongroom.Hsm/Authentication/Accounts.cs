@@ -15,6 +15,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     /// <summary>Maximum number of users of a cluster, of all roles together.</summary>
     public const int MaxUsers = 1024;
 
+    private static readonly Cause NoOverlap = new(Rv.FunctionNotSupported, "an HSM of the cluster can't keep a former password. Upgrade all HSMs");
+
     private readonly UserTable _users = state.Users;
     private readonly TokenObjects _objects = state.Objects;
     private readonly Lockout _lockout = new(state.Users, clock);
@@ -96,6 +98,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     /// <summary>Sets a password, unlocks the user, and ends all logins of the user.</summary>
     /// <param name="withdrawn">The functions for which the user's public key can no longer be used.</param>
     /// <param name="keeps">A login of this user that must not end; null: all end.</param>
+    /// <param name="overlap">How long the present password and its logins stay valid.</param>
     /// <returns>The user with the new credentials.</returns>
     public async ValueTask<Outcome<UserRecord>> ChangePasswordAsync(
         Mandate mandate,
@@ -104,7 +107,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         ReadOnlyMemory<byte> password,
         KeyServices withdrawn,
         Login? keeps,
-        CancellationToken cancel
+        CancellationToken cancel,
+        TimeSpan overlap = default
     )
     {
         Outcome<string> normal = UserNames.Normalize(name);
@@ -126,19 +130,27 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             view =>
                 _users.Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
                 : withdrawn.HasFlag(KeyServices.Approvals) && !Approvers.AreEnoughWithout(current, state, view) ? Refuse(Refusals.ApproverNeeded)
-                : Write(
-                    Without(current, withdrawn) with
-                    {
-                        PasswordHash = hash,
-                        Generation = generation,
-                        Failures = 0,
-                        Attempts = [],
-                        Locked = false,
-                        NotBefore = null,
-                    }
-                ),
+                : overlap > TimeSpan.Zero && state.Membership.WrittenForm < SharedRecord.Form ? Refuse(NoOverlap)
+                : Replace(current),
             cancel
         );
+
+        Proposal<Outcome<UserRecord>> Replace(UserRecord current)
+        {
+            UserRecord changed = Without(current, withdrawn) with
+            {
+                PasswordHash = hash,
+                Generation = generation,
+                Failures = 0,
+                Attempts = [],
+                Locked = false,
+                NotBefore = null,
+            };
+            var former = new FormerPassword(current.PasswordHash, current.Generation, generation, clock.Wall + overlap);
+            return overlap > TimeSpan.Zero
+                ? Proposal.Write<Outcome<UserRecord>>(changed, [.. Write(changed).Changes, former.Put(changed.Name)])
+                : Write(changed);
+        }
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using Strongroom.Files;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
@@ -9,13 +10,19 @@ namespace Strongroom.Hsm.Authentication;
 /// Checks approvals of several admins in one request. Each admin gives a password and, if one is registered, a second factor. A wrong
 /// password counts like a wrong password of a login.
 /// </summary>
-internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView state)
+internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView state, ApprovalRequests requests)
 {
     /// <summary>Returns a permission if enough different admins approve a statement: as many as changes of the cluster need.</summary>
-    /// <param name="words">The admins' credentials.</param>
+    /// <param name="words">The admins' credentials. A single one without a name stands for the approvals of a request.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
-    public async ValueTask<Outcome<Mandate>> ProveAsync(IReadOnlyList<AdminCredential> words, string statement, CancellationToken cancel)
+    /// <param name="isFinal">See <see cref="ApprovalRequests.Permit"/>.</param>
+    public async ValueTask<Outcome<Mandate>> ProveAsync(IReadOnlyList<AdminCredential> words, string statement, CancellationToken cancel, bool isFinal = true)
     {
+        if (IsRequest(words))
+        {
+            return requests.Permit(statement, QuorumService.Cluster, isFinal) is { } permitted ? permitted : await RequestAsync(statement, cancel);
+        }
+
         byte[] said = new byte[SignerKey.ValueSize];
         Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
         var admins = new Dictionary<UserId, UserRecord>();
@@ -60,7 +67,20 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
     public string NamesForAudit(IReadOnlyList<AdminCredential> words) =>
-        string.Join(", ", words.Select(word => state.Users.NameForAudit(word.Name, Role.Admin) ?? "?"));
+        IsRequest(words) ? "request" : string.Join(", ", words.Select(word => state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct());
+
+    private static bool IsRequest(IReadOnlyList<AdminCredential> words) => words is [{ Name: "" }];
+
+    private async ValueTask<Cause> RequestAsync(string statement, CancellationToken cancel)
+    {
+        Outcome<RequestInfo> opened = await requests.OpenAsync(statement, "", QuorumService.Cluster, cancel);
+        return opened.IsOk
+            ? new Cause(
+                Rv.FunctionRejected,
+                $"request {opened.Value.Number} (code {ApprovalActs.Code(statement)}) waits for {opened.Value.Missing} more admin(s)"
+            )
+            : opened.Cause;
+    }
 
     private Cause? TooFew(int admins) =>
         admins >= state.Quorum.Cluster ? null : new Cause(Rv.FunctionRejected, $"approval by {state.Quorum.Cluster} different admin(s) is needed");

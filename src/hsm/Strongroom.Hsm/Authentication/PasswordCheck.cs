@@ -56,6 +56,16 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         }
 
         bool right = factor.Holds(user) & await PasswordHash.VerifyAsync(password, user.PasswordHash, cancel);
+        FormerPassword? former = right || !factor.Holds(user) ? null : FormerPassword.Of(user, state, clock.Wall);
+        right |= former is not null && await PasswordHash.VerifyAsync(password, former.Hash, cancel);
+        Outcome<UserRecord> done = await CountAsync(user, right, attempt, cancel);
+
+        // A login with the former password ends with that password.
+        return done.IsOk && former is not null ? done.Value with { Generation = former.Generation } : done;
+    }
+
+    private async ValueTask<Outcome<UserRecord>> CountAsync(UserRecord user, bool right, ulong attempt, CancellationToken cancel)
+    {
         // Wrong passwords that other HSMs have counted meanwhile must be included.
         if (right && !state.Membership.IsAlone && await committer.TryLookAsync(cancel) is { IsOk: false } away)
         {

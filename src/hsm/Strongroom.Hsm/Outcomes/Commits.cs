@@ -41,14 +41,22 @@ internal static class Commits
         Mandate mandate,
         Func<ISealedView, Proposal<Outcome>> change,
         CancellationToken cancel
-    ) => committer.TryAsync(view => mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : change(view), cancel);
+    ) =>
+        committer.TryAsync(
+            view => mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Using(mandate, view, change(view), done => done.IsOk),
+            cancel
+        );
 
     public static ValueTask<Outcome<T>> TryAsync<T>(
         this Committer committer,
         Mandate mandate,
         Func<ISealedView, Proposal<Outcome<T>>> change,
         CancellationToken cancel
-    ) => committer.TryAsync(view => mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome<T>>(refusal) : change(view), cancel);
+    ) =>
+        committer.TryAsync(
+            view => mandate.Refuse(view) is { } refusal ? Proposal.Refuse<Outcome<T>>(refusal) : Using(mandate, view, change(view), done => done.IsOk),
+            cancel
+        );
 
     /// <summary>Applies what other HSMs have committed.</summary>
     public static async ValueTask<Outcome> TryLookAsync(this Committer committer, CancellationToken cancel)
@@ -63,6 +71,9 @@ internal static class Commits
             return CauseOf(refused);
         }
     }
+
+    private static Proposal<T> Using<T>(Mandate mandate, ISealedView view, Proposal<T> proposal, Predicate<T> isDone) =>
+        isDone(proposal.Value) && mandate.Use(view) is [_, ..] use ? Proposal.Write(proposal.Value, [.. proposal.Changes, .. use]) : proposal;
 
     private static Cause CauseOf(StoreException refused) => refused is StoreFullException ? Refusals.StoreFull : Refusals.StoreBusy;
 }

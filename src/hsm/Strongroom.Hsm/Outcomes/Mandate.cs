@@ -10,10 +10,16 @@ public sealed class Mandate
 {
     private readonly Func<ISealedView, Cause?> _refuse;
     private readonly Action<Cause?>? _end;
+    private readonly Func<ISealedView, Change[]>? _use;
 
     /// <param name="refuse">Returns why the permission is not valid in a state of the cluster, or null if it is valid.</param>
     /// <param name="end">Receives the result of the change; may be null.</param>
-    internal Mandate(Func<ISealedView, Cause?> refuse, Action<Cause?>? end = null) => (_refuse, _end) = (refuse, end);
+    /// <param name="use">Returns the changes that use the permission up; may be null.</param>
+    internal Mandate(Func<ISealedView, Cause?> refuse, Action<Cause?>? end = null, Func<ISealedView, Change[]>? use = null) =>
+        (_refuse, _end, _use) = (refuse, end, use);
+
+    /// <summary>Returns the changes that must be committed together with the permitted change.</summary>
+    internal Change[] Use(ISealedView view) => _use?.Invoke(view) ?? [];
 
     /// <summary>
     /// Returns why the change is not allowed any more, or null if it is allowed. The change then depends on the records that the permission

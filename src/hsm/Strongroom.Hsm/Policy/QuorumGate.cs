@@ -8,9 +8,9 @@ namespace Strongroom.Hsm.Policy;
 
 /// <summary>
 /// Decides whether an operation has the approvals that it needs. It needs an approved token of the same login, for the same service and
-/// key. The signers are counted again, because users may have been deleted since.
+/// key, or an approved request that names the admin and the operation. The signers are counted again, because users may have been deleted since.
 /// </summary>
-internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens tokens)
+internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens tokens, ApprovalRequests requests)
 {
     /// <summary>Checks the caller's role and, if the operation needs approvals, takes an approved token.</summary>
     /// <param name="operation">The operation with its target, for tokens that name an operation. Null: only tokens that name no operation are accepted.</param>
@@ -24,8 +24,10 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
 
         QuorumService service = Permissions.ServiceOf(permission);
         Outcome passed = Pass(caller, login, service, null, judgeOnly: false, out TakenApproval? approval, operation);
-        return passed.IsOk
-            ? new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause))
+        return passed.IsOk ? new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause))
+            : operation is var (name, target, role)
+            && requests.Permit(ApprovalActs.Operation(login!.Name, name.ToString(), (int)role, target), service) is { } requested
+                ? new Mandate(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.Use)
             : passed.Cause;
     }
 

@@ -1,5 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Audit.Records;
+using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.KeyTokens;
@@ -92,21 +93,37 @@ public sealed class KmsServerRequests
     /// <summary>Withdraws a KMS server. Every HSM refuses its next request.</summary>
     public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel) =>
         _enrolments.ChangeAsync(caller, AuditOperation.WithdrawKmsServer, name, Refusals.KmsServerName, name, mandate =>
-            _committer.TryAsync(
-                mandate,
-                view =>
-                    view.Version(KmsRecords.PathOfServer(name)) is null
-                        ? Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown)
-                        : Proposal.Write(
-                            Outcome.Ok,
-                            [
-                                Change.Delete(KmsRecords.PathOfServer(name)),
-                                .. view.Version(KmsRecords.PathOfRenewal(name)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfRenewal(name))],
-                            ]
-                        ),
-                cancel
-            )
+            RemoveAsync(mandate, name, replacesKey: false, cancel)
         );
+
+    /// <summary>Enrols a server. Or withdraws it, and orders a new metadata key in the same commit. A change that is already made needs no approval.</summary>
+    /// <param name="key">Null to withdraw the server.</param>
+    /// <param name="words">The admins' credentials.</param>
+    /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
+    public async ValueTask<Outcome<ulong>> ChangeAsync(string name, InstanceKey? key, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
+    {
+        Outcome done = Enrolments.IsName(name) ? await _committer.TryLookAsync(cancel) : Refusals.KmsServerName;
+        if (done.IsOk && _state.Kms.Servers.GetValueOrDefault(name)?.Key != key)
+        {
+            string act = key is { } given ? ApprovalActs.EnrolKmsServer(name, given.ToArray()) : ApprovalActs.WithdrawKmsServer(name);
+            Outcome<Mandate> permitted = await _words.ProveAsync(words, act, cancel);
+            done =
+                !permitted.IsOk ? permitted.Cause
+                : key is null ? await RemoveAsync(permitted.Value, name, replacesKey: true, cancel)
+                : await WriteAsync(permitted.Value, new(name, key.Value), cancel);
+            await _journal.RecordAsync(
+                key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer,
+                $"{name}, by {_words.NamesForAudit(words)}",
+                done.Rv
+            );
+            if (done.IsOk)
+            {
+                await _epochs.FollowAsync(cancel);
+            }
+        }
+
+        return done.IsOk ? _state.Kms.Rotation.Wanted : done.Cause;
+    }
 
     /// <summary>
     /// Approves a repair of the KMS that no caller of its API may make. This needs as many admins as changes of the cluster do. The audit log contains the
@@ -127,7 +144,7 @@ public sealed class KmsServerRequests
 
         // Nothing is written, but the permission must be valid in the newest state.
         Outcome done = permitted.IsOk ? await _committer.TryAsync(permitted.Value, _ => Proposal.Refuse(Outcome.Ok), cancel) : permitted.Cause;
-        string admins = string.Join(", ", words.Select(word => _state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct());
+        string admins = _words.NamesForAudit(words);
         foreach (string part in $"{statement}, by {admins}".Chunk(RecordLayout.MaxTextLength).Select(part => new string(part)))
         {
             // A long statement is split into several events, because the text of an event has a maximum length.
@@ -136,6 +153,28 @@ public sealed class KmsServerRequests
 
         return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Make(keys, statement) : done.Cause;
     }
+
+    private ValueTask<Outcome> RemoveAsync(Mandate mandate, string name, bool replacesKey, CancellationToken cancel) =>
+        _committer.TryAsync(
+            mandate,
+            view =>
+            {
+                view.Version(KmsRecords.PathOfRotation);
+                view.Version(KmsRecords.PathOfEpoch(_state.Kms.NewestEpoch + 1));
+                MetadataRotation rotation = _state.Kms.Rotation with { Wanted = _state.Kms.NewestEpoch + 1 };
+                return view.Version(KmsRecords.PathOfServer(name)) is null ? Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown)
+                    : replacesKey && _state.Membership.WrittenForm < KmsRecords.FormOfRotation ? Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew)
+                    : Proposal.Write(
+                        Outcome.Ok,
+                        [
+                            Change.Delete(KmsRecords.PathOfServer(name)),
+                            .. view.Version(KmsRecords.PathOfRenewal(name)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfRenewal(name))],
+                            .. replacesKey ? (Change[])[Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation))] : [],
+                        ]
+                    );
+            },
+            cancel
+        );
 
     private ValueTask<Outcome> WriteAsync(Mandate mandate, EnrolledKmsServer server, CancellationToken cancel) =>
         _committer.TryAsync(

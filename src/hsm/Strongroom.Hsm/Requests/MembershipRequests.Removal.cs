@@ -1,4 +1,5 @@
 using Strongroom.Audit;
+using Strongroom.Files;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
@@ -22,7 +23,7 @@ public sealed partial class MembershipRequests
             return Outcome.Ok;
         }
 
-        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, Withdrawal(hsm), cancel);
+        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, Withdrawal(hsm), isFinal: false, cancel);
         Outcome done = !allowed.IsOk
             ? allowed.Cause
             : await DecideAsync(
@@ -84,7 +85,7 @@ public sealed partial class MembershipRequests
 
         Outcome<Mandate> allowed = !_membership.Members.TryGetValue(hsm, out Member? member)
             ? Refusals.HsmUnknown
-            : await PermitAsync(words, isSilent: isErased, Withdrawal(hsm), cancel);
+            : await PermitAsync(words, isSilent: isErased, Withdrawal(hsm), isFinal: true, cancel);
         Outcome done = allowed.WithoutValue();
         if (allowed.IsOk)
         {
@@ -130,7 +131,7 @@ public sealed partial class MembershipRequests
     // Whether an HSM is already removed. Then an interrupted removal only has to delete its files.
     private bool IsGone(string hsm) => !_membership.Members.ContainsKey(hsm) && _membership.IsWithdrawn(hsm);
 
-    private string Withdrawal(string hsm) => $"withdraw {hsm} from {_options.Cluster}";
+    private string Withdrawal(string hsm) => ApprovalActs.WithdrawHsm(hsm, _options.Cluster);
 
     // Returns why an HSM can't leave: no other HSM that stays would have the cluster's keys, or those of its KMS. It is evaluated in the
     // change that lets the HSM leave. That change therefore depends on the record of every member.

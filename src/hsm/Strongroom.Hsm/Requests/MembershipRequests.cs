@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
@@ -96,13 +95,8 @@ public sealed partial class MembershipRequests
     /// <param name="credentials">The admins' credentials.</param>
     public async ValueTask<Outcome> AdmitAsync(Member wanted, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
-        string identity = Convert.ToHexStringLower(SHA256.HashData(wanted.IdentityKey.Span));
-        Outcome<Mandate> allowed = await PermitAsync(
-            credentials,
-            isSilent: true,
-            $"admit {wanted.Hsm} with the identity {identity} to {_options.Cluster}",
-            cancel
-        );
+        string act = ApprovalActs.AdmitHsm(wanted.Hsm, wanted.IdentityKey.Span, _options.Cluster);
+        Outcome<Mandate> allowed = await PermitAsync(credentials, isSilent: true, act, isFinal: !_membership.Members.ContainsKey(wanted.Hsm), cancel);
         Outcome done = !allowed.IsOk
             ? allowed.Cause
             : await DecideAsync(
@@ -147,6 +141,7 @@ public sealed partial class MembershipRequests
         IReadOnlyList<AdminCredential> credentials,
         bool isSilent,
         string statement,
+        bool isFinal,
         CancellationToken cancel
     ) =>
         isSilent && credentials.Count == 0 && _state.Settings.AutoJoin
@@ -155,7 +150,7 @@ public sealed partial class MembershipRequests
                 view.Version(ClusterSettings.Path);
                 return _state.Settings.AutoJoin ? null : Refusals.AdminsDecide;
             })
-            : await _credentials.ProveAsync(credentials, statement, cancel);
+            : await _credentials.ProveAsync(credentials, statement, cancel, isFinal);
 
     private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminCredential> credentials, Outcome done)
     {

@@ -10,7 +10,10 @@ public sealed class SharedRecordRequests
 {
     private const int MaxRecords = 4096;
 
-    private static readonly Cause BadName = new(Rv.ArgumentsBad, "the name of a shared record must be printable ASCII without spaces");
+    private static readonly Cause BadName = new(
+        Rv.ArgumentsBad,
+        "the name of a shared record must be printable ASCII without spaces, and must not begin with hsm/"
+    );
     private static readonly Cause TooMany = new(Rv.DeviceMemory, "the cluster already has 4096 shared records");
     private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read shared records. Upgrade all HSMs");
 
@@ -28,14 +31,14 @@ public sealed class SharedRecordRequests
     public (ulong Version, TimeSpan Age, IEnumerable<SharedRecord> Records) Read()
     {
         SharedRecordSet shared = _state.Shared;
-        return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values);
+        return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values.Where(record => !IsOfHsms(record)));
     }
 
     /// <summary>Writes or deletes a record if the records still have this version.</summary>
     /// <returns>The new version, or 0 if the records have another one.</returns>
     public async ValueTask<Outcome<ulong>> WriteAsync(ulong version, SharedRecord record, CancellationToken cancel)
     {
-        if (record.Name.Length == 0 || record.Name.AsSpan().ContainsAnyExceptInRange('!', '~'))
+        if (record.Name.Length == 0 || IsOfHsms(record) || record.Name.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
             return BadName;
         }
@@ -48,6 +51,8 @@ public sealed class SharedRecordRequests
 
         return done;
     }
+
+    private static bool IsOfHsms(SharedRecord record) => record.Name.StartsWith(SharedRecord.OfHsms, StringComparison.Ordinal);
 
     private Proposal<Outcome<ulong>> Propose(ISealedView view, ulong version, SharedRecord record)
     {

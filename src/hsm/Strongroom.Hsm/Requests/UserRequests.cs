@@ -121,6 +121,37 @@ public sealed class UserRequests
         return NoteUser(caller, who, AuditOperation.ChangePassword, known, role, done);
     }
 
+    /// <summary>Sets a crypto-user's password. The present one and its logins stay valid during the overlap. For admins.</summary>
+    public async ValueTask<Outcome> ReplacePasswordAsync(
+        CallingInstance caller,
+        string name,
+        ReadOnlyMemory<byte> password,
+        ulong overlapSeconds,
+        CancellationToken cancel
+    )
+    {
+        (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, Role.CryptoUser));
+        Outcome<UserRecord> done = await _gate.RunAsync(
+            caller,
+            Permission.ChangePasswords,
+            mandate =>
+                overlapSeconds > FormerPassword.MaxOverlap.TotalSeconds
+                    ? ValueTask.FromResult<Outcome<UserRecord>>(new Cause(Rv.ArgumentsBad, "an overlap can last at most 30 days"))
+                    : _accounts.ChangePasswordAsync(
+                        mandate,
+                        name,
+                        Role.CryptoUser,
+                        password,
+                        KeyServices.None,
+                        keeps: null,
+                        cancel,
+                        TimeSpan.FromSeconds(overlapSeconds)
+                    ),
+            NamedOperation.OnUser(ApprovedOperation.ChangePassword, name, Role.CryptoUser)
+        );
+        return NoteUser(caller, who, AuditOperation.ChangePassword, known, Role.CryptoUser, done.WithoutValue(), $"with an overlap of {overlapSeconds} s");
+    }
+
     /// <summary>
     /// C_InitPIN, for admins, with "user:password". Creates this crypto-user. If the user exists, sets this password and unlocks the user.
     /// </summary>

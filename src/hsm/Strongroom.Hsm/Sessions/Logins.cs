@@ -36,7 +36,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     /// </summary>
     public Cause? EndOf(Login login) =>
         state.Users.Find(login.User) is not { } user ? Refusals.LoginOfDeletedUser
-        : !login.IsOf(user) ? Refusals.LoginOfOldPassword
+        : !login.IsOf(user) && FormerPassword.Of(user, state, clock.Wall)?.Generation != login.Generation ? Refusals.LoginOfOldPassword
         : state.Settings.LoginAge is { } age && clock.Now.Since(login.PasswordGiven) >= age ? Refusals.LoginTooOld
         : null;
 

@@ -1,4 +1,5 @@
 using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
@@ -92,6 +93,14 @@ internal static class AnchoredStore
             if (RootFile.Find(state.Path)?.Tpm is { } tpm && new RollbackCounter(state.Path, tpm, root).ReadHead() is var (position, hash))
             {
                 anchor.Remember(position, hash);
+            }
+
+            // From now on, the store counts as a restored backup. Admins must accept it, and this HSM becomes the only member.
+            if (state.Has(Files.HsmPlace.RecoveryFileName))
+            {
+                new KnownMembers(state, root).KeepAsLost();
+                anchor.Remember(new(anchor.Position.Epoch, ulong.MaxValue), default);
+                state.Remove(Files.HsmPlace.RecoveryFileName);
             }
 
             await prepare(store, anchor);

@@ -139,6 +139,10 @@ internal static class ControlFunctions
         Of<LetHsmsJoinRequest, LetHsmsJoinReply>(async (hsm, _, cancel) => (await hsm.Membership.LetHsmsJoinAsync(cancel)).With(new LetHsmsJoinReply())),
         Of<ReadSharedRecordsRequest, ReadSharedRecordsReply>(async (hsm, request, cancel) => await hsm.SharedRecords.ReadAsync(request, cancel)),
         Of<WriteSharedRecordRequest, WriteSharedRecordReply>((hsm, request, cancel) => hsm.SharedRecords.WriteAsync(request, cancel)),
+        Of<OpenRequestRequest, OpenRequestReply>((hsm, request, cancel) => hsm.SharedRecords.OpenRequestAsync(request, cancel)),
+        Of<ChangeKmsServerRequest, ChangeKmsServerReply>(
+            (hsm, request, cancel) => hsm.SharedRecords.ChangeKmsServerAsync(request, Words(request.Words), cancel)
+        ),
         Of<InspectBackupRequest, InspectBackupReply>(
             async (hsm, request, cancel) => await hsm.Backups.InspectAsync(request, cancel) is { } found ? found : NotItsRoot
         ),

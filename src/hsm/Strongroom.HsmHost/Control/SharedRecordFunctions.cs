@@ -1,10 +1,13 @@
 using Strongroom.Hsm;
+using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.Protocol;
 
 namespace Strongroom.HsmHost.Control;
 
-/// <summary>Reads and writes the settings that the cluster's machines share. These are not steps of the life cycle, so they don't wait for a backup.</summary>
+/// <summary>Functions for the records that the cluster's machines share. These are not steps of the life cycle, so they don't wait for a backup.</summary>
 internal sealed class SharedRecordFunctions(RunningHsm running)
 {
     private const int PageRecords = 1000,
@@ -42,6 +45,40 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
         }
 
         return new("", version, (ulong)age.TotalSeconds, [.. page], isFull);
+    }
+
+    public async Task<Outcome<OpenRequestReply>> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel)
+    {
+        var module = Serving ?? throw new NotNowException(NotServing);
+        if (!request.Create)
+        {
+            return new OpenRequestReply(module.Approvals.Find(request.Acts) is { } found ? [PendingRequests.ToWire(found)] : []);
+        }
+
+        var opened = await module.Approvals.OpenAsync(
+            request.Acts,
+            request.Question,
+            (Hsm.Cluster.QuorumService)Math.Min(request.Service, int.MaxValue),
+            cancel
+        );
+        return opened.IsOk ? new OpenRequestReply([PendingRequests.ToWire(opened.Value)]) : opened.Cause;
+    }
+
+    public async Task<Outcome<ChangeKmsServerReply>> ChangeKmsServerAsync(ChangeKmsServerRequest request, AdminCredential[] admins, CancellationToken cancel)
+    {
+        var module = Serving ?? throw new NotNowException(NotServing);
+        if (request.PublicKey.Length is not (0 or InstanceKey.Size))
+        {
+            return KmsServers.KeyLength;
+        }
+
+        var done = await module.KmsServers.ChangeAsync(
+            request.Name,
+            request.PublicKey.IsEmpty ? null : new InstanceKey(request.PublicKey.Span),
+            admins,
+            cancel
+        );
+        return done.IsOk ? new ChangeKmsServerReply(done.Value) : done.Cause;
     }
 
     public async Task<Outcome<WriteSharedRecordReply>> WriteAsync(WriteSharedRecordRequest request, CancellationToken cancel)

@@ -187,7 +187,17 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     private ServingHsm CreateServingHsm(OpenCluster cluster)
     {
         var vouching = new Vouching(_running.Identity!, cluster.Identity, cluster.Module, _clock, _running.Service!.PresentCertificate);
-        var heads = new HeadComparison(_state.Hsm.Hsm, _running.Identity!, cluster.Identity, cluster.Module, _clock, _steps.Fail, _logger);
+        var heads = new HeadComparison(
+            _state.Hsm.Hsm,
+            _running.Identity!,
+            cluster.Identity,
+            cluster.Module,
+            new KnownMembers(_state, _running.Root!).ReadLost(),
+            new StoreLocation(_state).Folder is null,
+            _clock,
+            _steps.Fail,
+            _logger
+        );
         return new ServingHsm(
             cluster.Module,
             cluster.Identity.Cluster.Value,

@@ -8,13 +8,14 @@ namespace Strongroom.HsmHost.Membership;
 /// <summary>
 /// Checks whether all HSMs of the cluster use the same store. If there are two copies of a store, each is consistent in itself. So HSMs can
 /// detect this only by comparing what they have read.
-/// An HSM that has written to the store asks the other HSMs soon afterwards, but at most every ten seconds. An HSM that does not write does
-/// not ask. If HSMs detect that the store is forked, they stop.
+/// An HSM that has written to the store asks the other HSMs soon afterwards, but at most every ten seconds. With etcd, it also asks
+/// every 30 seconds, because the others may have recovered the cluster without it. If HSMs detect that the store is forked, they stop.
 /// </summary>
 internal sealed class HeadComparison : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
     // The maximum number of attempts for HSMs that do not answer. More are not needed, because an HSM that was down asks the others itself when it starts.
     private const int MaxTries = 3;
@@ -24,12 +25,15 @@ internal sealed class HeadComparison : IAsyncDisposable
     private readonly ClusterIdentity _cluster;
     private readonly Module _module;
     private readonly TimeProvider _clock;
+    private readonly IReadOnlyDictionary<string, byte[]> _lost;
     private readonly Action<Exception> _fail;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _comparing;
 
     /// <param name="hsm">The id of this HSM.</param>
     /// <param name="module">The module, which uses the cluster's store.</param>
+    /// <param name="lost">The identity keys of the HSMs that a recovery has given up.</param>
+    /// <param name="isShared">Whether HSMs of other machines can use the store.</param>
     /// <param name="clock">The clock for the pauses.</param>
     /// <param name="fail">Stops this HSM. The argument is the reason.</param>
     /// <param name="logger">The log for comparisons that failed.</param>
@@ -38,20 +42,27 @@ internal sealed class HeadComparison : IAsyncDisposable
         HardwareIdentity identity,
         ClusterIdentity cluster,
         Module module,
+        IReadOnlyDictionary<string, byte[]> lost,
+        bool isShared,
         TimeProvider clock,
         Action<Exception> fail,
         ILogger logger
     )
     {
-        (_hsm, _identity, _cluster, _module, _clock, _fail) = (hsm, identity, cluster, module, clock, fail);
-        _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits, CompareWithAllAsync, logger, clock, _stopping.Token));
+        (_hsm, _identity, _cluster, _module, _clock, _fail, _lost) = (hsm, identity, cluster, module, clock, fail, lost);
+        var began = clock.GetTimestamp();
+        _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits + Periods(), CompareWithAllAsync, logger, clock, _stopping.Token));
+
+        ulong Periods() => isShared ? (ulong)(clock.GetElapsedTime(began) / Period) : 0;
     }
 
     /// <summary>Answers the question of another HSM.</summary>
     /// <exception cref="IdentityException">The question does not come from an HSM of the cluster, or the store can't be read now.</exception>
     public async ValueTask<byte[]> AnswerAsync(ReadOnlyMemory<byte> question, CancellationToken cancel)
     {
-        var asked = SeenHead.Read(question, _cluster.Cluster.Value, _hsm, KeyOf);
+        var asked = SeenHead.Read(question, _cluster.Cluster.Value, _hsm, hsm =>
+            KeyOf(hsm) ?? (_lost.TryGetValue(hsm, out var key) ? key : default(ReadOnlyMemory<byte>?))
+        );
 
         // Read the store first. If this HSM does not know the other HSM's head afterwards, the head is not in its store.
         if (await _module.FindStoreTroubleAsync(cancel) is not null)
@@ -62,7 +73,7 @@ internal sealed class HeadComparison : IAsyncDisposable
         var fork = FindFork(asked);
         var (position, hash) = _module.Newest;
         var answer = new SeenHead(_cluster.Cluster.Value, _hsm, asked.From, asked.Nonce, position, hash, LacksOther: fork is not null).Write(_identity);
-        if (fork is not null)
+        if (fork is not null && KeyOf(asked.From) is not null)
         {
             _fail(fork);
         }

@@ -12,6 +12,7 @@ namespace Strongroom.HsmHost.Membership;
 /// </summary>
 internal sealed class KnownMembers(StateDirectory state, RootKey root)
 {
+    private const string LostItem = "lost-members.sealed";
     private const string Item = "members.sealed";
     private const int Format = 1;
 
@@ -48,7 +49,7 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
     /// </summary>
     public IReadOnlyDictionary<string, Member> Signers(string cluster, byte[] own, IReadOnlyCollection<Member> stored)
     {
-        var known = Read();
+        var known = Read(Item);
         known[state.Hsm.Hsm] = own;
         var trusted = known.ToDictionary(
             one => one.Key,
@@ -67,6 +68,19 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
             trusted.TryGetValue(member.AdmittedBy, out var sponsor)
             && HardwareProof.IsSignedBy(sponsor.IdentityKey.Span, member.Statement(cluster), member.Endorsement.Span);
     }
+
+    /// <summary>Remembers the present members as lost. They still get this HSM's newest head, so they stop if they return.</summary>
+    public void KeepAsLost()
+    {
+        if (state.Has(Item))
+        {
+            using var known = state.ReadSealed(root, Item);
+            state.WriteSealed(root, LostItem, known.Span);
+        }
+    }
+
+    /// <summary>Returns the identity keys of the HSMs that the last recovery has given up.</summary>
+    public IReadOnlyDictionary<string, byte[]> ReadLost() => Read(LostItem);
 
     // The file is written only if it has changed, so that an HSM can start while its disk is full.
     private bool IsKept(ReadOnlySpan<byte> encoded)
@@ -87,22 +101,22 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
         }
     }
 
-    private Dictionary<string, byte[]> Read()
+    private Dictionary<string, byte[]> Read(string name)
     {
         var known = new Dictionary<string, byte[]>(StringComparer.Ordinal);
-        if (!state.Has(Item))
+        if (!state.Has(name))
         {
             return known;
         }
 
-        using var item = state.ReadSealed(root, Item);
+        using var item = state.ReadSealed(root, name);
         try
         {
             var reader = new CborReader(item.Span.ToArray(), CborConformanceMode.Canonical);
             var count = ((reader.ReadStartArray() ?? 1) - 1) / 2;
             if (reader.ReadInt32() != Format)
             {
-                throw new StateException($"{state.File(Item)} has the format of another version");
+                throw new StateException($"{state.File(name)} has the format of another version");
             }
 
             for (var i = 0; i < count; i++)
@@ -114,7 +128,7 @@ internal sealed class KnownMembers(StateDirectory state, RootKey root)
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException)
         {
-            throw new StateException($"{state.File(Item)} can't be read: {broken.Message}", broken);
+            throw new StateException($"{state.File(name)} can't be read: {broken.Message}", broken);
         }
     }
 }

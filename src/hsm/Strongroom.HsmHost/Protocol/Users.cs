@@ -39,6 +39,15 @@ internal static class Users
             )
             : UnknownRole;
 
+    public static async ValueTask<Outcome<ReplacePasswordReply>> ReplacePasswordAsync(
+        Exchange exchange,
+        ReplacePasswordRequest request,
+        CancellationToken cancel
+    ) =>
+        (await exchange.Module.Users.ReplacePasswordAsync(exchange.Caller, request.Name, request.Password, request.Overlap, cancel)).With(
+            new ReplacePasswordReply()
+        );
+
     public static Outcome<ListUsersReply> List(Exchange exchange, ListUsersRequest request)
     {
         _ = exchange.Caller;

@@ -73,6 +73,8 @@ internal static class ShownEvents
             [AuditOperation.BackupEnd] = (Topic.Backups, "Backup"),
             [AuditOperation.RestoreEnd] = (Topic.Backups, "Restore"),
             [AuditOperation.AcceptStore] = (Topic.Backups, "Acceptance of an older or damaged store"),
+            [AuditOperation.OpenRequest] = (Topic.Users, "Request for approvals"),
+            [AuditOperation.ApproveRequest] = (Topic.Users, "Approval of a request"),
             [AuditOperation.ApproveRepair] = (Topic.Backups, "Approval of a repair of the KMS"),
         };
 }

@@ -13,6 +13,9 @@ namespace Strongroom.Files;
 /// <param name="Zone">availability zone</param>
 public sealed record HsmPlace(string Hsm, string Address, int Port, string Zone)
 {
+    /// <summary>An HSM that starts with this file in its state directory gives up all other HSMs, as soon as admins accept its store.</summary>
+    public const string RecoveryFileName = "recovered";
+
     private const string FileName = "members.json";
 
     /// <summary>Reads the list in an HSM's state directory.</summary>

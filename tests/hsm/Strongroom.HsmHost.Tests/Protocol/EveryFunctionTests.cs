@@ -142,6 +142,11 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.SetSettings, In, Ok, In, (hsm, _, _) => AskAsync<SetSettingsRequest, SetSettingsReply>(hsm, new(true))),
         (Function.RotateClusterKey, In, Ok, In, (hsm, _, _) => AskAsync<RotateClusterKeyRequest, RotateClusterKeyReply>(hsm, new())),
         (Function.ScheduleClusterRotation, In, Bad, In, (hsm, _, _) => AskAsync<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>(hsm, new(3651))),
+        (Function.ListRequests, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ListRequestsRequest, ListRequestsReply>(hsm, new())),
+        (Function.ApproveRequest, Bad, Bad, Bad, (hsm, _, _) => AskAsync<ApproveRequestRequest, ApproveRequestReply>(hsm, new("", "admin", new byte[64], ""))),
+        (Function.ReplacePassword, In, Bad, In, (hsm, _, _) =>
+            AskAsync<ReplacePasswordRequest, ReplacePasswordReply>(hsm, new("nobody-of-this-name", Password, 60))
+        ),
         (Function.GetClusterRotation, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetClusterRotationRequest, GetClusterRotationReply>(hsm, new())),
         (Function.ListSettings, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ListSettingsRequest, ListSettingsReply>(hsm, new())),
         (Function.ChangeSettings, In, Ok, In, (hsm, _, _) => AskAsync<ChangeSettingsRequest, ChangeSettingsReply>(hsm, new([new("login-age", "off")]))),

@@ -21,7 +21,7 @@ internal static class FunctionRights
         // Admins change the cluster only with approvals.
         Approved(Permission.CreateUsers, QuorumService.User, CreateUser, InitPin),
         Approved(Permission.DeleteUsers, QuorumService.User, DeleteUser, DeleteKeyOwner),
-        Approved(Permission.ChangePasswords, QuorumService.User, ChangePassword, SetPin),
+        Approved(Permission.ChangePasswords, QuorumService.User, ChangePassword, ReplacePassword, SetPin),
         Approved(Permission.ChangeMfa, QuorumService.User, ChangeMfa),
         Approved(Permission.SetQuorumValues, QuorumService.Quorum, SetQuorumValue),
         Approved(Permission.SetTrusted, QuorumService.Cluster, SetAttributes),
@@ -43,6 +43,7 @@ internal static class FunctionRights
             WithdrawHsm,
             AcceptStore,
             ApproveRepair,
+            ChangeKmsServer,
             RenewCertificate,
             RenewTrustAnchor
         ),
@@ -60,7 +61,8 @@ internal static class FunctionRights
         Alone(Permission.ReadSettings, Reads, GetSettings),
         Alone(Permission.ReadMtlsEnforcement, Reads, GetMtlsEnforcement),
         Alone(Permission.SeeKeyInfo, Reads, GetKeyInfo, GetKeyTimes),
-        Alone(null, "it checks the approvers' signatures", ApproveQuorumToken),
+        Alone(null, "it checks the approvers' signatures", ApproveQuorumToken, ApproveRequest),
+        Alone(null, "a request permits nothing until admins have signed it", OpenRequest, ListRequests),
         Alone(null, "it returns a challenge, and ChangeMfa needs the approvals", BeginMfaRegistration),
         // Crypto users.
         Alone(Permission.UseKeys, KeysDecide, Prepare, Perform, PerformFor, Begin, Update, Finish, WrapKey, AttestKey),

@@ -134,6 +134,7 @@ public sealed class FunctionRightsTests
             [Function.ReleaseHsm] = At(hsm => hsm.ReleaseHsmAsync(other.Hsm, One, Cancel)),
             [Function.WithdrawHsm] = At(hsm => hsm.WithdrawHsmAsync(other.Hsm, null, One, Cancel)),
             [Function.ApproveRepair] = At(hsm => hsm.ApproveRepairAsync("a repair", One, Cancel)),
+            [Function.ChangeKmsServer] = At(hsm => hsm.ChangeKmsServerAsync("kms-test", default, One, Cancel)),
             [Function.RenewCertificate] = At(hsm => hsm.RenewCertificateAsync(certificate, cluster.Customer.Pem, [.. One, .. One], Cancel)),
             [Function.RenewTrustAnchor] = At(hsm => hsm.RenewTrustAnchorAsync(clients.Pem, 1, One, Cancel)),
         };

@@ -1,0 +1,55 @@
+using System.Formats.Cbor;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Cluster;
+
+/// <summary>
+/// A crypto-user's replaced password, which stays valid for some time. The shared record <c>hsm/passwords/NAME</c> has
+/// <c>[1, hash, generation, successor, until (Unix s)]</c>.
+/// </summary>
+/// <param name="Generation">That of the logins with this password.</param>
+/// <param name="Successor">The generation that has replaced it. Any later change of the user's credentials ends this password at once.</param>
+internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generation, ulong Successor, DateTimeOffset Until)
+{
+    public static readonly TimeSpan MaxOverlap = TimeSpan.FromDays(30);
+
+    private const string Prefix = SharedRecord.OfHsms + "passwords/";
+    private const int Format = 1;
+
+    /// <returns>Null if the user has no former password that is still valid.</returns>
+    public static FormerPassword? Of(UserRecord user, ClusterView state, DateTimeOffset now)
+    {
+        if (user.Role != Role.CryptoUser || !state.Shared.ByName.TryGetValue(Prefix + user.Name, out SharedRecord? record))
+        {
+            return null;
+        }
+
+        var reader = new CborReader(record.Content, CborConformanceMode.Canonical);
+        if (reader.ReadStartArray() != 5 || reader.ReadInt32() != Format)
+        {
+            return null;
+        }
+
+        var former = new FormerPassword(
+            reader.ReadByteString(),
+            reader.ReadUInt64(),
+            reader.ReadUInt64(),
+            DateTimeOffset.FromUnixTimeSeconds(reader.ReadInt64())
+        );
+        return former.Successor == user.Generation && now < former.Until && former.Until - now <= MaxOverlap + TimeSpan.FromHours(1) ? former : null;
+    }
+
+    public Change Put(string user)
+    {
+        var writer = new CborWriter(CborConformanceMode.Canonical);
+        writer.WriteStartArray(5);
+        writer.WriteInt32(Format);
+        writer.WriteByteString(Hash.Span);
+        writer.WriteUInt64(Generation);
+        writer.WriteUInt64(Successor);
+        writer.WriteInt64(Until.ToUnixTimeSeconds());
+        writer.WriteEndArray();
+        return Change.Put(SharedRecord.Prefix + Prefix + user, new SharedRecord(Prefix + user, writer.Encode()).Write());
+    }
+}

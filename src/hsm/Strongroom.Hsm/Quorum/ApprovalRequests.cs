@@ -1,0 +1,212 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Records;
+using Strongroom.Files;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Time;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Quorum;
+
+/// <summary>
+/// Requests that wait in the cluster until admins approve them. A request names its acts, is valid for a day, and permits each act once. The approvals are
+/// counted again in the transaction of each act, and that transaction marks the act as used.
+/// </summary>
+public sealed class ApprovalRequests
+{
+    private const int MaxWaiting = 32,
+        MaxStored = 512,
+        MaxActs = 32,
+        MaxSigners = 16;
+
+    private const long Day = 24 * 3600;
+
+    // Another HSM's clock may be ahead. A clock that is further behind would prolong the request.
+    private const long MaxSkew = 3600;
+
+    private static readonly Cause BadActs = new(Rv.ArgumentsBad, "a request needs 1 to 32 different acts, and the service User or Cluster");
+    private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read requests. Upgrade all HSMs");
+    private static readonly Cause TooMany = new(Rv.DeviceMemory, "the cluster has too many requests. Each expires after a day");
+    private static readonly Cause Unknown = new(Rv.ArgumentsBad, "there is no such request, or it has expired");
+    private static readonly Cause NoKeys = new(Rv.FunctionRejected, "too few admins have registered a key for approvals: docs/operate/approvals.md");
+
+    private readonly string _cluster;
+    private readonly ClusterView _state;
+    private readonly Committer _committer;
+    private readonly Journal _journal;
+    private readonly Clock _clock;
+
+    internal ApprovalRequests(string cluster, ClusterView state, Committer committer, Journal journal, Clock clock) =>
+        (_cluster, _state, _committer, _journal, _clock) = (cluster, state, committer, journal, clock);
+
+    private long Now => _clock.Wall.ToUnixTimeSeconds();
+
+    private IEnumerable<RequestRecord> Stored =>
+        _state
+            .Shared.ByName.Values.Where(record => record.Name.StartsWith(RequestRecord.Prefix, StringComparison.Ordinal))
+            .Select(RequestRecord.Read)
+            .OfType<RequestRecord>();
+
+    private IEnumerable<RequestRecord> Valid => Stored.Where(request => request.Expires - Now is > 0 and <= Day + MaxSkew).OrderBy(request => request.Number);
+
+    /// <summary>Returns the requests that lack approvals or an answer.</summary>
+    public IEnumerable<RequestInfo> Waiting =>
+        Valid
+            .Where(request => request.Uses.Contains(0ul))
+            .Select(Describe)
+            .Where(request => request.Missing > 0 || request is { Question: not "", Answer: "" })
+            .Take(MaxWaiting);
+
+    /// <summary>Returns the request that has exactly these acts, and has not used them all. Returns null if there is none.</summary>
+    public RequestInfo? Find(string acts) =>
+        Valid.FirstOrDefault(request => request.Text == acts && request.Uses.Contains(0ul)) is { } found ? Describe(found) : null;
+
+    /// <summary>Like <see cref="Find"/>, but creates the request if there is none.</summary>
+    public async ValueTask<Outcome<RequestInfo>> OpenAsync(string acts, string question, QuorumService service, CancellationToken cancel)
+    {
+        string[] lines = acts.Split('\n');
+        if (
+            service is not (QuorumService.User or QuorumService.Cluster)
+            || lines.Length > MaxActs
+            || lines.Contains("")
+            || lines.Distinct().Count() < lines.Length
+        )
+        {
+            return BadActs;
+        }
+
+        if (Find(acts) is { } known)
+        {
+            return known;
+        }
+
+        string id = $"{Draw():x16}{Draw():x16}";
+        var wanted = new RequestRecord(id, 0, Now + Day, service, question, "", [.. lines], [.. new ulong[lines.Length]], []);
+        Outcome<RequestInfo> opened = await _committer.TryAsync(view => Propose(view, wanted), cancel);
+        if (opened.IsOk && opened.Value.Id == id)
+        {
+            await RecordAsync(AuditOperation.OpenRequest, $"request {opened.Value.Number}: {string.Join("; ", lines)}");
+        }
+
+        return opened;
+    }
+
+    /// <summary>Adds an admin's approval.</summary>
+    /// <param name="answer">Replaces the request's answer, unless it is empty. The HSM that uses it checks its certificates.</param>
+    public async ValueTask<Outcome<RequestInfo>> ApproveAsync(string id, string admin, ReadOnlyMemory<byte> signature, string answer, CancellationToken cancel)
+    {
+        if (Valid.FirstOrDefault(request => request.Id == id) is not { } asked)
+        {
+            return Unknown;
+        }
+
+        if (UserNames.Normalize(admin) is not { IsOk: true, Value: var name } || _state.Users.Find(Role.Admin, name) is not { Approves: true } user)
+        {
+            return Refusals.ApproverWrong;
+        }
+
+        if (!SignerKey.Verify(user.TokenKey, ApprovalActs.Digest(_cluster, id, asked.Expires, asked.Text), signature.Span))
+        {
+            return Refusals.ApprovalWrong;
+        }
+
+        Outcome<RequestInfo> done = await _committer.TryAsync(
+            view =>
+            {
+                if (Read(view, asked) is not { } request)
+                {
+                    return Proposal.Refuse<Outcome<RequestInfo>>(Unknown);
+                }
+
+                request = request with
+                {
+                    Signers = [.. request.Signers.Where(signer => signer.User != user.Id).TakeLast(MaxSigners - 1), (user.Id, user.TokenKey.ToArray())],
+                    Answer = answer is "" || request.Question is "" ? request.Answer : answer,
+                };
+                return Proposal.Write<Outcome<RequestInfo>>(Describe(request), request.Put());
+            },
+            cancel
+        );
+        await (done.IsOk ? RecordAsync(AuditOperation.ApproveRequest, $"request {asked.Number}, by {name}") : ValueTask.CompletedTask);
+        return done;
+    }
+
+    /// <summary>Returns the permission for an act if enough admins have approved a request with it. Otherwise returns null.</summary>
+    /// <param name="isFinal">False for a step that only prepares the act, or repeats it without a change. It does not use the act up.</param>
+    internal Mandate? Permit(string act, QuorumService service, bool isFinal = true)
+    {
+        ulong use = Draw() | 1;
+        return Valid.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: Use) : null;
+
+        bool Allows(RequestRecord request) =>
+            request.Acts.IndexOf(act) is >= 0 and var at
+            && (!isFinal || request.Uses[at] == 0 || request.Uses[at] == use)
+            && Approvers(request).Count() >= _state.Quorum.Of(service);
+
+        Cause? Refuse(ISealedView view) => Read(view, found) is { } request && Allows(request) ? null : Refusals.QuorumNeeded;
+
+        Change[] Use(ISealedView view) =>
+            isFinal && Read(view, found) is { } request && request.Acts.IndexOf(act) is var at && request.Uses[at] == 0
+                ? [(request with { Uses = request.Uses.SetItem(at, use) }).Put()]
+                : [];
+    }
+
+    private static ulong Draw()
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
+        RandomSource.Fill(bytes);
+        return BitConverter.ToUInt64(bytes);
+    }
+
+    private Proposal<Outcome<RequestInfo>> Propose(ISealedView view, RequestRecord wanted)
+    {
+        RequestRecord request = wanted with { Number = Stored.Select(other => other.Number).DefaultIfEmpty().Max() + 1 };
+        Change[] expired = [.. Stored.Where(other => Math.Abs(other.Expires - Now) > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path))];
+        return _state.Membership.WrittenForm < SharedRecord.Form ? Proposal.Refuse<Outcome<RequestInfo>>(TooOld)
+            : Find(wanted.Text) is { } known ? Proposal.Refuse<Outcome<RequestInfo>>(known)
+            : Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service) ? Proposal.Refuse<Outcome<RequestInfo>>(NoKeys)
+            : Waiting.Count() >= MaxWaiting || Stored.Count() - expired.Length >= MaxStored ? Proposal.Refuse<Outcome<RequestInfo>>(TooMany)
+            : Proposal.Write<Outcome<RequestInfo>>(Describe(request), [request.Put(), .. expired]);
+    }
+
+    // Returns the request as it is now. The change then depends on it, on its approvers and on the quorum.
+    private RequestRecord? Read(ISealedView view, RequestRecord earlier)
+    {
+        view.Version(earlier.Path);
+        view.Version(QuorumRecord.Path);
+        Quorum.Approvers.AmongAdmins(_state.Users, view);
+        return Valid.FirstOrDefault(request => request.Id == earlier.Id);
+    }
+
+    private IEnumerable<UserRecord> Approvers(RequestRecord request) =>
+        from signer in request.Signers
+        let user = _state.Users.Find(signer.User)
+        where user is { Role: Role.Admin, Approves: true } && user.TokenKey.Span.SequenceEqual(signer.Key)
+        select user;
+
+    private RequestInfo Describe(RequestRecord request)
+    {
+        string[] names = [.. Approvers(request).Select(user => user.Name)];
+        int missing = Math.Max(0, _state.Quorum.Of(request.Service) - names.Length);
+        return new(
+            request.Number,
+            request.Id,
+            request.Expires,
+            request.Text,
+            request.Question,
+            request.Answer,
+            names,
+            missing,
+            request.Uses.Any(use => use != 0)
+        );
+    }
+
+    // The text of an event has a maximum length.
+    private async ValueTask RecordAsync(AuditOperation operation, string text)
+    {
+        foreach (char[] part in text.Chunk(RecordLayout.MaxTextLength))
+        {
+            await _journal.RecordAsync(operation, new string(part));
+        }
+    }
+}

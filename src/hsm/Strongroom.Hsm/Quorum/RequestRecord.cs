@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using System.Formats.Cbor;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Quorum;
+
+/// <summary>
+/// A request for approvals, in the shared record <c>hsm/requests/ID</c>:
+/// <c>[1, number, expires (Unix s), service, question, answer, [act, use …], [admin's id, key …]]</c>.
+/// </summary>
+/// <param name="Uses">For each act: the random number of the permission that has used it; 0 while it is unused.</param>
+/// <param name="Signers">The admins who have approved it, each with the key that has signed.</param>
+internal sealed record RequestRecord(
+    string Id,
+    ulong Number,
+    long Expires,
+    QuorumService Service,
+    string Question,
+    string Answer,
+    ImmutableArray<string> Acts,
+    ImmutableArray<ulong> Uses,
+    ImmutableArray<(UserId User, byte[] Key)> Signers
+)
+{
+    public const string Prefix = SharedRecord.OfHsms + "requests/";
+
+    private const int Format = 1;
+
+    public string Path => SharedRecord.Prefix + Prefix + Id;
+
+    public string Text => string.Join('\n', Acts);
+
+    public Change Put()
+    {
+        var writer = new CborWriter(CborConformanceMode.Canonical);
+        writer.WriteStartArray(8);
+        writer.WriteInt32(Format);
+        writer.WriteUInt64(Number);
+        writer.WriteInt64(Expires);
+        writer.WriteInt32((int)Service);
+        writer.WriteTextString(Question);
+        writer.WriteTextString(Answer);
+        writer.WriteStartArray(2 * Acts.Length);
+        foreach ((string act, ulong use) in Acts.Zip(Uses))
+        {
+            writer.WriteTextString(act);
+            writer.WriteUInt64(use);
+        }
+
+        writer.WriteEndArray();
+        writer.WriteStartArray(2 * Signers.Length);
+        foreach ((UserId user, byte[] key) in Signers)
+        {
+            writer.WriteUInt64(user.Value);
+            writer.WriteByteString(key);
+        }
+
+        writer.WriteEndArray();
+        writer.WriteEndArray();
+        return Change.Put(Path, new SharedRecord(Prefix + Id, writer.Encode()).Write());
+    }
+
+    /// <returns>Null if the record has another format. It then permits nothing.</returns>
+    public static RequestRecord? Read(SharedRecord record)
+    {
+        try
+        {
+            var reader = new CborReader(record.Content, CborConformanceMode.Canonical);
+            if (reader.ReadStartArray() != 8 || reader.ReadInt32() != Format)
+            {
+                return null;
+            }
+
+            var request = new RequestRecord(
+                record.Name[Prefix.Length..],
+                reader.ReadUInt64(),
+                reader.ReadInt64(),
+                (QuorumService)reader.ReadInt32(),
+                reader.ReadTextString(),
+                reader.ReadTextString(),
+                [],
+                [],
+                []
+            );
+            for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray; )
+            {
+                request = request with { Acts = request.Acts.Add(reader.ReadTextString()), Uses = request.Uses.Add(reader.ReadUInt64()) };
+            }
+
+            reader.ReadEndArray();
+            for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray; )
+            {
+                request = request with { Signers = request.Signers.Add((new UserId(reader.ReadUInt64()), reader.ReadByteString())) };
+            }
+
+            return request.Service is QuorumService.User or QuorumService.Cluster ? request : null;
+        }
+        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using Strongroom.Hsm.Quorum;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>Functions with which admins see and approve requests. They need no login, because each approval is signed.</summary>
+internal static class PendingRequests
+{
+    public static async ValueTask<Outcome<ListRequestsReply>> ListAsync(Exchange exchange, ListRequestsRequest request, CancellationToken cancel)
+    {
+        _ = exchange.Caller;
+
+        // Another HSM may have opened a request a moment ago.
+        await exchange.Module.FindStoreTroubleAsync(cancel);
+        return new ListRequestsReply([.. exchange.Module.Approvals.Waiting.Select(ToWire)]);
+    }
+
+    public static async ValueTask<Outcome<ApproveRequestReply>> ApproveAsync(Exchange exchange, ApproveRequestRequest request, CancellationToken cancel)
+    {
+        _ = exchange.Caller;
+        var done = await exchange.Module.Approvals.ApproveAsync(request.Id, request.User, request.Signature, request.Answer, cancel);
+        return done.IsOk ? new ApproveRequestReply(ToWire(done.Value)) : done.Cause;
+    }
+
+    public static WirePendingRequest ToWire(RequestInfo request) =>
+        new(
+            request.Number,
+            request.Id,
+            (ulong)request.Expires,
+            request.Acts,
+            request.Question,
+            request.Answer,
+            string.Join(", ", request.Approvers),
+            (ulong)request.Missing,
+            request.IsUsed
+        );
+}

@@ -1,0 +1,41 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Strongroom.Files;
+
+/// <summary>The texts that admins approve. An HSM carries out an act only if the approved text is exactly its own text for that act.</summary>
+public static class ApprovalActs
+{
+    /// <param name="identityKey">The SubjectPublicKeyInfo of the HSM's hardware identity.</param>
+    public static string AdmitHsm(string hsm, ReadOnlySpan<byte> identityKey, string cluster) =>
+        $"admit {hsm} with the identity {Convert.ToHexStringLower(SHA256.HashData(identityKey))} to {cluster}";
+
+    /// <summary>The removal of an HSM.</summary>
+    public static string WithdrawHsm(string hsm, string cluster) => $"withdraw {hsm} from {cluster}";
+
+    /// <summary>The enrolment of a KMS server with this identity.</summary>
+    public static string EnrolKmsServer(string name, ReadOnlySpan<byte> publicKey) =>
+        $"enrol the KMS server {name} with the identity {Convert.ToHexStringLower(publicKey)}";
+
+    /// <summary>The withdrawal of a KMS server.</summary>
+    public static string WithdrawKmsServer(string name) => $"withdraw the KMS server {name}, and replace the KMS's metadata key";
+
+    /// <summary>An operation that one admin carries out in a login.</summary>
+    /// <param name="operation">The name of an ApprovedOperation of the protocol.</param>
+    /// <param name="role">The number of the target's role; 0 if the target is not a user.</param>
+    public static string Operation(string admin, string operation, int role, string target) =>
+        string.Create(CultureInfo.InvariantCulture, $"as {admin} {operation} {role} {target}");
+
+    /// <summary>Returns the 32 bytes that admins sign to approve a request. The line feeds distinguish it from all other signed texts.</summary>
+    public static byte[] Digest(string cluster, string id, long expires, string acts) =>
+        SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"strongroom request 1\n{cluster}\n{id}\n{expires}\n{acts}\n")));
+
+    /// <summary>Returns the digits by which two people check that they mean the same acts.</summary>
+    public static string Code(string acts) =>
+        (BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(acts))) % 1_000_000_000_000).ToString(
+            "0000-0000-0000",
+            CultureInfo.InvariantCulture
+        );
+}
