@@ -343,7 +343,7 @@
 #define SR_RETRY_OF_schedule_cluster_rotation SR_RETRY_ALWAYS
 #define SR_RETRY_OF_list_requests SR_RETRY_ALWAYS
 #define SR_RETRY_OF_approve_request SR_RETRY_ALWAYS
-#define SR_RETRY_OF_replace_password SR_RETRY_ALWAYS
+#define SR_RETRY_OF_replace_password SR_RETRY_UNSENT
 #define SR_RETRY_OF_get_cluster_rotation SR_RETRY_ALWAYS
 #define SR_RETRY_OF_list_hsms SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_cluster_health SR_RETRY_ALWAYS

@@ -13,4 +13,8 @@ public sealed record DeployedCluster(string Cluster, string Mode, DateTimeOffset
 
     /// <summary>The members of the etcd that <c>up</c> runs for the cluster. Null if its records are stored elsewhere.</summary>
     public EtcdMember[]? Etcd { get; init; }
+
+    /// <summary>Null unless each machine of the cluster runs a member of its etcd.</summary>
+    [System.Text.Json.Serialization.JsonIgnore(Condition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull)]
+    public ManagedMember? Member { get; init; }
 }

@@ -51,6 +51,18 @@ public static class DeploymentFile
         return changed;
     }
 
+    /// <summary>Changes the entry of a cluster, and adds it if it is new.</summary>
+    internal static DeployedCluster Change(Layout layout, DeployedCluster cluster, Func<DeployedCluster, DeployedCluster> change) =>
+        Change(layout, deployment =>
+            deployment with
+            {
+                Clusters = deployment.Clusters.Any(known => known.Cluster == cluster.Cluster)
+                    ? [.. deployment.Clusters.Select(known => known.Cluster == cluster.Cluster ? change(known) : known)]
+                    : [.. deployment.Clusters, change(cluster)],
+            }
+        )
+            .Clusters.First(known => known.Cluster == cluster.Cluster);
+
     private static IDisposable Lock(string path)
     {
         try

@@ -56,4 +56,13 @@ internal static partial class Log
 
     [LoggerMessage(1030, LogLevel.Warning, "the clusters' use was not measured: {Cause}; the next measurement includes it")]
     public static partial void NotMetered(this ILogger log, string cause);
+
+    [LoggerMessage(1040, LogLevel.Warning, "{Name} is not started again: it {Cause}")]
+    public static partial void EndedForGood(this ILogger log, string name, string cause);
+
+    [LoggerMessage(1041, LogLevel.Information, "{Step}")]
+    public static partial void MachineStep(this ILogger log, string step);
+
+    [LoggerMessage(1042, LogLevel.Warning, "this machine's member of etcd is not as it should be: {Cause}")]
+    public static partial void MemberNotKept(this ILogger log, string cause);
 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Strongroom.AdminCli.Approvals;
+using Strongroom.AdminCli.Apps;
 using Strongroom.AdminCli.Backups;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
@@ -7,6 +8,7 @@ using Strongroom.AdminCli.Development;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Init;
 using Strongroom.AdminCli.Kms;
+using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Migration;
 using Strongroom.AdminCli.Quickstart;
 using Strongroom.AdminCli.Servers;
@@ -25,9 +27,15 @@ var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourse
     QuickstartCommand.Create(),
     DevCommand.Create(),
     InitCommand.Create(),
+    JoinCommand.Create(),
+    MachineCommand.Create(),
+    AppCommand.Create(),
+    ConnectCommand.Create(),
+    ConfigCommand.Create(),
     ApplyCommand.Create(),
     ApproveCommand.Create(),
     StatusCommand.Create(),
+    ReadyCommand.Create(),
     ConsoleCommand.Create(),
     DoctorCommand.Create(),
     UsageCommand.Create(),

@@ -28,11 +28,18 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
     private readonly Dictionary<string, int> _open = [];
     private long _nextLog;
 
+    /// <summary>Null if no peer can be a load balancer.</summary>
+    public ListedProxies? Proxies { get; init; }
+
     public async Task ServeAsync(Socket socket, CancellationToken stop)
     {
         // The thread that accepts connections must not serve one.
         await Task.Yield();
-        var address = ((IPEndPoint)socket.RemoteEndPoint!).Address.ToString();
+        if (await FindClientAsync(socket) is not { } address)
+        {
+            return;
+        }
+
         try
         {
             if (Count(address, +1) > MaxSocketsOfOneAddress)
@@ -59,6 +66,20 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         finally
         {
             Count(address, -1);
+        }
+    }
+
+    private async Task<string?> FindClientAsync(Socket socket)
+    {
+        try
+        {
+            await using var stream = new NetworkStream(socket, ownsSocket: false);
+            var peer = (IPEndPoint)socket.RemoteEndPoint!;
+            return (Proxies is null ? peer : await Proxies.FindClientAsync(peer, stream))?.Address.ToString();
+        }
+        catch (Exception ended) when (ended is IOException or SocketException)
+        {
+            return null;
         }
     }
 

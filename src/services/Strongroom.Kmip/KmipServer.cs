@@ -33,7 +33,10 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
         var (identities, endpoint) = (new IdentityStore(records), records.Folder);
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), log);
         _ = certificate.Current;
-        var connections = new KmipConnections(certificate, kms, new KmipMessages(kms, new UserCalls(identities, kms, time), calls, time), calls, log);
+        var connections = new KmipConnections(certificate, kms, new KmipMessages(kms, new UserCalls(identities, kms, time), calls, time), calls, log)
+        {
+            Proxies = new(identities.Records, log),
+        };
         using var listener = new TcpListener(listens);
         listener.Start();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);

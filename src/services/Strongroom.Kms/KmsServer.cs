@@ -42,6 +42,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     // HSMs that are just starting serve within a second.
     private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan CallsWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan BriefWait = TimeSpan.FromSeconds(0.5);
     private const string Starting = "it is just starting";
     private const string Reading = "it is reading its records";
 
@@ -50,6 +51,9 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     // Replaced when the KMS starts or stops serving. Calls await it.
     private volatile TaskCompletionSource<RunningKms> _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile string _trouble = Starting;
+
+    // The last value of _serving for which a call has waited until its time was over.
+    private volatile Task? _awaitedInVain;
 
     // Replaced before the setup is read.
     private volatile TaskCompletionSource _setupChanged = new();
@@ -252,8 +256,11 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         var serving = _serving.Task;
         if (!serving.IsCompleted)
         {
+            // If another server may work, only the first calls of an outage wait long.
             Wake();
-            await Task.WhenAny(serving, Task.Delay(CallsWait, cancel));
+            var isKnown = _awaitedInVain == serving && Records?.Local.Home == RecordHome.SharedKms && !IsStarting;
+            await Task.WhenAny(serving, Task.Delay(isKnown ? BriefWait : CallsWait, cancel));
+            _awaitedInVain = serving.IsCompleted || cancel.IsCancellationRequested ? _awaitedInVain : serving;
         }
 
         return serving.IsCompletedSuccessfully ? (await serving).Api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}");

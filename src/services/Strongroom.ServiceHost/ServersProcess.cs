@@ -2,12 +2,14 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.KmipServing;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
@@ -81,6 +83,7 @@ public static class ServersProcess
         using var changes = new UnixSocketServer(layout.RecordsSocket, backlog: MaxChanges);
         using var maintenance = new UnixSocketServer(layout.KmsSocket, backlog: MaxChanges);
         using var socket = new SupervisorSocket(layout.ServersSocket, AnswerAsync, log);
+        using var member = new MachineKeeper(layout, loggers.CreateLogger("machines"));
         var (keeper, requests) = (records.Keeper!, new IdentityRequests(layout, time));
         await loops.RunAsync(
             stop,
@@ -103,6 +106,9 @@ public static class ServersProcess
             ),
             ("following the records", new RecordFollower(layout, time, log).RunAsync),
             ("sharing settings", new SettingFollower(layout, kms, log).RunAsync),
+            ("keeping the member of etcd", member.RunAsync),
+            ("answering other machines", new MachineServer(layout, member, cancel => AnswerAsync(SupervisorVerb.Report, cancel), loggers, time).RunAsync),
+            ("ending replaced access keys", new ReplacedKeys(layout, time).RunAsync),
             ("the endpoint", endpoint.RunAsync),
             ("the KMS", kms.RunAsync),
             ("the external key store proxy", xks.RunAsync),

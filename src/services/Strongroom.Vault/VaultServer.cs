@@ -69,7 +69,13 @@ public sealed class VaultServer(
         var health = WatchedServer.Check(FindTroubleAsync, time);
         var api = new VaultApi(records, settings.Region, new UserCalls(identities, kms, time), Versions, health, _log);
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync);
-        await using var application = WebServer.Create(settings.Listens, new TlsServer(() => certificate.Current), watched.AnswerAsync, loggers);
+        await using var application = WebServer.Create(
+            settings.Listens,
+            new TlsServer(() => certificate.Current),
+            watched.AnswerAsync,
+            loggers,
+            connections: new ListedProxies(records, _log).ServeAsync
+        );
         await LastingServer.ServeAsync(application, $"Vault's clients at https://{settings.Listens}", IsSame, _log, stop, State);
         return true;
 

@@ -23,6 +23,7 @@ internal static class EtcdErrors
     public static StoreException? Refusal(RpcException failed, EtcdLocation location) =>
         failed.StatusCode switch
         {
+            _ when IsOfLearner(failed) => null,
             StatusCode.ResourceExhausted when failed.Status.Detail.Contains("database space exceeded", StringComparison.Ordinal) => new StoreFullException(
                 $"{location} (etcd's quota is used up; docs/operate/etcd.md says how to make room)",
                 failed
@@ -61,8 +62,11 @@ internal static class EtcdErrors
             .Any(cause => cause.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError);
         return new(
             causes.Count > 0 ? causes[^1].Message : failed.Status.Detail,
-            DidNothing: unconnected || failed.Status.Detail == "etcdserver: no leader",
+            DidNothing: unconnected || IsOfLearner(failed) || failed.Status.Detail == "etcdserver: no leader",
             Lasts: false
         );
     }
+
+    // The status code is Unavailable until etcd 3.5, and FailedPrecondition from 3.6.
+    private static bool IsOfLearner(RpcException failed) => failed.Status.Detail.Contains("rpc not supported for learner", StringComparison.Ordinal);
 }

@@ -9,6 +9,8 @@ namespace Strongroom.Store.Etcd;
 /// <param name="file">The file that stores the current members. Null: no file.</param>
 internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, string? file = null) : IDisposable
 {
+    private const int MaxStaleAnswers = 2;
+
     // A member that is stopped or disconnected does not even refuse a request. After a failure, etcd has a new leader in about two seconds.
     private static readonly TimeSpan AnswerDeadline = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan FirstAnswerDeadline = TimeSpan.FromSeconds(10);
@@ -77,7 +79,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     {
         var began = clock.GetTimestamp();
         var failures = new Dictionary<string, MemberFailure>(StringComparer.Ordinal);
-        for (var attempt = 1; ; attempt++)
+        for (var (attempt, staleAnswers) = (1, 0); ; attempt++)
         {
             var (member, count) = (_ring.First, _ring.Count);
             var before = _seen.Revision;
@@ -86,6 +88,15 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             try
             {
                 var answer = await call(member.Records, new CallOptions(RequireLeader, cancellationToken: deadline.Token)).ResponseAsync;
+
+                // A member that was paused can answer with old data once (etcd-io/etcd#20418). After a rollback, every answer is old.
+                if (mayRepeat && answer.Header.Revision < before && ++staleAnswers <= MaxStaleAnswers)
+                {
+                    Leave(member);
+                    await Task.Delay(Pause, clock, cancel);
+                    continue;
+                }
+
                 _seen.Check(before, answer.Header);
                 return answer;
             }

@@ -28,6 +28,8 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
 
     public Cluster.ClusterClient Cluster => new(Channel());
 
+    public Maintenance.MaintenanceClient Maintenance => new(Channel());
+
     /// <summary>Call this after certificates were refused. The next use reads the certificate files again, so a renewed certificate needs no restart.</summary>
     public void Forget()
     {

@@ -97,7 +97,12 @@ internal sealed class MemberList : IDisposable
 
         if (listed.IsLearner)
         {
-            return new(name, address, "it is a learner; `etcdctl member promote` makes it a full member");
+            using var learner = new MemberConnection(address, _location);
+            return new(
+                name + StoreMember.LearnerEnding,
+                address,
+                await AskAsync(learner, options => learner.Maintenance.StatusAsync(new(), options).ResponseAsync, stop)
+            );
         }
 
         var member = _ring.All.First(known => known.Address == address);

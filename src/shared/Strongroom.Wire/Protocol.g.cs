@@ -334,6 +334,7 @@ public static class ProtocolRepeats
         Function.ScheduleKmsRotation => false,
         Function.ReceiveReplica => false,
         Function.RotateClusterKey => false,
+        Function.ReplacePassword => false,
         Function.ZeroizeAsAdmin => false,
         Function.GenerateQuorumToken => false,
         Function.SetQuorumValue => false,

@@ -101,12 +101,12 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
                     .OrderBy(one => one.Expires)
                     .Take(1),
             ]
-        : new ClusterStore(layout, cluster).ForeignAccess is { } access
+        : cluster.Member is null && new ClusterStore(layout, cluster).ForeignAccess is { } access
             ? [Authorities(Kind.EtcdCa, cluster.Cluster, access.Ca), Chain(Kind.EtcdClient, cluster.Cluster, access.Certificate)]
         : [];
 
     private IEnumerable<Task<DatedCertificate>> OfEtcdMembers(DeployedCluster cluster, CancellationToken cancel) =>
-        new ClusterStore(layout, cluster).ForeignAccess is { } access
+        cluster.Member is null && new ClusterStore(layout, cluster).ForeignAccess is { } access
             ? access.Endpoints.Select(async member => new DatedCertificate(
                 Kind.EtcdMember,
                 member,

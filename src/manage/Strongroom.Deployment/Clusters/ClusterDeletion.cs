@@ -20,15 +20,10 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
             .ToArray();
         var supervisor = new SupervisorControl(layout, time);
         await supervisor.DropAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel);
-        if (cluster.Etcd is { } members)
+        if (cluster.Etcd is not null || cluster.Member is not null)
         {
-            DeploymentFile.Change(layout, deployment =>
-                deployment with
-                {
-                    Clusters = [.. deployment.Clusters.Select(known => known.Cluster == cluster.Cluster ? known with { Etcd = null } : known)],
-                }
-            );
-            await supervisor.DropAsync([.. members.Select(member => member.Name)], cancel);
+            DeploymentFile.Change(layout, cluster, known => known with { Etcd = null, Member = null });
+            await supervisor.DropAsync([.. cluster.Etcd?.Select(member => member.Name) ?? [Etcd.MemberProgram.Name]], cancel);
         }
 
         // After an interrupted deletion, strongroom.json no longer lists the HSMs. They are found by their settings, which still name the store.

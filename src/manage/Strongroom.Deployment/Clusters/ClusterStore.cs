@@ -68,7 +68,8 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         }
     }
 
-    private string OfKms(string location) => location.Replace($"/{cluster.Cluster}?", $"/{cluster.Cluster}-kms?", StringComparison.Ordinal);
+    /// <summary>Returns the location of the KMS's records beside a location of this cluster's records in etcd.</summary>
+    internal string OfKms(string location) => location.Replace($"/{cluster.Cluster}?", $"/{cluster.Cluster}-kms?", StringComparison.Ordinal);
 
     // The HSM writes this file when members of etcd are replaced.
     private static string MembersFileOf(string hsm) => Path.Combine(hsm, FollowedAddresses.EtcdFileName);

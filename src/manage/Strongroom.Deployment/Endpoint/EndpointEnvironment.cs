@@ -41,10 +41,16 @@ public static class EndpointEnvironment
 
         // The server and a command may both do this after a change. The one that writes last must have read last.
         using var turn = FileLock.Take(files.Environment + ".lock");
-        var key = AdministratorKey(files);
-        string[] credentials = key is null
-            ? ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"]
-            : [$"export AWS_ACCESS_KEY_ID={key.Id}", $"export AWS_SECRET_ACCESS_KEY={ShellEnvironment.Quote(key.Secret)}"];
+        Write(layout, endpoint.Url, endpoint.Region, AdministratorKey(files) is { } key ? (key.Id, key.Secret) : null);
+    }
+
+    /// <summary>Writes these files for any endpoint and access key.</summary>
+    internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key)
+    {
+        var files = new EndpointFiles(layout);
+        string[] credentials = key is var (id, secret)
+            ? [$"export AWS_ACCESS_KEY_ID={ShellEnvironment.Quote(id)}", $"export AWS_SECRET_ACCESS_KEY={ShellEnvironment.Quote(secret)}"]
+            : ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"];
         WriteChanged(
             files.Environment,
             string.Join(
@@ -53,7 +59,7 @@ public static class EndpointEnvironment
                     "# Written by strongroom. DIR/env sources it. AWS's clients use this deployment, whatever the shell had set before.",
                     "unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE",
                     .. credentials,
-                    .. Address(endpoint),
+                    .. Address(url, region),
                     "",
                 ]
             ),
@@ -68,11 +74,11 @@ public static class EndpointEnvironment
     }
 
     /// <summary>The lines with which AWS clients find the endpoint. STRONGROOM_DIR must be set before them.</summary>
-    internal static string[] Address(EndpointRecord endpoint) =>
+    internal static string[] Address(string url, string region) =>
         [
-            $"export AWS_REGION={endpoint.Region}",
+            $"export AWS_REGION={ShellEnvironment.Quote(region)}",
             "export AWS_DEFAULT_REGION=\"$AWS_REGION\"",
-            $"export AWS_ENDPOINT_URL={endpoint.Url}",
+            $"export AWS_ENDPOINT_URL={ShellEnvironment.Quote(url)}",
             .. Services.Select(service => $"export AWS_ENDPOINT_URL_{service}=\"$AWS_ENDPOINT_URL\""),
             "export AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false",
             "export AWS_CA_BUNDLE=\"$STRONGROOM_DIR/client/endpoint-ca.crt\"",

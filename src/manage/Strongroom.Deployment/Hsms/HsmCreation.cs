@@ -59,7 +59,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
                 "--zone",
                 record.Zone,
-                .. cluster.Mode == DeployedCluster.UnknownMode ? ["--store-exists"] : Array.Empty<string>(),
+                .. cluster is { Mode: DeployedCluster.UnknownMode, Member: null } ? ["--store-exists"] : Array.Empty<string>(),
             ];
             var checksShares = record.RootOfTrust == RootsOfTrust.Tpm && wanted.Options.Contains("--share-set");
             if (!await commands.PeekAsync(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel))

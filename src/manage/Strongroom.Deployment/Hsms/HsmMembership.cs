@@ -121,6 +121,9 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         ClientFiles.FollowHsms(layout, cluster);
     }
 
+    /// <summary>The file in which an HSM stores the proof that it has destroyed its keys.</summary>
+    internal static string ReceiptOf(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "erased.receipt");
+
     // Connects to a member that stays in the cluster.
     private async Task<ControlClient> RemainingAsync(DeployedCluster cluster, string leaving, CancellationToken cancel)
     {
@@ -168,7 +171,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     // can't open its keys.
     private async Task<ReadOnlyMemory<byte>?> EraseAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        var kept = Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "erased.receipt");
+        var kept = ReceiptOf(layout, hsm);
         try
         {
             await using var leaving = new ControlClient(_clusters.ControlSocket(hsm));

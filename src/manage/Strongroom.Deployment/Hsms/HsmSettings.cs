@@ -41,6 +41,10 @@ internal static class HsmSettings
     /// <summary>Replaces the name of the root of trust, in the same way as <see cref="WriteAddress"/>.</summary>
     public static void WriteRootOfTrust(Layout layout, HsmId hsm, string name) => Write(layout, hsm, "rootOfTrust", name);
 
+    /// <summary>Replaces the location of the store, in the same way as <see cref="WriteAddress"/>.</summary>
+    public static void WriteStore(Layout layout, HsmId hsm, string location) =>
+        Write(layout, hsm, "store", JsonEncodedText.Encode(location, System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value);
+
     private static void Write(Layout layout, HsmId hsm, string field, string value)
     {
         var file = layout.HsmSettings(hsm);

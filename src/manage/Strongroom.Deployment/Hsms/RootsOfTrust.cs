@@ -39,6 +39,9 @@ public static class RootsOfTrust
     /// <summary>Returns the id of the set of shares that opens an HSM, or null if it has none.</summary>
     public static string? SetOf(string stateDirectory) => Read(stateDirectory, file => file["shares"]?["set"]?["id"]);
 
+    /// <summary>Returns the share-set.json of an HSM's shares, or null if it has none.</summary>
+    internal static string? SetFileOf(string stateDirectory) => ReadAs(stateDirectory, file => file["shares"]?["set"]?.ToJsonString());
+
     /// <summary>Returns the names of all holders of an HSM's shares and the number that is needed, or null if it has no shares.</summary>
     public static (string[] Holders, int Threshold)? HoldersOf(string stateDirectory) =>
         ReadAs(stateDirectory, file =>

@@ -1,4 +1,5 @@
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 
@@ -7,8 +8,7 @@ namespace Strongroom.Deployment.Init;
 /// <summary>Gives an application access to the KMS: an IAM user, a policy for the application's own keys, and an access key in its env file.</summary>
 internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    private const string PolicyName = "own-keys",
-        KeyLine = "export AWS_ACCESS_KEY_ID=";
+    private const string KeyLine = "export AWS_ACCESS_KEY_ID=";
 
     /// <summary>Does nothing if the application's file has an access key or was moved away. So a user that an admin has deleted is not created again.</summary>
     public void CreateMissing(string name)
@@ -20,10 +20,10 @@ internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport>
         }
 
         var identities = new EndpointFiles(layout).Identities;
-        identities.Change(record => Find(record, name) is null ? WithApplication(record, name) : record);
+        identities.Change(record => ApplicationPolicy.FindUser(record, name) is null ? WithApplication(record, name) : record);
 
         // An interrupted run may have created the user. Any other user of this name may have more permissions.
-        if (Find(identities.Read().Record, name) is not { Policies: [{ Name: PolicyName }], Keys: [var key] })
+        if (ApplicationPolicy.FindUser(identities.Read().Record, name) is not { Policies: [{ Name: ApplicationPolicy.Name }], Keys: [var key] })
         {
             progress.Warning($"The IAM user {name} exists already, so {file} gets no access key. `strongroom iam` can create another user.");
             return;
@@ -42,29 +42,9 @@ internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport>
         progress.Done($"created the IAM user {name}, which may use the KMS keys alias/{name} and alias/{name}/*");
     }
 
-    private static User? Find(IdentityRecord record, string name) =>
-        Array.Find(record.Users, user => user.Account == record.Accounts[0] && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
-
     private IdentityRecord WithApplication(IdentityRecord record, string name)
     {
-        var (account, now) = (record.Accounts[0], time.GetUtcNow());
-        record = record.WithUser(account, name, now);
-        record = record.WithPolicy(record.Find(account, name), new UserPolicy(PolicyName, Policy(name)));
-        return record.WithKey(record.Find(account, name), UniqueId.AccessKey(now));
+        record = ApplicationPolicy.WithUser(record, name, time.GetUtcNow());
+        return record.WithKey(ApplicationPolicy.FindUser(record, name)!, UniqueId.AccessKey(time.GetUtcNow()));
     }
-
-    // The application can't change aliases, so it can't extend its own access. Its name has only letters, digits and underscores.
-    private static string Policy(string name) =>
-        $$"""
-            {
-              "Version": "2012-10-17",
-              "Statement": [{
-                "Effect": "Allow",
-                "Action": ["kms:DescribeKey", "kms:GetPublicKey", "kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*",
-                  "kms:Sign", "kms:Verify", "kms:GenerateMac", "kms:VerifyMac", "kms:DeriveSharedSecret"],
-                "Resource": "*",
-                "Condition": { "ForAnyValue:StringLike": { "kms:ResourceAliases": ["alias/{{name}}", "alias/{{name}}/*"] } }
-              }]
-            }
-            """;
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Users;
 
 namespace Strongroom.Deployment.Init;
@@ -12,6 +13,26 @@ public sealed class Applications(Layout layout)
     private const string PinLine = "export STRONGROOM_PIN=";
 
     public string EnvironmentOf(string name) => Path.Combine(layout.Customer, $"{name}.env");
+
+    public string BundleOf(string name) => Path.Combine(layout.Customer, $"{name}.bundle");
+
+    /// <summary>Writes the same credentials for a client on another machine. Does nothing if the application's file was moved away.</summary>
+    public void WriteBundle(string name, Bundle deployment)
+    {
+        if (File.Exists(EnvironmentOf(name)) && File.ReadAllLines(EnvironmentOf(name)) is var lines)
+        {
+            (
+                deployment with
+                {
+                    Pin = Value(PinLine),
+                    AccessKeyId = Value("export AWS_ACCESS_KEY_ID="),
+                    SecretAccessKey = Value("export AWS_SECRET_ACCESS_KEY="),
+                }
+            ).Write(BundleOf(name));
+
+            string? Value(string start) => Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal))?[start.Length..].Trim('\'');
+        }
+    }
 
     /// <summary>
     /// Returns the password of an application's user. A new password is generated and stored before it is used, so

@@ -76,6 +76,12 @@ public sealed record InitAnswers
     /// <summary>The etcd for the cluster's records. Null: the records are stored in DIR.</summary>
     public EtcdAccess? Etcd { get; init; }
 
+    /// <summary>The name of this machine, if Strongroom runs a member of etcd on each machine. Otherwise null.</summary>
+    public string? Machine { get; init; }
+
+    /// <summary>The DNS name or IP address of a load balancer for the KMS. Null if there is none.</summary>
+    public string? Name { get; init; }
+
     /// <summary>Reads a file with answers.</summary>
     /// <exception cref="RefusalException">The file is not valid. The message says where.</exception>
     public static InitAnswers Read(string path)

@@ -1,12 +1,14 @@
 using System.Net;
 using System.Security.Cryptography;
 using Strongroom.Client;
+using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
@@ -37,6 +39,19 @@ public sealed class ProductionSetup(
 
     public async Task RunAsync(CancellationToken cancel)
     {
+        if (answers.Machine is not null && (answers.Hsms![0] == InitAnswers.Local || answers.Kms == InitAnswers.Local))
+        {
+            throw new RefusalException(
+                $"Other machines can't reach an address that is '{InitAnswers.Local}'.",
+                "Give this machine's IP address in the answers \"hsms\" and \"kms\"."
+            );
+        }
+
+        if (answers.Name is { } name && (answers.Kms == InitAnswers.None || Uri.CheckHostName(name) == UriHostNameType.Unknown))
+        {
+            throw new RefusalException($"'{name}' can't be the name of the KMS: it must be a DNS name or an IP address, and there must be a KMS.");
+        }
+
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         try
         {
@@ -68,6 +83,7 @@ public sealed class ProductionSetup(
         }
 
         await EndpointStart.WaitAsync(layout, progress, time, cancel);
+        await WriteBundlesAsync(cancel);
 
         // The backup that follows can't copy the KMS's records while the KMS creates them.
         var status = await new Readiness(layout, time).StartAsync(cancel);
@@ -88,6 +104,21 @@ public sealed class ProductionSetup(
             () => new ManualBackups(layout).StoreAsync(cluster, region, withKms: true, progress.Working, time, cancel),
             backup => backup.Describe()
         );
+    }
+
+    // Admins find the cluster through the file beside their keys.
+    private async Task WriteBundlesAsync(CancellationToken cancel)
+    {
+        var bundle = await Bundle.OfAsync(layout, DeploymentFile.Read(layout).Clusters[0], cancel);
+        if (Directory.Exists(answers.AdminKeys) && Path.Combine(answers.AdminKeys, Bundle.OfAdmins) is var file && !File.Exists(file))
+        {
+            bundle.Write(file);
+        }
+
+        foreach (var application in answers.Applications!)
+        {
+            new Applications(layout).WriteBundle(application, bundle);
+        }
     }
 
     // The steps that need an admin. The admin's password is asked for only if a step is left to do.
@@ -158,9 +189,15 @@ public sealed class ProductionSetup(
     private async Task<(DeployedCluster Cluster, HsmRunState State)> CreateClusterAsync(CancellationToken cancel)
     {
         var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(answers.Mode!, time);
+        var store = answers.Etcd?.StoreOf(ClusterId.Parse(cluster.Cluster));
+        if (answers.Machine is { } machine && _clusters.Hsms(cluster) is [])
+        {
+            (cluster, store) = await new NewEtcd(layout, time).CreateAsync(cluster, machine, Address(answers.Hsms![0])!, cancel);
+        }
+
         var hsm = await _provisioner.FindOrCreateFirstAsync(
             cluster,
-            new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![0]), answers.Etcd?.StoreOf(ClusterId.Parse(cluster.Cluster)))
+            new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![0]), store)
             {
                 Options = answers.ShareSet is { } set ? ["--share-set", set] : [],
             },
@@ -282,7 +319,7 @@ public sealed class ProductionSetup(
 
     private async Task CreateKmsAsync(DeployedCluster cluster, ClusterAdmins admins, HsmClient admin, CancellationToken cancel)
     {
-        new EndpointSetup(layout, time).Run(Address(answers.Kms!));
+        new EndpointSetup(layout, time).Run(Address(answers.Kms!), names: answers.Name);
         var files = new KmsFiles(layout);
         var name = await files.ServerNameAsync(cluster, admin, cancel);
         await admins.ChangeAsync(

@@ -20,20 +20,23 @@ public sealed class RemoteJoining(Layout layout, TimeProvider time)
     /// <summary>On the new machine: writes the application of a running, blank HSM.</summary>
     /// <param name="isRootChosen">Whether a person chose its root of trust. It may then be weaker than that of the cluster's other HSMs.</param>
     /// <returns>The SHA-256 of the file.</returns>
-    public async Task<string> ApplyAsync(HsmRecord hsm, bool isRootChosen, string file, CancellationToken cancel)
-    {
-        await using var control = new ControlClient(_clusters.ControlSocket(hsm));
-        var application = await control.RequestMembershipAsync(hsm.Cluster, cancel);
-        var request = await control.GetIdentityRequestAsync(cancel);
-        return SentFile.Write(
+    public async Task<string> ApplyAsync(HsmRecord hsm, bool isRootChosen, string file, CancellationToken cancel) =>
+        SentFile.Write(
             file,
-            new SentApplication(hsm.Cluster, hsm.Hsm, hsm.Address, request, application.ToArray())
+            await ApplyAsync(hsm, cancel) with
             {
                 UnchosenRootOfTrust = isRootChosen ? null : hsm.RootOfTrust,
                 Directory = layout.Root,
             },
             SentJson.Default.SentApplication
         );
+
+    /// <summary>On the new machine: returns the application of a running, blank HSM.</summary>
+    internal async Task<SentApplication> ApplyAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        await using var control = new ControlClient(_clusters.ControlSocket(hsm));
+        var application = await control.RequestMembershipAsync(hsm.Cluster, cancel);
+        return new(hsm.Cluster, hsm.Hsm, hsm.Address, await control.GetIdentityRequestAsync(cancel), application.ToArray());
     }
 
     /// <summary>On a machine of the cluster: reads the application, if the file is the one that the new machine wrote.</summary>
@@ -55,28 +58,30 @@ public sealed class RemoteJoining(Layout layout, TimeProvider time)
         CancellationToken cancel
     )
     {
+        RefuseWeakerRoot(application, _clusters.RootOfTrust(_clusters.Find(application.Cluster)));
+        var issued = HsmCertificates.Issue(new CeremonyRoots(ceremony), application.IdentityRequest, passphrase.Span, time.GetUtcNow());
+        return SentFile.Write(file, await AdmitAsync(application, issued, credentials, cancel), SentJson.Default.SentAdmission);
+    }
+
+    /// <summary>On a machine of the cluster: has a member admit a certified HSM.</summary>
+    internal async Task<SentAdmission> AdmitAsync(SentApplication application, HsmCertificates issued, WireAdminWord[] credentials, CancellationToken cancel)
+    {
         var cluster = _clusters.Find(application.Cluster);
-        RefuseWeakerRoot(application, _clusters.RootOfTrust(cluster));
-        var (roots, settings) = (new CeremonyRoots(ceremony), InheritedSettings.Of(layout, cluster, except: application.Hsm));
-        var issued = roots.Certify(application.IdentityRequest, passphrase.Span, time.GetUtcNow());
+        var settings = InheritedSettings.Of(layout, cluster, except: application.Hsm);
         await using var member = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, except: null, cancel)));
         var admission = await member.AdmitRemoteHsmAsync(
             application.Application,
             issued.Owner,
             issued.Manufacturer,
-            roots.Certificate(RootKind.Owner),
-            roots.Certificate(RootKind.Manufacturer),
+            issued.OwnerRoot,
+            issued.ManufacturerRoot,
             credentials,
             cancel
         );
-        return SentFile.Write(
-            file,
-            new SentAdmission(cluster.Cluster, cluster.Mode, cluster.Created, application.Hsm, issued.Owner, issued.Manufacturer, admission.ToArray())
-            {
-                Settings = settings,
-            },
-            SentJson.Default.SentAdmission
-        );
+        return new(cluster.Cluster, cluster.Mode, cluster.Created, application.Hsm, issued.Owner, issued.Manufacturer, admission.ToArray())
+        {
+            Settings = settings,
+        };
     }
 
     // This is checked here, because the new machine can't know how the cluster's other HSMs are unsealed.
@@ -99,6 +104,11 @@ public sealed class RemoteJoining(Layout layout, TimeProvider time)
         var admission = SentFile.Read(file, sha256, SentJson.Default.SentAdmission);
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == admission.Hsm)
             ?? throw new DeploymentException($"{file} is for {admission.Hsm}, which is not in {layout.Root}. Name the folder of its deployment with --dir.");
+        return (await JoinAsync(hsm, admission, cancel), hsm);
+    }
+
+    internal async Task<DeployedCluster> JoinAsync(HsmRecord hsm, SentAdmission admission, CancellationToken cancel)
+    {
         await using var control = new ControlClient(_clusters.ControlSocket(hsm));
         if ((HsmState)(await control.DescribeAsync(cancel)).State == HsmState.Blank)
         {
@@ -111,16 +121,10 @@ public sealed class RemoteJoining(Layout layout, TimeProvider time)
             await control.JoinAsync(admission.Admission, cancel);
         }
 
-        var cluster = new DeployedCluster(admission.Cluster, admission.Mode, admission.Created);
-        DeploymentFile.Change(layout, deployment =>
-            deployment with
-            {
-                Clusters = [.. deployment.Clusters.Select(known => known.Cluster == cluster.Cluster ? cluster with { Etcd = known.Etcd } : known)],
-            }
-        );
+        var cluster = DeploymentFile.Change(layout, _clusters.Find(hsm.Cluster), known => known with { Mode = admission.Mode, Created = admission.Created });
         _clusters.KeepTrust(cluster, (await control.GetCertificatesAsync(cancel)).TrustAnchor);
         ClientFiles.FollowHsms(layout, cluster);
         await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
-        return (cluster, hsm);
+        return cluster;
     }
 }

@@ -96,6 +96,12 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         return record;
     }
 
+    /// <summary>Creates the identity of a server that will join others, unless it exists. Returns its name and its public key.</summary>
+    internal (string Name, byte[] PublicKey) Prepare(HsmRecord hsm) => MakeIdentity(IdentityFile) is var key ? ($"{NameOf(key)}.{hsm.Hsm}", key) : default;
+
+    /// <summary>Puts the prepared server into use, after admins have enrolled it.</summary>
+    internal void Join(HsmRecord hsm) => Write(new KmsRecord(KmsRecord.CurrentFormat, hsm.Cluster, Prepare(hsm).Name) { IsShared = true });
+
     /// <summary>Creates a server for restored records that came without one. It serves after admins have enrolled it, as a withdrawn server does.</summary>
     internal void CreateUnenrolled(string cluster)
     {

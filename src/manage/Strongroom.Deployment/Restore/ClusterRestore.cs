@@ -46,6 +46,13 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
             );
         }
 
+        if (options.Machine is { } machine && _clusters.Hsms(cluster) is [])
+        {
+            var address = wanted.Address ?? throw new RefusalException("Other machines need an address of this one to join it.", "Add --address IP.");
+            (cluster, var location) = await new Machines.NewEtcd(layout, time).CreateAsync(cluster, machine, address, cancel);
+            wanted = wanted with { Store = location };
+        }
+
         var hsm = await _provisioner.FindOrCreateFirstAsync(cluster, wanted with { RootOfTrust = root, Backup = path }, cancel);
         if (!layout.HasJoined(HsmId.Parse(hsm.Hsm)))
         {

@@ -12,6 +12,9 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
     /// <summary>Whether the command continues with the admins' acceptance.</summary>
     public bool IsAcceptedNext { get; init; }
 
+    /// <summary>The name of this machine, if the records are restored into an etcd that Strongroom runs. Otherwise null.</summary>
+    public string? Machine { get; init; }
+
     /// <summary>The position that the backup's card claims. The HSM refuses a backup that is older. Null for a file that a person has chosen.</summary>
     internal BackupPosition? AtLeast { get; init; }
 

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Kms.Machines;
 
 namespace Strongroom.Deployment.Status;
@@ -36,6 +37,21 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>The clusters' HSMs on other machines.</summary>
     public HsmDescription[] Elsewhere { get; init; } = [];
 
+    /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
+    public MachinesStatus? Machines { get; init; }
+
+    /// <summary>The command that must be repeated before the deployment serves again; null if there is none.</summary>
+    public string? Unfinished { get; init; }
+
+    /// <summary>The HSMs on other machines that the table of machines does not show.</summary>
+    public IEnumerable<HsmDescription> OtherHsms => Elsewhere.Where(hsm => Machines?.Hsms.Contains(hsm.Hsm) != true);
+
+    /// <summary>Whether an etcd of the customer's own would stop if one more member failed.</summary>
+    public bool IsEtcdAtRisk =>
+        Etcd.Where(member => !member.IsOwn && !member.Name.EndsWith(Store.StoreMember.LearnerEnding, StringComparison.Ordinal)).ToArray()
+            is { Length: > 1 } voters
+        && voters.Count(member => member.State == EtcdState.Healthy) <= (voters.Length / 2) + 1;
+
     /// <summary>The state of each cluster's backups.</summary>
     public BackupStatus[] Backups { get; init; } = [];
 
@@ -65,6 +81,9 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
         IsServing
         && ServersServe
         && SupervisorPid != 0
+        && Unfinished is null
+        && Machines?.IsHealthy != false
+        && !OtherHsms.Any(hsm => hsm.Cause is not ("" or HsmDescription.Sealed))
         && !certificates.Any(one => one.IsInvalid(now))
         && !Backups.Any(backups => backups.IsFailing)
         && !Settings.Any(setting => setting.IsFault);

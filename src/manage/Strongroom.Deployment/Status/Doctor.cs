@@ -31,6 +31,7 @@ public static class Doctor
                     .. Check(status),
                     .. await certificates.FindingsAsync(status.Hsms, time.GetUtcNow(), cancel),
                     .. await StoredBackupCheck.RunAsync(layout, cancel),
+                    .. await MachineFindings.OfEtcdVersionAsync(status, cancel),
                     .. OfBackupTest(layout),
                     .. Clock(layout),
                     .. ServiceFolders.Check(layout),
@@ -48,6 +49,7 @@ public static class Doctor
                 : Array.Empty<DoctorFinding>(),
             .. OfHsms(status),
             .. OfEtcd(status),
+            .. MachineFindings.Of(status),
             .. OfRootsOfTrust(status),
             .. OfKmsKeys(status),
             .. OfServers(status),
@@ -130,7 +132,7 @@ public static class Doctor
             }
         }
 
-        foreach (var hsm in status.Elsewhere)
+        foreach (var hsm in status.OtherHsms)
         {
             yield return hsm.Cause.Length == 0
                 ? new DoctorFinding($"{hsm.Hsm} serves on another machine at {hsm.Address}")
@@ -138,7 +140,8 @@ public static class Doctor
                     $"{hsm.Hsm}, on another machine ({hsm.Address}), does not serve",
                     hsm.Cause == HsmDescription.Sealed
                         ? $"There, run: {OwnCommand.Elsewhere(status.Directory, "unseal")}"
-                        : $"{hsm.Cause}. There, run: {OwnCommand.Elsewhere(status.Directory, "doctor")}"
+                        : $"{hsm.Cause}. There, run: {OwnCommand.Elsewhere(status.Directory, "doctor")}",
+                    IsFault: hsm.Cause != HsmDescription.Sealed
                 )
                 {
                     Summary = $"{hsm.Hsm} does not serve.",

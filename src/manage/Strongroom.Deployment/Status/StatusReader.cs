@@ -4,6 +4,7 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Sharing;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Kms.Machines;
@@ -28,6 +29,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     {
         // All three run at the same time, because each takes several seconds if an HSM does not answer.
         var (hsms, servers, elsewhere) = (ReadHsmsAsync(cancel), ServersAsync(cancel), ReadElsewhereAsync(cancel));
+        var list = MachineList.Find(layout);
+        var machines = list is { Member: { Transfer: null, Peers: not null } } ? MachinesStatus.ReadAsync(list, cancel) : null;
         var here = await AddEtcdAsync(AddServers(await hsms, await servers), cancel);
         var backups = here.Backups.Select(async one =>
             one.Position is not null && here.Hsms.Any(hsm => hsm.Cluster == one.Cluster && hsm.State == HsmRunState.Active)
@@ -37,7 +40,13 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
                 }
                 : one
         );
-        return here with { Backups = await Task.WhenAll(backups), Elsewhere = await elsewhere };
+        return here with
+        {
+            Backups = await Task.WhenAll(backups),
+            Elsewhere = await elsewhere,
+            Machines = machines is null ? null : await machines,
+            Unfinished = list?.Member.IsRecovering == true ? MachineRecovery.Command : list?.Member.Transfer,
+        };
     }
 
     /// <summary>Reads only the state of the HSMs. This does not read the configuration files of the servers, so it works even if they are invalid.</summary>
@@ -65,6 +74,18 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
                 ),
             ]
         );
+    }
+
+    /// <summary>Returns why clients can't use this machine; null if they can. Only its own processes are asked.</summary>
+    public async Task<string?> FindObstacleAsync(CancellationToken cancel)
+    {
+        var (hsms, servers) = (ReadHsmsAsync(cancel), ServersAsync(cancel));
+        var (status, (reports, trouble)) = (await hsms, await servers);
+        return status.Hsms is [] ? "there is no HSM"
+            : Array.Find(status.Hsms, hsm => !hsm.IsServing) is { } hsm ? $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}"
+            : ReadEndpoint(reports, trouble) is { IsServing: false } endpoint ? $"the endpoint does not serve: {endpoint.Cause}"
+            : ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble) is { IsServing: false } kms ? $"the KMS does not serve: {kms.Text}"
+            : null;
     }
 
     /// <summary>Adds the endpoint, the KMS, the other servers and the backups that they make.</summary>
@@ -106,7 +127,13 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var etcd = OwnEtcd.Of(layout, deployment).ToArray();
         if (etcd.Length == 0)
         {
-            return status with { Etcd = [.. Foreign(status.Hsms)] };
+            return status with
+            {
+                Etcd =
+                [
+                    .. Foreign(status.Hsms.Where(hsm => !deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Member is not null))),
+                ],
+            };
         }
 
         var children = await ChildrenAsync(PidFile.Holder(layout), cancel);
@@ -117,7 +144,9 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
                 .. await Task.WhenAll(
                     etcd.SelectMany(own => own.Members.Select(member => ReadAsync(own, member, children.GetValueOrDefault(member.Name), cancel)))
                 ),
-                .. Foreign(status.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Etcd is null))),
+                .. Foreign(
+                    status.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster is { Etcd: null, Member: null }))
+                ),
             ],
         };
     }

@@ -10,6 +10,9 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
     /// <summary>Whether it is stopped immediately with SIGKILL, because it loses nothing by this.</summary>
     public bool StopsByKill { get; init; }
 
+    /// <summary>Whether the exit code 0 means that it must not start again. etcd ends like this when its member was removed.</summary>
+    public bool StaysEndedAfterSuccess { get; init; }
+
     /// <summary>Whether its standard input is a pipe from the supervisor, whose end it watches. Ctrl-C in the supervisor's terminal does not reach it.</summary>
     public bool EndsWithParent { get; init; }
 

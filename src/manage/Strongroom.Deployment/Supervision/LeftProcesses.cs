@@ -20,7 +20,7 @@ internal sealed class LeftProcesses(Layout layout, TimeProvider time)
         );
 
         // HSMs and servers write until they end, so their etcd must end after them.
-        return await StopAsync(OwnEtcd.ProgramsIn(layout).Where(program => isMeant(program.Name))) || stopped;
+        return await StopAsync(OwnEtcd.ProgramsIn(layout).Concat(MemberProgram.In(layout)).Where(program => isMeant(program.Name))) || stopped;
     }
 
     private async Task<bool> StopAsync(IEnumerable<ChildProgram> programs) => (await Task.WhenAll(programs.Select(StopAsync))).Any(stopped => stopped);

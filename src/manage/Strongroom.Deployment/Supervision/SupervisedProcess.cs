@@ -26,6 +26,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
     private readonly ChildLog _log = new(program.LogFile);
     private readonly BackOff _backOff = new();
+    private bool _hasSucceeded;
 
     // Only RunAsync writes this. Each report is replaced as a whole, so that readers on other threads see values of the same moment.
     private volatile ChildReport _report = new(program.Name, ChildState.Waiting, 0, 0, "");
@@ -47,9 +48,17 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
                 break;
             }
 
-            var wait = _backOff.After(time.GetElapsedTime(began));
+            var wait = program.StaysEndedAfterSuccess && _hasSucceeded ? Timeout.InfiniteTimeSpan : _backOff.After(time.GetElapsedTime(began));
             _report = _report with { State = ChildState.Waiting, Pid = 0, Cause = cause };
-            log.Ended(program.Name, cause, wait.TotalSeconds);
+            if (wait == Timeout.InfiniteTimeSpan)
+            {
+                log.EndedForGood(program.Name, cause);
+            }
+            else
+            {
+                log.Ended(program.Name, cause, wait.TotalSeconds);
+            }
+
             await Task.Delay(wait, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -132,6 +141,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             await process.WaitForExitAsync(CancellationToken.None);
         }
 
+        _hasSucceeded = process.ExitCode == 0;
         return Describe(process.ExitCode > 128 ? $"ended by signal {process.ExitCode - 128}" : $"ended with exit code {process.ExitCode}");
     }
 

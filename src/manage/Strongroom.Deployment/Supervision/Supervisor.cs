@@ -156,12 +156,15 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
 
         ClusterId[] shared = [.. record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1).Select(cluster => ClusterId.Parse(cluster.Key))];
-        var etcd = OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()).ToArray();
+        ChildProgram[] etcd = [.. OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()), .. MemberProgram.Wanted(layout, record)];
+        var paused = record.Clusters.Where(cluster => cluster.Member?.Transfer is not null).Select(cluster => cluster.Cluster).ToArray();
         ChildProgram[] programs =
         [
             .. etcd,
-            .. record.Hsms.Select(hsm => HsmLauncher.Program(layout, HsmId.Parse(hsm.Hsm), endsWithParent: IsEmbedded)),
-            .. IsEmbedded ? Array.Empty<ChildProgram>() : [ServersProgram.Program(layout)],
+            .. record
+                .Hsms.Where(hsm => !paused.Contains(hsm.Cluster))
+                .Select(hsm => HsmLauncher.Program(layout, HsmId.Parse(hsm.Hsm), endsWithParent: IsEmbedded)),
+            .. IsEmbedded || paused is not [] ? Array.Empty<ChildProgram>() : [ServersProgram.Program(layout)],
             .. ConsoleProgram.IfWanted(layout),
         ];
         var named = programs.Select(program => program.Name).ToHashSet();

@@ -19,7 +19,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// <exception cref="DeploymentException">The supervisor did not start within a minute. The message contains the end of its log.</exception>
     public async Task<ChildReport[]> StartAsync(CancellationToken cancel)
     {
-        if (OwnEtcd.Of(layout, DeploymentFile.Read(layout)).Any())
+        if (DeploymentFile.Read(layout).Clusters.Any(cluster => cluster.Etcd is not null || cluster.Member is not null))
         {
             OwnEtcd.RequireInstalled();
         }

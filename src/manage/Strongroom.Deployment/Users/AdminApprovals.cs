@@ -9,6 +9,8 @@ namespace Strongroom.Deployment.Users;
 /// <param name="service">The quorum service to which the operation belongs: <see cref="QuorumService.User"/> or <see cref="QuorumService.Cluster"/>.</param>
 public sealed class AdminApprovals(HsmClient client, QuorumService service)
 {
+    public QuorumService Service => service;
+
     /// <summary>How many admins must approve the operation. 0 and 1 mean that no approvals are needed.</summary>
     public async Task<int> CountAsync(CancellationToken cancel)
     {

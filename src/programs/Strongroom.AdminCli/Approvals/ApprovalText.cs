@@ -7,11 +7,22 @@ namespace Strongroom.AdminCli.Approvals;
 /// <summary>Describes operations in words that their approvers know.</summary>
 internal static class ApprovalText
 {
-    public static string Of(ApprovalRequest request)
+    public static string Of(ApprovalRequest request) =>
+        request.Operation is { } operation ? Of(operation, request.TargetRole, request.Target) : OfService(request);
+
+    /// <summary>Describes one of <see cref="ApprovalActs"/>. Most of them are sentences already.</summary>
+    public static string OfAct(string act) =>
+        act.Split(' ', 5) is ["as", var admin, var name, "0" or "1" or "2", var target] words
+        && Enum.TryParse<ApprovedOperation>(name, out var operation)
+        && Enum.IsDefined(operation)
+            ? $"{Printable.Text(admin)} may {Of(operation, words[3] switch { "1" => Role.Admin, "2" => Role.CryptoUser, _ => null }, target)}"
+            : Printable.Text(act);
+
+    private static string Of(ApprovedOperation operation, Role? targetRole, string given)
     {
-        var target = Printable.Text(request.Target);
-        var user = request.TargetRole is { } role ? $"the {RoleName.Of(role)} {target}" : target;
-        return request.Operation switch
+        var target = Printable.Text(given);
+        var user = targetRole is { } role ? $"the {RoleName.Of(role)} {target}" : target;
+        return operation switch
         {
             ApprovedOperation.CreateUser => $"create {user}",
             ApprovedOperation.DeleteUser => $"delete {user}",
@@ -28,8 +39,7 @@ internal static class ApprovalText
             ApprovedOperation.ScheduleKmsRotation => $"let the KMS servers replace their identities and the metadata key every {target} days",
             ApprovedOperation.EnrolKeyPartner => $"let multi-Region KMS keys be sent to the deployment {target} and taken from it",
             ApprovedOperation.WithdrawKeyPartner => $"send no more multi-Region KMS keys to the deployment {target}, and take none from it",
-            { } other => throw new InvalidDataException($"The token is for an operation that this release does not know ({(ulong)other})."),
-            null => OfService(request),
+            var other => throw new InvalidDataException($"The token is for an operation that this release does not know ({(ulong)other})."),
         };
     }
 

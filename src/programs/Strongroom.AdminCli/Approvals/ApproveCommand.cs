@@ -4,19 +4,20 @@ using Strongroom.Deployment.Users;
 namespace Strongroom.AdminCli.Approvals;
 
 /// <summary>
-/// <c>strongroom approve</c> shows what a token file is for, and signs it with the user's private key. It needs neither a deployment nor a network.
+/// <c>strongroom approve</c> shows what a request or a token file is for, and signs it with the user's private key.
 /// </summary>
 internal static class ApproveCommand
 {
-    private static readonly Argument<string> TokenFile = new("FILE")
+    private static readonly Argument<string?> TokenFile = new("FILE")
     {
-        Description = "the token file, to which the signature is added; with --text, a new file for the signature",
+        Description =
+            "a token file, to which the signature is added; with --text, a new file for the signature. Without it: the requests that wait in the cluster",
+        Arity = ArgumentArity.ZeroOrOne,
     };
     private static readonly Option<string> User = new("--as")
     {
-        Description = "who signs",
+        Description = "who signs (default: the name of the key's file, without its ending)",
         HelpName = "USER",
-        Required = true,
     };
     private static readonly Option<string> Key = new("--key")
     {
@@ -34,28 +35,46 @@ internal static class ApproveCommand
         Description = "sign this text instead of a token file; commands with --as-signature-file print it",
         HelpName = "TEXT",
     };
-    private static readonly Option<bool> Yes = new("--yes") { Description = "sign without asking" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "sign the file without asking" };
 
     public static Command Create()
     {
         var command = CommandLineOptions.Command(
             "approve",
-            "Approve an operation that needs several admins, or sign a login with a second factor. Shows what the signature is for, and asks.",
-            "strongroom approve approval.token --as bob --key bob.key",
-            (parsed, _) => Task.FromResult(Run(parsed)),
-            User,
-            Key,
-            PassphraseFile,
-            Text,
-            Yes
+            "Approve the requests that wait for admins, or sign a token file or a login with a second factor. Shows what the signature is for, and asks.",
+            "strongroom approve --key bob.key",
+            RunAsync,
+            [User, Key, PassphraseFile, .. WaitingRequests.Options, Text, Yes]
         );
         command.Add(TokenFile);
         return command;
     }
 
-    private static int Run(ParseResult parsed)
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (path, user) = (parsed.GetValue(TokenFile)!, parsed.GetValue(User)!.ToLowerInvariant());
+        var (path, user) = (parsed.GetValue(TokenFile), (parsed.GetValue(User) ?? Path.GetFileNameWithoutExtension(parsed.GetValue(Key)!)).ToLowerInvariant());
+        if (Array.Find(path is null ? [Text, Yes] : WaitingRequests.Options, option => parsed.GetResult(option) is { Implicit: false }) is { } misplaced)
+        {
+            throw new RefusalException(
+                path is null ? $"{misplaced.Name} needs a FILE." : $"{misplaced.Name} is for the requests in the cluster, not for a file.",
+                path is null ? "To approve a request without being asked, name it with --code." : null
+            );
+        }
+
+        if (path is not null)
+        {
+            return Sign(parsed, path, user);
+        }
+
+        using var requests = new WaitingRequests(parsed, user, () => OpenKey(parsed));
+        return await requests.RunAsync(parsed.GetValue(Key)!, cancel);
+    }
+
+    private static ApprovalKey OpenKey(ParseResult parsed) =>
+        ApprovalKeyFile.Open(parsed.GetValue(Key)!, () => SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), $"Passphrase of {parsed.GetValue(Key)}"));
+
+    private static int Sign(ParseResult parsed, string path, string user)
+    {
         if (parsed.GetValue(Text) is { } text)
         {
             var statement = new SignedText(path, text);
@@ -83,8 +102,7 @@ internal static class ApproveCommand
             return 1;
         }
 
-        var keyFile = parsed.GetValue(Key)!;
-        using var key = ApprovalKeyFile.Open(keyFile, () => SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), $"Passphrase of {keyFile}"));
+        using var key = OpenKey(parsed);
         sign(key);
         Screen.Done(done);
         return 0;

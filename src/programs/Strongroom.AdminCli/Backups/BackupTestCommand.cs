@@ -40,7 +40,7 @@ internal static class BackupTestCommand
                 CommandLineOptions.Directory,
                 ClusterCommand.Cluster,
                 .. RootsOption.All,
-                .. AdminCredentialsInput.Options,
+                .. AdminCredentialsInput.Passwords,
                 User,
                 PasswordFile,
                 ClientCertificate,

@@ -86,7 +86,8 @@ internal static class RestoreCommand
                 Address,
                 .. RootsOption.All,
                 .. StoreOption.All,
-                .. AdminCredentialsInput.Options,
+                Machines.MachineOptions.Name,
+                .. AdminCredentialsInput.Passwords,
             ]
         );
 
@@ -101,6 +102,7 @@ internal static class RestoreCommand
         )
         {
             IsAcceptedNext = AdminCredentialsInput.AreGiven(parsed),
+            Machine = StoreOption.FindMachine(parsed),
         };
         var (layout, from, given) = (parsed.Layout(), StoreOptions.Find(parsed, Key, Cluster, DryRun), parsed.GetValue(Backup));
         if (from is null && given is null)
@@ -153,7 +155,7 @@ internal static class RestoreCommand
         {
             var ceremony = RootsOption.Find(parsed);
             chosen.Check(path, backup);
-            var store = StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
+            var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
             (cluster, passphrase) = (backup.Cluster, passphrase ?? RootsOption.ReadPassphrase(parsed, ceremony));
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, chosen.Address, store)
             {

@@ -1,27 +1,49 @@
 using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Machines;
+using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Status;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Backups;
 
-/// <summary><c>strongroom store</c> lets admins accept a cluster's store that an HSM refuses to serve, and the older records of its KMS.</summary>
+/// <summary><c>strongroom store</c> moves a cluster's store to etcd, and lets admins accept one that an HSM refuses to serve.</summary>
 internal static class StoreCommand
 {
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("store", "Accept a store that an HSM refuses to serve.")
+            new Command("store", "Accept a store that an HSM refuses to serve, or move it to etcd.")
             {
+                CommandLineOptions.Command(
+                    "move",
+                    "Move a cluster's records from SQLite to an etcd that Strongroom runs, so that other machines can join. Makes a backup first. The HSMs restart. After an interruption, repeat the command.",
+                    "strongroom store move",
+                    MoveAsync,
+                    CommandLineOptions.Directory,
+                    ClusterCommand.Cluster,
+                    MachineOptions.Name
+                ),
                 CommandLineOptions.Command(
                     "accept",
                     "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Also accepts older records of the cluster's KMS. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost. Succeeds only if the HSMs and the KMS then serve.",
                     "strongroom store accept --as admin --as-password-file admin-password",
                     AcceptAsync,
-                    [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminCredentialsInput.Options]
+                    [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminCredentialsInput.Passwords]
                 ),
             },
             "strongroom store accept"
         );
+
+    private static async Task<int> MoveAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await new StoreMove(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress, TimeProvider.System).RunAsync(
+            parsed.GetValue(ClusterCommand.Cluster),
+            MachineOptions.NameOf(parsed),
+            cancel
+        );
+        return 0;
+    }
 
     private static Task<int> AcceptAsync(ParseResult parsed, CancellationToken cancel) => AcceptAsync(parsed, parsed.GetValue(ClusterCommand.Cluster), cancel);
 

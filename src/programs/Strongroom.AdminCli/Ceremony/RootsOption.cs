@@ -19,6 +19,12 @@ internal static class RootsOption
 
     public static Option[] All => [Folder, PassphraseFile];
 
+    /// <summary>Returns the folder that the option names; null if it is not given.</summary>
+    public static string? FindNamed(ParseResult parsed) =>
+        parsed.GetValue(Folder) is not { } folder ? null
+        : new CeremonyRoots(folder).Exist ? Path.GetFullPath(folder)
+        : throw new RefusalException($"There are no roots in {folder}.");
+
     /// <summary>Returns the absolute path of the folder with the roots. Refuses a folder without roots.</summary>
     /// <param name="cluster">The id of the cluster whose roots are needed. Null for a new cluster.</param>
     public static string Find(ParseResult parsed, string? cluster = null)

@@ -22,6 +22,8 @@ internal static class Actor
     /// <summary>The options for this user, and for the cluster to log in to.</summary>
     public static Option[] Options { get; } = [CommandLineOptions.Directory, ClusterCommand.Cluster, Name, PasswordFile, SecondFactorLogin.Token];
 
+    public static string NameOf(ParseResult parsed) => parsed.GetValue(Name)!.ToLowerInvariant();
+
     /// <summary>Logs in as an admin to the cluster that the command line names.</summary>
     public static Task<HsmClient> LoginAdminAsync(ParseResult parsed, CancellationToken cancel) => LoginAsync(parsed, Role.Admin, cancel);
 

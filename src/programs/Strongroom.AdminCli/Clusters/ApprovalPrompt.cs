@@ -1,12 +1,13 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Users;
 using Strongroom.Pkcs11;
+using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Clusters;
 
 /// <summary>
-/// Operations that several admins must approve, because the cluster's quorum requires it. Their signatures are valid only in the login that requested them. So
-/// the command stays logged in while it waits for the signatures.
+/// Operations that several admins must approve, because the cluster's quorum requires it. The command opens a request, and succeeds when it is repeated after
+/// the approvals. Signatures of a token file are valid only in the login that has written it, so with a file the command stays logged in and waits.
 /// </summary>
 internal static class ApprovalPrompt
 {
@@ -15,7 +16,8 @@ internal static class ApprovalPrompt
     public static Option<string?> File { get; } =
         new("--approval")
         {
-            Description = "if several admins must approve: the token file to write for them. The command continues when they have signed it",
+            Description =
+                "instead of a request in the cluster: the token file to write for the approving admins. The command continues when they have signed it",
             HelpName = "FILE",
         };
 
@@ -41,10 +43,34 @@ internal static class ApprovalPrompt
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected && file is null && needed > 1)
         {
-            throw new RefusalException(
-                $"{needed} admins must approve this. To get a file for them to sign, run:",
-                CalledCommand.Again(parsed, File.Name, DefaultFile)
+            var byFile = CalledCommand.Again(parsed, File.Name, DefaultFile);
+            throw await OpenRequestAsync(parsed, approvals.Service, change, cancel) is { } text
+                ? new RefusalException(
+                    $"{needed} admins must approve this: {text}.",
+                    $"{PendingRequests.HowToApprove}\nThen repeat this command. To get a file for them to sign instead, run:\n{byFile}"
+                )
+                : new RefusalException($"{needed} admins must approve this. To get a file for them to sign, run:", byFile);
+        }
+    }
+
+    // Returns what the request waits for. Returns null if no HSM of this machine can open one.
+    private static async Task<string?> OpenRequestAsync(ParseResult parsed, QuorumService service, ApprovedChange change, CancellationToken cancel)
+    {
+        try
+        {
+            var clusters = new ClusterControl(parsed.Layout());
+            var cluster = clusters.Find(parsed.GetValue(ClusterCommand.Cluster));
+            var act = ApprovalActs.Operation(
+                Actor.NameOf(parsed),
+                change.Operation.ToString(),
+                (int)(change.Role ?? 0),
+                change.Role is null ? change.Target : change.Target.ToLowerInvariant()
             );
+            return PendingRequests.WaitOf(await new PendingRequests(parsed.Layout(), cluster).OpenAsync(act, "", service, cancel));
+        }
+        catch (Exception unable) when (unable is HsmRefusedException or HsmUnreachableException or DeploymentException)
+        {
+            return null;
         }
     }
 }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Init;
 using Strongroom.Deployment.Supervision;
 
@@ -23,7 +24,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         foreach (var admin in answers.Admins!)
         {
             Item(
-                $"{admin}: take {Path.Combine(answers.AdminKeys!, admin + ".key")} to your own computer, and delete it here. If it was just created, its passphrase is the password that you set today."
+                $"{admin}: take {Path.Combine(answers.AdminKeys!, admin + ".key")} to your own computer, with a copy of {Bundle.OfAdmins} beside it, and delete the key here. If it was just created, its passphrase is the password that you set today."
             );
         }
 
@@ -35,7 +36,9 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         var secrets = answers.Kms == InitAnswers.None ? "PIN" : "PIN and its access key for the KMS";
         foreach (var application in answers.Applications!)
         {
-            Item($"{application}: give {new Applications(layout).EnvironmentOf(application)} to this application only. It has its {secrets}.");
+            Item(
+                $"{application}: give {new Applications(layout).EnvironmentOf(application)} to this application only. It has its {secrets}. For another machine, use {application}.bundle beside it."
+            );
         }
 
         ShowNext();
@@ -82,7 +85,12 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         }
 
         string[] reachable = [.. answers.Hsms!.Where(address => address != InitAnswers.Local)];
-        if (reachable.Length > 0)
+        if (answers.Machine is not null && answers.Applications is [var name, ..])
+        {
+            Screen.Line($"On a client, when all machines have joined, with a copy of {new Applications(layout).BundleOf(name)}:");
+            Screen.Command($"strongroom connect {name}.bundle");
+        }
+        else if (reachable.Length > 0)
         {
             Screen.Line($"On other machines, with a copy of {Path.Combine(layout.Client, "customerCA.crt")}:");
             Screen.Command($"configure-pkcs11 -a {string.Join(' ', reachable)} --hsm-ca-cert customerCA.crt");

@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Init;
 
 namespace Strongroom.AdminCli.Init;
@@ -19,13 +19,19 @@ internal static class InitCommand
     };
     private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask for confirmation" };
 
+    private static readonly Option<string?> Balancer = new("--name")
+    {
+        Description = "DNS name or IP address of the load balancer in front of the KMS",
+        HelpName = "NAME",
+    };
+
     public static Command Create() =>
         CommandLineOptions.Command(
             Name,
             "Set up a production cluster step by step. Explains each choice, and prints what to store where. After an interruption, repeat the command.",
             "strongroom init --dir /srv/strongroom",
             RunAsync,
-            [CommandLineOptions.Directory, AnswersFile, Yes, .. StoreOption.All]
+            [CommandLineOptions.Directory, AnswersFile, Yes, Balancer, .. StoreOption.All, MachineOptions.Name]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -38,7 +44,7 @@ internal static class InitCommand
             : File.Exists(kept) ? InitAnswers.Read(kept)
             : new InitAnswers();
         RefuseDevelopment(layout, kept);
-        begun = begun with { Etcd = ChooseEtcd(parsed, begun, kept) };
+        begun = ChooseStore(parsed, begun, kept);
         RefuseOtherStore(parsed, layout);
         Screen.Heading($"A production cluster in {layout.Root}");
         layout.Create();
@@ -79,14 +85,22 @@ internal static class InitCommand
             new Checklist(layout, answers).Show();
         }
 
+        await (answers.Machine is null || ServiceHandOver.Follows ? Task.CompletedTask : MachineCommand.InviteAsync(layout, TimeSpan.FromHours(1), cancel));
+
         return 0;
     }
 
     // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.
-    private static EtcdAccess? ChooseEtcd(ParseResult parsed, InitAnswers answers, string kept)
+    private static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, string kept)
     {
-        var named = StoreOption.Find(parsed);
-        return parsed.GetResult(StoreOption.Store) is { Implicit: false } ? named : answers.Etcd ?? (File.Exists(kept) ? InitAnswers.Read(kept).Etcd : null);
+        var (earlier, machine) = (File.Exists(kept) ? InitAnswers.Read(kept) : new(), StoreOption.FindMachine(parsed));
+        var named = machine is null ? StoreOption.Find(parsed) : null;
+        answers = answers with { Name = parsed.GetValue(Balancer) ?? answers.Name ?? earlier.Name };
+        return parsed.GetResult(StoreOption.Store) is { Implicit: false } ? answers with { Etcd = named, Machine = machine }
+            : answers is { Etcd: not null, Machine: not null }
+                ? throw new RefusalException("The answers have both \"etcd\" and \"machine\".", "Remove \"etcd\" to let Strongroom run etcd.")
+            : answers is { Etcd: null, Machine: null } ? answers with { Etcd = earlier.Etcd, Machine = earlier.Machine }
+            : answers;
     }
 
     private static void RefuseOtherStore(ParseResult parsed, Layout layout)

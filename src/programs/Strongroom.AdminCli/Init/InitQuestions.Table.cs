@@ -183,7 +183,7 @@ internal static partial class InitQuestions
 
     private static string[] Split(string text) => text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
-    private static string? NameFault(string text) =>
+    public static string? NameFault(string text) =>
         Split(text) is not { Length: > 0 } names ? "Type at least one name."
         : names.FirstOrDefault(name => !UserName().IsMatch(name)) is { } wrong
             ? $"{wrong} can't be a user's name: it has up to 31 lower-case letters, digits and underscores."

@@ -62,6 +62,7 @@ internal static class EndpointCommand
                     NewCa
                 ),
                 OriginsCommand.Create(),
+                ProxiesCommand.Create(),
             },
             "strongroom endpoint create"
         );

@@ -40,6 +40,9 @@ internal sealed record PrintedStatus(
     /// <summary>The settings that are invalid, not committed, in conflict, or not in effect.</summary>
     public string[] SettingWarnings { get; init; } = [];
 
+    /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
+    public Deployment.Machines.MachinesStatus? Machines { get; init; }
+
     public static PrintedStatus Of(DeploymentStatus status) =>
         new(
             status.Directory,
@@ -56,6 +59,7 @@ internal sealed record PrintedStatus(
         )
         {
             ServersVersion = status.ServersVersion,
+            Machines = status.Machines,
             SettingWarnings = [.. status.Settings.Select(finding => finding.Text)],
             VersionWarnings = [.. OlderPrograms.Find(status, InstalledPrograms.Version).Select(finding => finding.Text)],
         };

@@ -22,7 +22,7 @@ internal static class StatusCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "status",
-            "Show the state, uptime and operations of every HSM. Exits with 1 if an HSM, an API server or a custom key store does not work, or if backups fail.",
+            "Show the state, uptime and operations of every HSM, and all machines. Exits with 1 if a machine, an HSM, an API server or a custom key store does not work, or if backups fail.",
             "strongroom status --json",
             RunAsync,
             CommandLineOptions.Directory,
@@ -84,10 +84,11 @@ internal static class StatusCommand
             Screen.Table(Etcd, [.. status.Etcd.Select(EtcdRow)]);
         }
 
-        if (status.Elsewhere.Length > 0)
+        MachineTable.Show(status);
+        if (status.OtherHsms.Any())
         {
             Screen.Line();
-            Screen.Table(Elsewhere, [.. status.Elsewhere.Select(ElsewhereRow)]);
+            Screen.Table(Elsewhere, [.. status.OtherHsms.Select(ElsewhereRow)]);
         }
 
         foreach (var member in status.Etcd.Where(member => member.State != EtcdState.Healthy && member.Cause.Length > 0))
@@ -95,7 +96,7 @@ internal static class StatusCommand
             Screen.Line($"{member.Name} is {member.State.ToText()}: {member.Cause}{(member.IsOwn ? "" : ". docs/operate/etcd.md says how to replace it")}");
         }
 
-        foreach (var hsm in status.Elsewhere.Where(hsm => hsm.Cause.Length > 0))
+        foreach (var hsm in status.OtherHsms.Where(hsm => hsm.Cause.Length > 0))
         {
             Screen.Line($"{hsm.Hsm} ({hsm.Address}): {hsm.Cause}");
         }
@@ -230,7 +231,7 @@ internal static class StatusCommand
 
     private static string Number(ulong? value) => value?.ToString(CultureInfo.InvariantCulture) ?? "-";
 
-    private static string Duration(TimeSpan time) =>
+    public static string Duration(TimeSpan time) =>
         time switch
         {
             { TotalMinutes: < 1 } => $"{time.Seconds} s",

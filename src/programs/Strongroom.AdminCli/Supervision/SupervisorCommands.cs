@@ -130,6 +130,7 @@ internal static class SupervisorCommands
         var logs = deployment
             .Hsms.Select(hsm => (Name: hsm.Hsm, Path: layout.HsmLog(HsmId.Parse(hsm.Hsm))))
             .Concat(OwnEtcd.Of(layout, deployment).SelectMany(etcd => etcd.Members.Select(member => (member.Name, Path: etcd.LogFile(member)))))
+            .Concat(Deployment.Machines.MachineList.Find(layout) is { } machines ? [(Name: MemberProgram.Name, Path: machines.Files.Log)] : [])
             .Append((Name: "servers", Path: layout.ServersLog))
             .Concat(File.Exists(ConsoleProgram.SettingsFile(layout)) ? [(Name: ConsoleProgram.Name, Path: ConsoleProgram.LogFile(layout))] : [])
             .Where(log => only is null || log.Name == only)

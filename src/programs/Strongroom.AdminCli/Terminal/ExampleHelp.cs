@@ -24,7 +24,12 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
 
     public override int Invoke(ParseResult parseResult)
     {
+        var (output, isRoot) = (parseResult.InvocationConfiguration.Output, parseResult.CommandResult.Command is RootCommand);
+        using var text = new StringWriter();
+        parseResult.InvocationConfiguration.Output = isRoot ? text : output;
         var code = usual.Invoke(parseResult);
+        parseResult.InvocationConfiguration.Output = output;
+        output.Write(isRoot ? CommandGroups.Arrange(text.ToString()) : "");
         if (Examples.TryGetValue(parseResult.CommandResult.Command, out var example))
         {
             Screen.Line($"Example:\n  {example}\n");

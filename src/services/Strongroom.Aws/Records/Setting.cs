@@ -14,6 +14,9 @@ public sealed record Setting(string Name, string Value)
     /// <summary>The origins of the web pages that may call the endpoints, separated by commas.</summary>
     public const string EndpointOrigins = "endpoint-origins";
 
+    /// <summary>The addresses and networks of load balancers that use the PROXY protocol, separated by commas.</summary>
+    public const string Proxies = "proxies";
+
     /// <summary>During the upgrade from 0.1: the last identities that this machine had in common with the others. It is never in the KMS's store.</summary>
     public const string CommonIdentities = "common-identities";
 

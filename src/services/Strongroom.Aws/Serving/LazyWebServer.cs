@@ -23,10 +23,10 @@ public sealed class LazyWebServer : IAsyncDisposable
     /// <summary>Takes connections from now on.</summary>
     /// <param name="tls">Null: plain HTTP.</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
-    public static LazyWebServer Start(IPEndPoint endPoint, TlsServer? tls, RequestDelegate answer, ILoggerFactory loggers)
+    public static LazyWebServer Start(IPEndPoint endPoint, TlsServer? tls, RequestDelegate answer, ILoggerFactory loggers, ListedProxies? proxies = null)
     {
         var first = new FirstConnection(endPoint);
-        return new LazyWebServer(first, ServeAsync(first, tls, answer, loggers));
+        return new LazyWebServer(first, ServeAsync(first, tls, answer, loggers, proxies));
     }
 
     public async ValueTask DisposeAsync()
@@ -41,7 +41,13 @@ public sealed class LazyWebServer : IAsyncDisposable
     }
 
     // Null if the server was stopped before anyone connected, or could not be created.
-    private static async Task<WebApplication?> ServeAsync(FirstConnection first, TlsServer? tls, RequestDelegate answer, ILoggerFactory loggers)
+    private static async Task<WebApplication?> ServeAsync(
+        FirstConnection first,
+        TlsServer? tls,
+        RequestDelegate answer,
+        ILoggerFactory loggers,
+        ListedProxies? proxies
+    )
     {
         if (await first.WaitAsync() is not { } socket)
         {
@@ -51,7 +57,7 @@ public sealed class LazyWebServer : IAsyncDisposable
         WebApplication? application = null;
         try
         {
-            application = WebServer.Create(first.EndPoint, tls, answer, loggers, socket);
+            application = WebServer.Create(first.EndPoint, tls, answer, loggers, socket, proxies is null ? null : proxies.ServeAsync);
             await application.StartAsync();
         }
 #pragma warning disable CA1031 // Nobody waits for this task but the end of the server.

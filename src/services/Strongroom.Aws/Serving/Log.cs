@@ -25,4 +25,11 @@ internal static partial class Log
 
     [LoggerMessage(1104, LogLevel.Warning, "the old certificate is still served. {Cause}")]
     public static partial void RenewalRefused(this ILogger log, string cause);
+
+    [LoggerMessage(
+        1090,
+        LogLevel.Warning,
+        "a connection from {Address} was closed: `strongroom endpoint proxies` lists this address, but it sent no PROXY header"
+    )]
+    public static partial void NoProxyHeader(this ILogger log, System.Net.IPAddress address);
 }

@@ -12,7 +12,7 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
     public const string HealthPath = "/healthz";
 
     // Between two looks, an answer costs no more than the request itself.
-    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(0.5);
 
     /// <summary>A check for load balancers.</summary>
     public static CachedCheck<Trouble?> Check(Func<CancellationToken, Task<Trouble?>> find, TimeProvider time) =>

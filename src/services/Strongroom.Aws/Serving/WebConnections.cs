@@ -39,6 +39,7 @@ internal sealed class WebConnections(int max, ILogger log)
 
         try
         {
+            http.Response.OnStarting(CloseAfterFailure, http.Response);
             await answer(http);
         }
         finally
@@ -46,6 +47,17 @@ internal sealed class WebConnections(int max, ILogger log)
             served.HasAnswered = true;
             served.Admitted.EndRequest();
         }
+    }
+
+    // The client's next attempt then has a new connection, which a load balancer gives to a server that works.
+    private static Task CloseAfterFailure(object state)
+    {
+        if (state is HttpResponse { StatusCode: >= StatusCodes.Status500InternalServerError } response)
+        {
+            response.Headers.Connection = "close";
+        }
+
+        return Task.CompletedTask;
     }
 
     private sealed class Served(ConnectionContext connection)

@@ -15,6 +15,10 @@ internal sealed class RecordStore : IAsyncDisposable
 {
     private const long Fresh = 1000;
 
+    // Calls wait for the records until these have been away this long, which is enough for etcd to elect a leader. Later calls get only a brief attempt.
+    private const long MaxWait = 2000,
+        BriefWait = 250;
+
     private readonly ClusterKeys _keys;
     private readonly SealedStore _store;
 
@@ -24,6 +28,9 @@ internal sealed class RecordStore : IAsyncDisposable
     // The time when the newest applied reading began, from Environment.TickCount64.
     private long _readAt = Environment.TickCount64;
     private int _isReading;
+
+    // When the first call began to wait for a reading that has not arrived since; 0 if there is none.
+    private long _waitingSince;
 
     private RecordStore(ClusterKeys keys, SealedStore store, KmsState state, bool isShared) =>
         (_keys, _store, State, IsShared) = (keys, store, state, isShared);
@@ -125,7 +132,16 @@ internal sealed class RecordStore : IAsyncDisposable
             return;
         }
 
-        await LookAsync();
+        var now = Environment.TickCount64;
+        var waited = Interlocked.CompareExchange(ref _waitingSince, now, 0) is not 0 and var since ? now - since : 0;
+        try
+        {
+            await LookAsync().WaitAsync(TimeSpan.FromMilliseconds(Math.Max(MaxWait - waited, BriefWait)));
+        }
+        catch (TimeoutException)
+        {
+            throw KmsErrors.Unavailable("the store in etcd does not answer");
+        }
     }
 
     /// <summary>Applies everything that any server has written before this call.</summary>
@@ -137,6 +153,7 @@ internal sealed class RecordStore : IAsyncDisposable
             var began = Environment.TickCount64;
             await _store.LookAsync();
             Volatile.Write(ref _readAt, Math.Max(began, Volatile.Read(ref _readAt)));
+            Volatile.Write(ref _waitingSince, 0);
         }
         catch (StoreException away)
         {

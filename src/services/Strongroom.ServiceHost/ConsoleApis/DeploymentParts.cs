@@ -16,6 +16,9 @@ internal static class DeploymentParts
             .. status.Elsewhere.Select(hsm => Part("hsm", hsm.Hsm, hsm.Cause.Length == 0 ? "Active" : "Down", $"{hsm.Address}, on another machine")),
             .. status.Hsms.GroupBy(hsm => hsm.Cluster).Select(Store),
             .. status.Etcd.Select(member => Part("member", member.Name, member.State.ToString(), member.Address)),
+            .. (status.Machines?.Machines ?? []).Select(machine =>
+                Part("member", machine.Name, machine.Trouble is null ? "Healthy" : "Down", $"{machine.Address}, {machine.Trouble ?? machine.Store}")
+            ),
             .. status.Backups.Select(backups =>
                 Part(
                     "backups",

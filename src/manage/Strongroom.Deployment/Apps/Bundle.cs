@@ -1,0 +1,131 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Apps;
+
+/// <summary>One file with everything that a client needs to reach a deployment. That of an application also has its credentials.</summary>
+/// <param name="ClusterKey">The SHA-256 of the key in the cluster's certificate.</param>
+/// <param name="ClusterCa">The customer's CA in PEM.</param>
+/// <param name="Hsms">IP:PORT of each HSM.</param>
+public sealed record Bundle(int Format, string Cluster, string ClusterKey, string ClusterCa, string[] Hsms)
+{
+    /// <summary>The name of the file without credentials that `init` writes beside the admins' keys.</summary>
+    public const string OfAdmins = "cluster.bundle";
+
+    private const int CurrentFormat = 1,
+        MaxFileBytes = 256 << 10;
+
+    /// <summary>The URL for AWS's clients. Null if the deployment has no endpoint.</summary>
+    public string? Endpoint { get; init; }
+
+    public string? Region { get; init; }
+
+    public string? EndpointCa { get; init; }
+
+    /// <summary>USER:PASSWORD of the application's crypto user.</summary>
+    public string? Pin { get; init; }
+
+    public string? AccessKeyId { get; init; }
+
+    public string? SecretAccessKey { get; init; }
+
+    /// <summary>Describes a deployment. If its endpoint has a name, that is taken for a load balancer's.</summary>
+    public static async Task<Bundle> OfAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
+    {
+        var (clusters, files) = (new ClusterControl(layout), new EndpointFiles(layout));
+        var (certificates, endpoint) = (await clusters.FindCertificatesAsync(cluster, cancel), files.Read());
+        using var certificate = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
+        var hsms = clusters
+            .Hsms(cluster)
+            .Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))
+            .Concat(KnownCluster.Find(layout, clusters.Hsms(cluster))?.EndPoints ?? []);
+        return new(CurrentFormat, cluster.Cluster, ClusterTrust.KeySha256(certificate), certificates.TrustAnchor, [.. hsms.Select(hsm => hsm.ToString())])
+        {
+            Endpoint = endpoint is null
+                ? null
+                : (endpoint with { Address = endpoint.AllNames.FirstOrDefault(name => !name.StartsWith('*')) ?? endpoint.Address }).Url,
+            Region = endpoint?.Region,
+            EndpointCa = endpoint is not null && File.Exists(files.Authority) ? await File.ReadAllTextAsync(files.Authority, cancel) : null,
+        };
+    }
+
+    public static Bundle Read(string file)
+    {
+        try
+        {
+            var bundle =
+                new FileInfo(file).Length > MaxFileBytes ? throw new JsonException("it is too large") : SavedJson.Read(file, BundleJson.Default.Bundle);
+            return bundle switch
+            {
+                { Format: > CurrentFormat } => throw new RefusalException(
+                    $"{file} has format {bundle.Format}; this version knows {CurrentFormat}.",
+                    "Upgrade Strongroom on this machine."
+                ),
+                { Format: CurrentFormat, ClusterKey.Length: 64, Hsms.Length: > 0 and <= ClusterLimits.MaxHsms }
+                    when ResourceName.IsOf(bundle.Cluster, "cluster-")
+                        && bundle.ClusterKey.All(char.IsAsciiHexDigit)
+                        && bundle.Hsms.All(hsm => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0)
+                        && bundle.Authorities().Count > 0
+                        && bundle.Pin?.Contains(':', StringComparison.Ordinal) != false
+                        && (bundle.Endpoint is null) == (bundle.Region is null)
+                        && (bundle.AccessKeyId is null) == (bundle.SecretAccessKey is null) => bundle,
+                _ => throw new JsonException("a part of it is missing or not valid"),
+            };
+        }
+        catch (Exception broken) when (broken is JsonException or CryptographicException)
+        {
+            throw new RefusalException($"{file} is not a bundle: {broken.Message.TrimEnd('.')}.", "`strongroom app create` writes one.", broken);
+        }
+    }
+
+    public void Write(string file) => PrivateFile.Write(file, JsonSerializer.Serialize(this, BundleJson.Default.Bundle) + "\n");
+
+    /// <summary>Connects without a login, and returns this bundle with the cluster's present HSMs.</summary>
+    /// <param name="more">Further addresses to try.</param>
+    /// <param name="use">Gets the connected client.</param>
+    public async Task<Bundle> UseAsync(IEnumerable<IPAddress> more, Func<HsmClient, Task> use, CancellationToken cancel)
+    {
+        IPEndPoint[] known = [.. more.Select(address => new IPEndPoint(address, HsmAddress.Port)).Union(Hsms.Select(IPEndPoint.Parse))];
+        await using var client = new HsmClient(
+            new HsmClientOptions
+            {
+                ClusterId = Cluster,
+                Hsms = known,
+                Trust = new ClusterTrust(Authorities(), ClusterKey),
+                Application = "strongroom",
+                ReachWithin = TimeSpan.FromSeconds(15),
+            }
+        );
+        var listed = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
+        await use(client);
+        return this with { Hsms = [.. listed.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port).ToString())] };
+    }
+
+    // The default implementation would print the credentials.
+    public override string ToString() => Cluster;
+
+    private X509Certificate2Collection Authorities()
+    {
+        var all = new X509Certificate2Collection();
+        all.ImportFromPem(ClusterCa);
+        return all;
+    }
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    WriteIndented = true
+)]
+[JsonSerializable(typeof(Bundle))]
+internal sealed partial class BundleJson : JsonSerializerContext;

@@ -1,0 +1,47 @@
+using System.Net;
+using System.Text;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Apps;
+
+/// <summary>On a client: writes DIR/client and DIR/env from a <see cref="Bundle"/>. Repeating it brings the addresses of the HSMs up to date.</summary>
+public static class BundleInstallation
+{
+    /// <param name="more">Further addresses at which to ask the cluster.</param>
+    /// <returns>The bundle with the present HSMs. Its PIN has worked.</returns>
+    public static async Task<Bundle> RunAsync(Layout layout, Bundle given, IEnumerable<IPAddress> more, CancellationToken cancel)
+    {
+        if (File.Exists(layout.DeploymentFile))
+        {
+            throw new RefusalException($"{layout.Root} is the folder of a deployment.", "Choose another --dir.");
+        }
+
+        var bundle = await given.UseAsync(
+            more,
+            client =>
+                given.Pin?.Split(':', 2) is [var user, var password]
+                    ? client.LoginAsync(UserType.User, user, Encoding.UTF8.GetBytes(password), cancel)
+                    : Task.CompletedTask,
+            cancel
+        );
+        Directory.CreateDirectory(layout.Client);
+        InstalledPrograms.Link(layout);
+        var authority = Path.Combine(layout.Client, "customerCA.crt");
+        PrivateFile.Write(authority, bundle.ClusterCa, PrivateFile.Everyone);
+        ClientConfiguration.Hsm[] hsms = [.. bundle.Hsms.Select(IPEndPoint.Parse).Select(hsm => new ClientConfiguration.Hsm(hsm.Address.ToString(), hsm.Port))];
+        new ClientConfiguration(
+            [new(bundle.Cluster, ClientFiles.TokenLabel, authority, bundle.ClusterKey, hsms)],
+            new(Path.Combine(layout.Client, "pkcs11.log"), "info")
+        ).Write(layout);
+        if (bundle is { Endpoint: { } url, Region: { } region })
+        {
+            PrivateFile.Write(new EndpointFiles(layout).Authority, bundle.EndpointCa ?? "", PrivateFile.Everyone);
+            Directory.CreateDirectory(new EndpointFiles(layout).Folder, PrivateFile.OwnerOnlyDirectory);
+            EndpointEnvironment.Write(layout, url, region, bundle.AccessKeyId is { } id ? (id, bundle.SecretAccessKey!) : null);
+        }
+
+        ShellEnvironment.Write(layout, ClientFiles.TokenLabel, bundle.Pin);
+        return bundle;
+    }
+}

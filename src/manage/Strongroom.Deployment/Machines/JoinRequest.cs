@@ -1,0 +1,26 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment.Joining;
+
+namespace Strongroom.Deployment.Machines;
+
+/// <summary>A new machine's request to join. The machine repeats it until it is admitted.</summary>
+/// <param name="RootOfTrust">That of its HSM, as the machine states it.</param>
+/// <param name="KmsKey">The identity of its KMS server; empty if it has none.</param>
+internal sealed record JoinRequest(string Token, Machine Machine, SentApplication Hsm, string RootOfTrust, byte[] KmsKey)
+{
+    /// <summary>What admins approve. It covers everything that the cluster will trust.</summary>
+    public string Acts =>
+        string.Join(
+            '\n',
+            [
+                $"add the machine {Machine.Name} at {Machine.Address} in zone {Machine.Zone}, with the root of trust {RootOfTrust} and the certificate {Convert.ToHexStringLower(MachinePort.PinOf(Machine.Certificate))}",
+                ApprovalActs.AdmitHsm(Hsm.Hsm, IdentityKeyOf(Hsm.IdentityRequest), Hsm.Cluster),
+                .. Machine.KmsServer is { } server ? [ApprovalActs.EnrolKmsServer(server, KmsKey)] : Array.Empty<string>(),
+            ]
+        );
+
+    /// <exception cref="CryptographicException">The text is not a certificate signing request.</exception>
+    public static byte[] IdentityKeyOf(string request) =>
+        CertificateRequest.LoadSigningRequestPem(request, HashAlgorithmName.SHA384).PublicKey.ExportSubjectPublicKeyInfo();
+}

@@ -1,0 +1,20 @@
+using System.Text.Json.Serialization;
+
+namespace Strongroom.Deployment.Machines;
+
+/// <summary>The serializers for the records and messages of machines.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(Machine[]))]
+[JsonSerializable(typeof(MachineState))]
+[JsonSerializable(typeof(JoinQuestion))]
+[JsonSerializable(typeof(JoinOffer))]
+[JsonSerializable(typeof(JoinRequest))]
+[JsonSerializable(typeof(JoinAnswer))]
+[JsonSerializable(typeof(byte[]))]
+[JsonSerializable(typeof(string))]
+internal sealed partial class MachineJson : JsonSerializerContext;

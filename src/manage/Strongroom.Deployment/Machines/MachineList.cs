@@ -1,0 +1,119 @@
+using System.Text.Json;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Sharing;
+
+namespace Strongroom.Deployment.Machines;
+
+/// <summary>The machines of a cluster whose etcd Strongroom runs. A copy in a file lets this machine reach the others while it is sealed or cut off.</summary>
+public sealed class MachineList(Layout layout, DeployedCluster cluster)
+{
+    private readonly ClusterRecords _records = new(layout, cluster.Cluster);
+
+    public DeployedCluster Cluster => cluster;
+
+    public ManagedMember Member => cluster.Member!;
+
+    public MemberFiles Files { get; } = new(layout, ClusterId.Parse(cluster.Cluster));
+
+    /// <summary>The machines as this machine last knew them, ordered by name.</summary>
+    public Machine[] Known
+    {
+        get
+        {
+            try
+            {
+                return File.Exists(CopyFile) ? [.. SavedJson.Read(CopyFile, MachineJson.Default.MachineArray)!.Where(IsOfThisStore)] : [];
+            }
+            catch (JsonException)
+            {
+                return []; // The servers write it again.
+            }
+        }
+    }
+
+    private string CopyFile => Path.Combine(Files.Folder, "machines.json");
+
+    /// <returns>Null if Strongroom runs no such etcd for this deployment.</returns>
+    public static MachineList? Find(Layout layout) =>
+        DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Member is not null) is { } found ? new(layout, found) : null;
+
+    public static MachineList Require(Layout layout) =>
+        Find(layout) switch
+        {
+            null => throw new RefusalException(
+                $"Strongroom runs no etcd for the machines of {layout.Root}.",
+                $"If its records are in SQLite, move them first. With an etcd of your own, follow docs/operate/etcd.md.\n{OwnCommand.In(layout, "store move")}"
+            ),
+            { Member.Transfer: { } command } => throw Unfinished(layout, command),
+            var found => found,
+        };
+
+    public static RefusalException Unfinished(Layout layout, string command) =>
+        new($"`strongroom {command}` has not finished. Repeat it:", OwnCommand.In(layout, command));
+
+    /// <summary>The certificates that each machine must trust, in the same order everywhere.</summary>
+    public static string CertificatesOf(IEnumerable<Machine> machines) =>
+        string.Concat(
+            machines
+                .Where(machine => machine.Stage != MachineStage.Leaving)
+                .OrderBy(machine => machine.Name, StringComparer.Ordinal)
+                .Select(machine => machine.Certificate)
+        );
+
+    /// <returns>The present machines, ordered by name. Null if no HSM of this machine can read the records now.</returns>
+    public Machine[]? TryRead() => _records.Read() is var (records, _) ? Sort(records.All(Machine.Kind).Where(IsOfThisStore)) : null;
+
+    public Machine[] Read() => Change(all => all);
+
+    /// <summary>Returns the machines of earlier etcds of this cluster.</summary>
+    public Machine[] ReadFormer() => Sort(_records.Change(all => all).All(Machine.Kind).Where(machine => !IsOfThisStore(machine)));
+
+    /// <summary>Commits a change of one machine. The function is called again if the records change meanwhile.</summary>
+    public Machine[] Change(Func<Machine[], IEnumerable<Machine>> change) =>
+        Sort(
+            _records
+                .Change(records =>
+                {
+                    var before = Sort(records.All(Machine.Kind).Where(IsOfThisStore));
+                    var after = change(before).ToArray();
+                    return after
+                        .Except(before)
+                        .Aggregate(
+                            records.Without(Machine.Kind, machine => IsOfThisStore(machine) && after.All(other => other.Name != machine.Name)),
+                            (all, machine) => all.With(Machine.Kind, machine)
+                        );
+                })
+                .All(Machine.Kind)
+                .Where(IsOfThisStore)
+        );
+
+    /// <summary>Changes a machine's record if it still exists.</summary>
+    public Machine[] Change(Machine meant, Func<Machine, Machine> change) =>
+        Change(all => all.Select(machine => machine.Certificate == meant.Certificate ? change(machine) : machine));
+
+    public void Delete(Machine meant) => Change(all => all.Where(machine => machine.Certificate != meant.Certificate));
+
+    /// <summary>Updates the copy and the trusted certificates.</summary>
+    public void Keep(Machine[] machines)
+    {
+        Files.Trust(CertificatesOf(machines));
+        if (JsonSerializer.Serialize(machines, MachineJson.Default.MachineArray) is var text && (!File.Exists(CopyFile) || File.ReadAllText(CopyFile) != text))
+        {
+            PrivateFile.Write(CopyFile, text);
+        }
+    }
+
+    /// <summary>The value of <c>store</c> in hsm.json. The HSMs follow later changes of the members by themselves.</summary>
+    public string LocationWith(IEnumerable<Machine> others) =>
+        new EtcdAccess(
+            [MemberProgram.ClientAddress(Member.Address), .. others.Select(other => other.EtcdAddress)],
+            Files.Trusted,
+            Files.Certificate,
+            Files.Key
+        ).StoreOf(ClusterId.Parse(cluster.Cluster));
+
+    private static Machine[] Sort(IEnumerable<Machine> machines) => [.. machines.OrderBy(machine => machine.Name, StringComparer.Ordinal)];
+
+    private bool IsOfThisStore(Machine machine) => machine.Store == Member.Store;
+}

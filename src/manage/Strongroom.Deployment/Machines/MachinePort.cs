@@ -1,0 +1,91 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Strongroom.Deployment.Machines;
+
+/// <summary>Calls the <see cref="MachineServer"/> of one machine, which it recognises by the hash of its certificate.</summary>
+/// <param name="pin">The beginning of the certificate's SHA-256.</param>
+public sealed class MachinePort(IPAddress address, byte[] pin)
+{
+    public const int Port = 2227;
+    public const int MaxMessageBytes = 256 << 10;
+
+    private static readonly TimeSpan StateWithin = TimeSpan.FromSeconds(3),
+        AnswerWithin = TimeSpan.FromSeconds(60);
+
+    public MachinePort(Machine machine)
+        : this(IPAddress.Parse(machine.Address), PinOf(machine.Certificate)) { }
+
+    public static byte[] PinOf(string certificate)
+    {
+        using var parsed = X509Certificate2.CreateFromPem(certificate);
+        return SHA256.HashData(parsed.RawData);
+    }
+
+    /// <returns>Null if the machine does not answer.</returns>
+    public static async Task<MachineState?> FindStateAsync(Machine machine, CancellationToken cancel)
+    {
+        try
+        {
+            return await new MachinePort(machine).SendAsync("state", null, MachineJson.Default.MachineState, StateWithin, cancel);
+        }
+        catch (Exception silent) when (silent is DeploymentException or RefusalException)
+        {
+            return null;
+        }
+    }
+
+    /// <exception cref="DeploymentException">The machine does not answer, or can't do it now.</exception>
+    /// <exception cref="RefusalException">The machine refuses, or is another one.</exception>
+    internal Task<TAnswer> AskAsync<T, TAnswer>(string path, T question, JsonTypeInfo<T> type, JsonTypeInfo<TAnswer> answer, CancellationToken cancel) =>
+        SendAsync(path, new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(question, type)), answer, AnswerWithin, cancel);
+
+    private async Task<T> SendAsync<T>(string path, HttpContent? content, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancel)
+    {
+        var (place, isOther) = (new IPEndPoint(address, Port), false);
+        using var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ConnectTimeout = TimeSpan.FromSeconds(5),
+        };
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) =>
+            !(isOther = shown is null || !SHA256.HashData(shown.GetRawCertData()).AsSpan().StartsWith(pin));
+        using var http = new HttpClient(handler) { Timeout = within, MaxResponseContentBufferSize = MaxMessageBytes };
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"https://{place}/{path}") { Content = content };
+        try
+        {
+            using var response = await http.SendAsync(request, cancel);
+            if (response.IsSuccessStatusCode)
+            {
+                return await response.Content.ReadFromJsonAsync(type, cancel) ?? throw new JsonException("it is empty");
+            }
+
+            var text = (await response.Content.ReadAsStringAsync(cancel)).Split('\n', 2);
+            throw response.StatusCode == HttpStatusCode.ServiceUnavailable
+                ? new DeploymentException(text[0])
+                : new RefusalException(text[0], text.ElementAtOrDefault(1));
+        }
+        catch (HttpRequestException failed) when (isOther && failed.InnerException is AuthenticationException)
+        {
+            throw new RefusalException(
+                $"The token is not from the machine at {address}, or is mistyped.",
+                "Run `strongroom machine invite` there, and copy its whole line.",
+                failed
+            );
+        }
+        catch (Exception failed)
+            when (failed is HttpRequestException or JsonException || (failed is OperationCanceledException && !cancel.IsCancellationRequested))
+        {
+            throw new DeploymentException(
+                $"{place} does not answer: {(failed is OperationCanceledException ? "timed out" : failed.GetBaseException().Message).TrimEnd('.')}. Check that the machine runs, and that no firewall closes port {Port}.",
+                inner: failed
+            );
+        }
+    }
+}

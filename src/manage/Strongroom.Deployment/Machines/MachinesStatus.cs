@@ -1,0 +1,98 @@
+using Strongroom.Store;
+
+namespace Strongroom.Deployment.Machines;
+
+/// <summary>The state of all machines of a cluster, as one of them sees it.</summary>
+/// <param name="SpareMachines">How many more machines can fail without stopping the service, whichever they are. Negative if it has stopped.</param>
+/// <param name="OffSiteBackup">When any of them made the newest backup that is whole in the store for backups.</param>
+/// <param name="Alarm">Why etcd refuses writes; null if it does not.</param>
+public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines, DateTimeOffset? OffSiteBackup, string? Alarm)
+{
+    /// <summary>The HSMs that belong to these machines.</summary>
+    internal string[] Hsms { get; private init; } = [];
+
+    public bool IsHealthy => SpareMachines >= 0 && Alarm is null && Machines.All(machine => machine.Trouble is null);
+
+    /// <summary>What the deployment can survive, in a sentence or two.</summary>
+    public string Summary =>
+        SpareMachines < 0 ? "The service is stopped here: most members of etcd don't answer. If they are lost for good, run `strongroom machine recover`."
+        : SpareMachines > 0 ? $"The service survives the loss of any {(SpareMachines == 1 ? "one machine" : $"{SpareMachines} machines")}."
+        : Machines.Length >= 3 ? "One more failure stops the service."
+        : Machines is [_, _] && Array.Find(Machines, machine => machine.Store == MachineStatus.Learner) is { } second
+            ? $"Two machines don't survive the loss of {Machines.First(machine => machine != second).Name}. {second.Name} would need `strongroom machine recover`, and may lack the last writes. Add a third with `strongroom machine invite`."
+        : $"The loss of {(Machines is [_] ? "this" : "either")} machine stops the service. Add machines with `strongroom machine invite`, until there are three.";
+
+    public static async Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel)
+    {
+        var machines = list.Known;
+        var asked = Task.WhenAll(machines.Select(machine => MachinePort.FindStateAsync(machine, cancel)));
+        using var etcd = MemberView.Connect(list.Files);
+        var view = await MemberView.ReadAsync(etcd, machines, cancel);
+        var states = await asked;
+        var rows = machines.Select((machine, at) => RowOf(machine, states[at], view)).ToArray();
+        string? alarm = null;
+        try
+        {
+            alarm =
+                view.Voter is not null && await etcd.ListAlarmsAsync(view.Voter, cancel) is [var first, ..]
+                    ? first.IsOfQuota
+                        ? "etcd has reached its quota of 8 GiB"
+                        : "etcd has found a damaged member"
+                    : null;
+        }
+        catch (StoreAwayException)
+        {
+            // The next look shows the member as lost.
+        }
+
+        var serving = rows.Count(row => row is { Hsm: MachineState.Active, Apis: not MachineState.Failing });
+        return new(rows, machines is [] ? 0 : Math.Min(view.Spare, Math.Max(0, serving - 1)), states.Max(state => state?.OffSiteBackup), alarm)
+        {
+            Hsms = [.. machines.SelectMany(machine => machine.Hsms)],
+        };
+    }
+
+    private static MachineStatus RowOf(Machine machine, MachineState? state, MemberView view)
+    {
+        var store = view.Answers.GetValueOrDefault(machine.Name) switch
+        {
+            null => MachineStatus.Silent,
+            { Leader: 0 } => "no majority",
+            _ when view.Voter is null => "no majority",
+            { IsLearner: true } => MachineStatus.Learner,
+            { IsLeader: true } => "leader",
+            _ => "voter",
+        };
+        var (remove, look) = ($"strongroom machine remove {machine.Name}", $"On {machine.Name}, run: strongroom doctor");
+        var (trouble, remedy) = (machine.Stage, state, store) switch
+        {
+            (MachineStage.Leaving, _, _) => ("its removal is not finished", $"Run: {remove}"),
+            (MachineStage.Joining, _, _) => ("it is joining", "Wait. A join that does not finish is undone after three minutes."),
+            (_, null, MachineStatus.Silent) => ("it does not answer", view.Voter is null ? "Start it, or repair the network." : $"Repair it, or run: {remove}"),
+            (_, null, _) => ($"its servers don't answer on port {MachinePort.Port}", look),
+            (_, { Hsm: "sealed" }, _) => ("its HSM is sealed", $"On {machine.Name}, run: strongroom unseal"),
+            (_, _, "no majority") => ("its member of etcd does not reach a majority", "Start the other machines, or repair the network."),
+            (_, _, MachineStatus.Silent) => (
+                "its member of etcd does not answer",
+                $"On {machine.Name}, run `strongroom logs --hsm etcd`. If its data is lost, remove the machine, and join it again."
+            ),
+            (_, { Hsm: not MachineState.Active and var hsm }, _) => ($"its HSM does not serve ({hsm})", look),
+            (_, { Apis: MachineState.Failing }, _) => ("one of its servers does not work", look),
+            (_, { AreBackupsFailing: true }, _) => ("its backups fail", look),
+            _ => (null, null),
+        };
+        return new(
+            machine.Name,
+            machine.Zone,
+            machine.Address,
+            store,
+            state?.Hsm ?? MachineStatus.Silent,
+            state?.Apis ?? MachineStatus.Silent,
+            state?.Version,
+            trouble
+        )
+        {
+            Remedy = remedy,
+        };
+    }
+}

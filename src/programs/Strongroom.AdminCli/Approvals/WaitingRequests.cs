@@ -1,0 +1,141 @@
+using System.Security.Cryptography;
+using Strongroom.AdminCli.Apps;
+using Strongroom.AdminCli.Ceremony;
+using Strongroom.Client;
+using Strongroom.Deployment.Apps;
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Joining;
+using Strongroom.Deployment.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Approvals;
+
+/// <summary><c>strongroom approve</c> without a file: shows the requests that wait in the cluster, and approves those that the admin confirms.</summary>
+/// <param name="openKey">Called at most once, after the first confirmation.</param>
+internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<ApprovalKey> openKey) : IDisposable
+{
+    private static readonly Option<string[]> Code = new("--code")
+    {
+        Description = "approve the request with this code, which the requester sees, without asking; can be repeated",
+        HelpName = "CODE",
+    };
+    private static readonly Option<string?> BundleFile = new("--bundle")
+    {
+        Description = $"names the cluster (default: {Bundle.OfAdmins} beside the key, or else the deployment in $STRONGROOM_DIR)",
+        HelpName = "FILE",
+    };
+
+    private ApprovalKey? _key;
+    private byte[]? _passphrase;
+
+    public static Option[] Options => [Code, BundleFile, ConnectCommand.Address, .. RootsOption.All];
+
+    public async Task<int> RunAsync(string keyFile, CancellationToken cancel)
+    {
+        var (beside, isDone) = (Path.Combine(Path.GetDirectoryName(Path.GetFullPath(keyFile))!, Bundle.OfAdmins), false);
+        if ((parsed.GetValue(BundleFile) ?? (File.Exists(beside) ? beside : null)) is { } file)
+        {
+            var bundle = Bundle.Read(file);
+            ConnectCommand.Update(
+                file,
+                await bundle.UseAsync(ConnectCommand.Addresses(parsed), async client => isDone = await AskAsync(client, bundle.Cluster, cancel), cancel)
+            );
+            return isDone ? 0 : 1;
+        }
+
+        var layout = new Layout(
+            Environment.GetEnvironmentVariable(OwnCommand.DirectoryVariable) is { Length: > 0 } named ? named : CommandLineOptions.DefaultDirectory
+        );
+        if (!File.Exists(layout.DeploymentFile) || ConnectCommand.Addresses(parsed) is not [])
+        {
+            throw new RefusalException(
+                $"There is no {beside}, which names the cluster.",
+                "Copy it from the folder in which `strongroom init` has created the admins' keys. Or name any bundle of the cluster with --bundle."
+            );
+        }
+
+        var clusters = new ClusterControl(layout);
+        await using var own = await clusters.ConnectAsync(clusters.Find(null), cancel);
+        return await AskAsync(own, clusters.Find(null).Cluster, cancel) ? 0 : 1;
+    }
+
+    public void Dispose()
+    {
+        _key?.Dispose();
+        CryptographicOperations.ZeroMemory(_passphrase);
+    }
+
+    // Returns false if the admin has declined all requests.
+    private async Task<bool> AskAsync(HsmClient client, string cluster, CancellationToken cancel)
+    {
+        var (codes, roots) = (parsed.GetValue(Code) ?? [], RootsOption.FindNamed(parsed));
+        var waiting = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
+        if (codes.Except(waiting.Select(request => ApprovalActs.Code(request.Acts))).FirstOrDefault() is { } unknown)
+        {
+            throw new RefusalException(
+                $"No request with the code {unknown} waits in {cluster}. Nothing was approved.",
+                "It may have all its approvals already. Without --code, the command lists those that wait."
+            );
+        }
+
+        var open = Array.FindAll(waiting, request =>
+            codes is []
+                ? !request.Approvers.Split(", ").Contains(admin) || (roots is not null && request is { Question: not "", Answer: "" })
+                : codes.Contains(ApprovalActs.Code(request.Acts))
+        );
+        if (open is [])
+        {
+            Screen.Line($"No request waits for {admin} in {cluster}.");
+        }
+
+        var isAnyApproved = false;
+        foreach (var request in open)
+        {
+            Show(request, cluster);
+            if (codes is not [] || (!Console.IsInputRedirected && Question.Confirm("Does the requester see the same code, and do you approve?", "")))
+            {
+                await ApproveAsync(client, cluster, request, roots, cancel);
+                isAnyApproved = true;
+            }
+        }
+
+        return open is []
+            || isAnyApproved
+            || (
+                Console.IsInputRedirected
+                    ? throw new RefusalException("Nothing was approved: there is no terminal to ask on.", "Name the request with --code.")
+                    : false
+            );
+    }
+
+    private static void Show(WirePendingRequest request, string cluster)
+    {
+        Screen.Line(
+            $"Request {request.Number} in {cluster}, code {ApprovalActs.Code(request.Acts)}{(request.Approvers is "" ? "" : $", approved by {Printable.Text(request.Approvers)}")}:"
+        );
+        foreach (var act in request.Acts.Split('\n'))
+        {
+            Screen.Line($"  {ApprovalText.OfAct(act)}");
+        }
+    }
+
+    private async Task ApproveAsync(HsmClient client, string cluster, WirePendingRequest request, string? roots, CancellationToken cancel)
+    {
+        _key ??= openKey();
+        HsmCertificates? certificates = null;
+        if (roots is not null && request.Question is not "")
+        {
+            _passphrase ??= RootsOption.ReadPassphrase(parsed, roots);
+            certificates = RequestApproval.HasOwnQuestion(request, cluster)
+                ? HsmCertificates.Issue(new CeremonyRoots(roots), request.Question, _passphrase, DateTimeOffset.UtcNow)
+                : throw new RefusalException($"Request {request.Number} asks the roots to certify another HSM than it names. It was not approved.");
+        }
+
+        var after = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, certificates, cancel);
+        Screen.Done($"{admin} has approved request {request.Number}{(certificates is null ? "" : ", and the roots have certified its HSM")}");
+        if (PendingRequests.WaitOf(after) is { } text)
+        {
+            Screen.Line($"The {text}.{(after is { Question: not "", Answer: "" } ? " The admin who has the roots adds --ceremony FOLDER." : "")}");
+        }
+    }
+}

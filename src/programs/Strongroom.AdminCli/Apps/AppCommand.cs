@@ -1,0 +1,67 @@
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Apps;
+using Strongroom.Deployment.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Apps;
+
+/// <summary><c>strongroom app</c> gives an application its credentials in one file.</summary>
+internal static class AppCommand
+{
+    private static readonly Argument<string> Name = new("NAME") { Description = "the name of its crypto-user and of its IAM user" };
+    private static readonly Option<string> Out = new("--out")
+    {
+        Description = "the new file for `strongroom connect`",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<string> Overlap = DurationOption.Of("--overlap", "how long the present password and access key stay valid", "24h");
+
+    public static Command Create()
+    {
+        var create = CommandLineOptions.Command(
+            "create",
+            "Create an application's crypto-user, and an IAM user that may use the KMS keys alias/NAME and alias/NAME/*. Needs an admin.",
+            "strongroom app create web --out web.bundle --as alice",
+            (parsed, cancel) => RunAsync(parsed, overlap: null, cancel),
+            [.. Actor.Options, Out, ApprovalPrompt.File]
+        );
+        var rotate = CommandLineOptions.Command(
+            "rotate",
+            "Replace an application's password and access key. The present ones stay valid during the overlap. Needs an admin.",
+            "strongroom app rotate web --overlap 24h --out web-new.bundle --as alice",
+            (parsed, cancel) => RunAsync(parsed, DurationOption.Read(parsed, Overlap, maxDays: 30), cancel),
+            [.. Actor.Options, Out, Overlap, ApprovalPrompt.File]
+        );
+        create.Add(Name);
+        rotate.Add(Name);
+        return ExampleHelp.Add(
+            new Command("app", "Write one file with an application's credentials, both CAs and all addresses.") { create, rotate },
+            "strongroom app create web --out web.bundle"
+        );
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, TimeSpan? overlap, CancellationToken cancel)
+    {
+        var (layout, name, file) = (parsed.Layout(), parsed.GetValue(Name)!, OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!)));
+        if (Init.InitQuestions.NameFault(name) is not null || name.AsSpan().ContainsAny(' ', ','))
+        {
+            throw new RefusalException($"'{name}' can't be an application's name. Use up to 31 lower-case letters, digits and underscores.");
+        }
+
+        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        var credentials = new AppCredentials(
+            layout,
+            cluster,
+            admin,
+            (change, act) => ApprovalPrompt.RunAsync(parsed, new AdminApprovals(admin, QuorumService.User), change, act, cancel),
+            TimeProvider.System
+        );
+        await (overlap is { } time ? credentials.RotateAsync(name, file, time, cancel) : credentials.CreateAsync(name, file, cancel));
+        Screen.Done($"{file} has the credentials of {name}{(overlap is null ? "" : $". The former ones end at {DateTimeOffset.UtcNow + overlap:u}")}");
+        Screen.Line("Move that file to the application's machine, and run there:");
+        Screen.Command($"strongroom connect {ShellEnvironment.Quote(Path.GetFileName(file))}");
+        return 0;
+    }
+}

@@ -1,0 +1,62 @@
+using System.Net;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Apps;
+
+namespace Strongroom.AdminCli.Apps;
+
+/// <summary><c>strongroom connect</c> installs a bundle on a client.</summary>
+internal static class ConnectCommand
+{
+    private static readonly Argument<string> File = new("FILE") { Description = "the bundle from `strongroom init` or `strongroom app`" };
+
+    public static Option<IPAddress?> Address { get; } = AddressOption.Of("IP address of a machine of the cluster, if those in the bundle are gone");
+
+    public static Command Create()
+    {
+        var command = CommandLineOptions.Command(
+            "connect",
+            "On a client: check an application's bundle, and write DIR/env for PKCS#11, cloudhsm-cli and AWS's clients. Repeat it after machines were replaced.",
+            "strongroom connect web.bundle --dir /etc/strongroom/web",
+            RunAsync,
+            CommandLineOptions.Directory,
+            Address
+        );
+        command.Add(File);
+        return command;
+    }
+
+    public static IPAddress[] Addresses(ParseResult parsed) => parsed.GetValue(Address) is { } address ? [address] : [];
+
+    /// <summary>Stores the present HSMs in a bundle's file, so that it outlives the machines that it named first.</summary>
+    public static void Update(string file, Bundle present)
+    {
+        try
+        {
+            if (!Bundle.Read(file).Hsms.SequenceEqual(present.Hsms))
+            {
+                present.Write(file);
+            }
+        }
+        catch (Exception denied) when (denied is IOException or UnauthorizedAccessException)
+        {
+            Screen.Note($"{file} keeps its old addresses: {denied.Message}");
+        }
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var (layout, file) = (parsed.Layout(), parsed.GetValue(File)!);
+        var bundle = await BundleInstallation.RunAsync(layout, Bundle.Read(file), Addresses(parsed), cancel);
+        Update(file, bundle);
+        Screen.Done(
+            $"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.Pin.Split(':')[0]}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}"
+        );
+        if (bundle.Endpoint is not null)
+        {
+            Screen.Line($"AWS's clients will use {bundle.Endpoint}.");
+        }
+
+        Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
+        return 0;
+    }
+}

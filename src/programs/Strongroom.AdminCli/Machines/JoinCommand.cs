@@ -1,0 +1,69 @@
+using System.Net;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
+
+namespace Strongroom.AdminCli.Machines;
+
+/// <summary><c>strongroom join</c> makes this machine a part of a cluster.</summary>
+internal static class JoinCommand
+{
+    private static readonly Argument<string> Inviter = new("ADDRESS") { Description = "IP address of the machine that has printed the token" };
+    private static readonly Option<string> Token = new("--token")
+    {
+        Description = "from `strongroom machine invite`",
+        HelpName = "TOKEN",
+        Required = true,
+    };
+    private static readonly Option<string> Zone = new("--zone")
+    {
+        Description = "availability zone of this machine",
+        HelpName = "ZONE",
+        Required = true,
+    };
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("that of the inviting machine");
+    private static readonly Option<IPAddress?> Address = AddressOption.Of(
+        "IP address of this machine (default: the one from which it reaches the inviting machine)"
+    );
+
+    public static Command Create()
+    {
+        var command = CommandLineOptions.Command(
+            "join",
+            "Add this machine to a cluster, with an HSM, a member of etcd, the servers and backups. Waits until admins have approved it. After an interruption, repeat the command.",
+            "strongroom join 10.0.0.11 --zone b --token SR1-…",
+            RunAsync,
+            [CommandLineOptions.Directory, Token, Zone, MachineOptions.Name, Address, RootOfTrust, .. NewHsmOptions.All, MachineOptions.NoWait]
+        );
+        command.Add(Inviter);
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var inviter = IPAddress.TryParse(parsed.GetValue(Inviter), out var address)
+            ? address
+            : throw new RefusalException($"'{parsed.GetValue(Inviter)}' is not an IP address.");
+        var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, layout.Ceremony, parsed.GetValue(Address))
+        {
+            Options = NewHsmOptions.Given(parsed),
+        };
+        await new MachineJoin(
+            layout,
+            inviter,
+            JoinToken.Parse(parsed.GetValue(Token)!),
+            MachineOptions.NameOf(parsed),
+            wanted,
+            new TerminalHsmCommands(),
+            Screen.Progress,
+            TimeProvider.System
+        )
+        {
+            Waits = !parsed.GetValue(MachineOptions.NoWait),
+        }.RunAsync(cancel);
+        Screen.Line((await MachinesStatus.ReadAsync(MachineList.Require(layout), cancel)).Summary);
+        return 0;
+    }
+}

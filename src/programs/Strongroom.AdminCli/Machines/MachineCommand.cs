@@ -1,0 +1,108 @@
+using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Machines;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Machines;
+
+/// <summary><c>strongroom machine</c> changes which machines a cluster has.</summary>
+internal static class MachineCommand
+{
+    private static readonly Option<string> ValidFor = DurationOption.Of("--valid-for", "how long machines can apply with the token", "1h");
+    private static readonly Argument<string> Name = new("MACHINE") { Description = "its name, as `strongroom status` shows it" };
+    private static readonly Option<bool> Stolen = new("--stolen")
+    {
+        Description = "somebody else may have the machine; also prints what to replace on clients",
+    };
+    private static readonly Option<string[]> Off = new("--off")
+    {
+        Description = "confirms that this lost machine can't start again; once for each",
+        HelpName = "MACHINE",
+    };
+
+    public static Command Create()
+    {
+        var remove = CommandLineOptions.Command(
+            "remove",
+            "Take another machine out of the cluster, and replace the keys that it knew. Waits until admins have approved it. After an interruption, repeat the command.",
+            "strongroom machine remove a",
+            RemoveAsync,
+            CommandLineOptions.Directory,
+            Stolen,
+            MachineOptions.NoWait
+        );
+        remove.Add(Name);
+        return ExampleHelp.Add(
+            new Command("machine", "Invite, remove and recover the machines of a cluster.")
+            {
+                CommandLineOptions.Command(
+                    "invite",
+                    "Print the command with which other machines apply to join. The token permits nothing else.",
+                    "strongroom machine invite",
+                    InviteAsync,
+                    CommandLineOptions.Directory,
+                    ValidFor
+                ),
+                remove,
+                CommandLineOptions.Command(
+                    "recover",
+                    "Continue the cluster on this machine alone, after most machines are lost. Their last writes may be lost. Needs admins, as `store accept` does. After an interruption, repeat the command.",
+                    "strongroom machine recover --off a --off b --as alice --as bob",
+                    RecoverAsync,
+                    [CommandLineOptions.Directory, Off, .. AdminCredentialsInput.Passwords]
+                ),
+            },
+            "strongroom machine invite"
+        );
+    }
+
+    public static async Task InviteAsync(Layout layout, TimeSpan validFor, CancellationToken cancel)
+    {
+        var line = await new Invitation(layout, MachineList.Require(layout), TimeProvider.System).CreateAsync(validFor, cancel);
+        Screen.Line($"On each new machine, until {DateTimeOffset.UtcNow + validFor:u}:");
+        Screen.Command(line);
+    }
+
+    private static async Task<int> InviteAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await InviteAsync(parsed.Layout(), DurationOption.Read(parsed, ValidFor, maxDays: 7), cancel);
+        return 0;
+    }
+
+    private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await new MachineRemoval(parsed.Layout(), Screen.Progress, TimeProvider.System)
+        {
+            IsStolen = parsed.GetValue(Stolen),
+            Waits = !parsed.GetValue(MachineOptions.NoWait),
+        }.RunAsync(parsed.GetValue(Name)!, cancel);
+        Screen.Line((await MachinesStatus.ReadAsync(MachineList.Require(parsed.Layout()), cancel)).Summary);
+        return 0;
+    }
+
+    private static async Task<int> RecoverAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var credentials = new List<WireAdminWord>();
+        try
+        {
+            await new MachineRecovery(parsed.Layout(), new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System).RunAsync(
+                parsed.GetValue(Off) ?? [],
+                cancel
+            );
+            return 0;
+        }
+        finally
+        {
+            AdminCredentialsInput.Wipe(credentials);
+        }
+
+        WireAdminWord[] Ask()
+        {
+            if (credentials.Count == 0)
+            {
+                AdminCredentialsInput.Read(parsed, credentials, "to accept the recovery");
+            }
+
+            return [.. credentials];
+        }
+    }
+}

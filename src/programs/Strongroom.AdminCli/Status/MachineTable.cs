@@ -1,0 +1,31 @@
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.AdminCli.Status;
+
+/// <summary>The part of <c>strongroom status</c> that shows all machines.</summary>
+internal static class MachineTable
+{
+    public static void Show(DeploymentStatus status)
+    {
+        if (status.Machines is { Machines: not [] } all)
+        {
+            Screen.Line();
+            Screen.Table(["machine", "zone", "address", "store", "HSM", "APIs"], [.. all.Machines.Select(RowOf)]);
+            Screen.Line(
+                all.OffSiteBackup is { } made
+                    ? $"The newest off-site backup is {StatusCommand.Duration((DateTimeOffset.UtcNow - made).Duration())} old."
+                    : "No machine that answers has an off-site backup."
+            );
+            Screen.Line(all.Summary);
+        }
+
+        foreach (var finding in MachineFindings.Of(status).Where(finding => finding.Remedy is not null && finding.Remedy != status.Machines?.Summary))
+        {
+            Screen.Warning($"{char.ToUpperInvariant(finding.Text[0])}{finding.Text[1..]}. {finding.Remedy}");
+        }
+    }
+
+    private static Cell[] RowOf(MachineStatus machine) =>
+        [new(machine.Name, machine.Trouble is null ? Tone.Good : Tone.Bad), machine.Zone, machine.Address, machine.Store, machine.Hsm, machine.Apis];
+}

@@ -1,0 +1,33 @@
+namespace Strongroom.AdminCli.Terminal;
+
+/// <summary>The list of commands in <c>strongroom --help</c>, with the common ones first.</summary>
+internal static class CommandGroups
+{
+    private static readonly (string Title, string Commands)[] Groups =
+    [
+        ("Common commands", "quickstart init join status approve unseal app connect"),
+        ("Run", "dev up stop supervise ready doctor logs console config usage"),
+        ("Machines and clusters", "machine cluster hsm host ceremony certificate apply"),
+        ("Backups", "backup restore region store"),
+        ("APIs", "endpoint iam kms xks vault kmip volume migrate"),
+        ("Audit", "trail evidence"),
+    ];
+
+    /// <summary>Replaces the flat list in the usual help. A command that no group names is in the last one.</summary>
+    public static string Arrange(string help)
+    {
+        var (head, list) = help.Split("Commands:\n", 2) is [var before, var after] ? (before, after) : (help, "");
+
+        // An entry continues in lines with more than two spaces.
+        var entries = System.Text.RegularExpressions.Regex.Split(list.TrimEnd(), @"\n(?=  \S)").ToDictionary(entry => entry.TrimStart().Split(' ', ',')[0]);
+        var groups = Groups.Append(
+            (Title: "Other commands", Commands: string.Join(' ', entries.Keys.Except(Groups.SelectMany(group => group.Commands.Split(' ')))))
+        );
+        return head
+            + string.Concat(
+                groups.Select(group =>
+                    $"{group.Title}:\n{string.Join('\n', group.Commands.Split(' ').Where(entries.ContainsKey).Select(name => entries[name]))}\n\n"
+                )
+            );
+    }
+}

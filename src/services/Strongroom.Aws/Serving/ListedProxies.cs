@@ -1,0 +1,71 @@
+using System.Net;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+
+namespace Strongroom.Aws.Serving;
+
+/// <summary>
+/// The load balancers that name their clients with a <see cref="ProxyHeader"/>. Each of their connections must have one. If it were optional, a client could
+/// send its own header through a balancer that adds none.
+/// </summary>
+public sealed class ListedProxies(DeploymentRecords records, ILogger log)
+{
+    private static readonly TimeSpan HeaderWithin = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns an address or a network in CIDR notation. Returns null if the text is neither.</summary>
+    public static IPNetwork? Parse(string text) =>
+        IPNetwork.TryParse(text, out var network) ? network
+        : IPAddress.TryParse(text, out var address) && address.ToString() == text ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
+        : null;
+
+    public static IPNetwork[] In(RecordSet all) => [.. (Setting.Read(all, Setting.Proxies)?.Split(',') ?? []).Select(Parse).OfType<IPNetwork>()];
+
+    /// <summary>Returns the address of a connection's client. Reads the header if the peer is listed.</summary>
+    /// <returns>Null if the connection must be closed.</returns>
+    public async Task<IPEndPoint?> FindClientAsync(IPEndPoint peer, Stream connection)
+    {
+        if (!IsListed(peer.Address))
+        {
+            return peer;
+        }
+
+        try
+        {
+            using var deadline = new CancellationTokenSource(HeaderWithin);
+            return await ProxyHeader.ReadAsync(connection, deadline.Token) ?? peer;
+        }
+        catch (Exception failed) when (failed is IOException or OperationCanceledException)
+        {
+            if (failed is not (EndOfStreamException or ConnectionResetException))
+            {
+                log.NoProxyHeader(peer.Address);
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>The same for <see cref="WebServer"/>.</summary>
+    public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        if (await FindClientAsync((IPEndPoint)connection.RemoteEndPoint!, connection.Transport.Input.AsStream(leaveOpen: true)) is { } client)
+        {
+            connection.RemoteEndPoint = client;
+            await next(connection);
+        }
+    }
+
+    private bool IsListed(IPAddress peer)
+    {
+        try
+        {
+            return Array.Exists(In(records.Read()), network => network.Contains(peer));
+        }
+        catch (Exception unreadable) when (unreadable is IdentityException or IOException or UnauthorizedAccessException)
+        {
+            return false; // Nobody is authenticated without the records.
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Net;
+using System.Text;
+
+namespace Strongroom.Aws.Serving;
+
+/// <summary>The header with which a load balancer names a connection's client: versions 1 and 2 of HAProxy's "The PROXY protocol".</summary>
+public static class ProxyHeader
+{
+    private const int MaxLineLength = 107,
+        MaxContentLength = 4096;
+
+    private static ReadOnlySpan<byte> Signature => "\r\n\r\n\0\r\nQUIT\n"u8;
+
+    /// <summary>Reads the header, and not a byte more.</summary>
+    /// <returns>Null if the connection is the balancer's own, such as a health check.</returns>
+    /// <exception cref="IOException">The connection does not begin with a valid header.</exception>
+    public static async Task<IPEndPoint?> ReadAsync(Stream connection, CancellationToken cancel)
+    {
+        // The shortest header is "PROXY UNKNOWN\r\n".
+        var bytes = new byte[MaxLineLength];
+        await connection.ReadExactlyAsync(bytes.AsMemory(0, 15), cancel);
+        if (bytes.AsSpan().StartsWith(Signature))
+        {
+            await connection.ReadExactlyAsync(bytes.AsMemory(15, 1), cancel);
+            var content = new byte[BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(14)) is <= MaxContentLength and var length ? length : throw Invalid()];
+            await connection.ReadExactlyAsync(content, cancel);
+            return (bytes[12], bytes[13], content.Length) switch
+            {
+                (0x20, _, _) or (0x21, 0x00, _) => null,
+                (0x21, 0x11, >= 12) => new(new IPAddress(content.AsSpan(0, 4)), BinaryPrimitives.ReadUInt16BigEndian(content.AsSpan(8))),
+                (0x21, 0x21, >= 36) => new(Plain(new IPAddress(content.AsSpan(0, 16))), BinaryPrimitives.ReadUInt16BigEndian(content.AsSpan(32))),
+                _ => throw Invalid(),
+            };
+        }
+
+        var end = bytes.AsSpan().StartsWith("PROXY "u8) ? 15 : throw Invalid();
+        for (; !bytes.AsSpan(0, end).EndsWith("\r\n"u8); end++)
+        {
+            await connection.ReadExactlyAsync(bytes.AsMemory(end < MaxLineLength ? end : throw Invalid(), 1), cancel);
+        }
+
+        return Encoding.ASCII.GetString(bytes, 0, end - 2).Split(' ') switch
+        {
+            [_, "UNKNOWN", ..] => null,
+            [_, "TCP4" or "TCP6", var source, _, var port, _]
+                when IPAddress.TryParse(source, out var address) && ushort.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) =>
+                new(Plain(address), number),
+            _ => throw Invalid(),
+        };
+    }
+
+    // A balancer that listens on IPv6 names its clients with IPv4 in this form. Policies name them in the usual one.
+    private static IPAddress Plain(IPAddress address) => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+
+    private static IOException Invalid() => new("the connection does not begin with a header of the PROXY protocol");
+}

@@ -1,0 +1,126 @@
+using System.Collections.Concurrent;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Strongroom.Store.Etcd.Administration;
+
+/// <summary>
+/// Changes and checks the members of an etcd. Each call goes to the one member at HOST:PORT. A call that fails throws <see cref="StoreAwayException"/>, and
+/// may have had its effect anyway. So callers read the list of members again. Thread-safe.
+/// </summary>
+/// <param name="ca">A PEM file with the certificates that members may present.</param>
+public sealed class EtcdAdministrator(string ca, string certificate, string key) : IDisposable
+{
+    private const int Deactivate = 2,
+        NoSpace = 1;
+
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1.5),
+        ChangeWithin = TimeSpan.FromSeconds(10),
+        DefragmentWithin = TimeSpan.FromMinutes(10);
+
+    private readonly EtcdLocation _location = new([], "", ca, certificate, key);
+    private readonly ConcurrentDictionary<string, MemberConnection> _connections = new(StringComparer.Ordinal);
+
+    /// <returns>Null if the member does not answer.</returns>
+    public async Task<MemberStatus?> FindStatusAsync(string member, CancellationToken cancel)
+    {
+        try
+        {
+            var status = await CallAsync(member, (one, options) => one.Maintenance.StatusAsync(new(), options), AnswerWithin, cancel);
+            return new(status.Header.MemberId, status.Leader, status.IsLearner, status.RaftAppliedIndex, status.DbSize, status.DbSizeInUse);
+        }
+        catch (StoreAwayException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Lists the members. Only a voter that reaches a majority answers, so the list is not outdated.</summary>
+    public async Task<ListedMember[]> ListAsync(string voter, CancellationToken cancel)
+    {
+        // Before 3.5, a member lists what it knows. After this read, it knows everything that was committed.
+        await CallAsync(
+            voter,
+            (one, options) => one.Records.RangeAsync(new() { Key = ByteString.CopyFromUtf8("/") }, options.WithHeaders(EtcdMembers.RequireLeader)),
+            AnswerWithin,
+            cancel
+        );
+        var listed = await CallAsync(voter, (one, options) => one.Cluster.MemberListAsync(new(), options), AnswerWithin, cancel);
+        return [.. listed.Members.Select(member => new ListedMember(member.Id, member.Name, member.PeerUrls.FirstOrDefault() ?? "", member.IsLearner))];
+    }
+
+    public Task AddLearnerAsync(string voter, string peerUrl, CancellationToken cancel) =>
+        CallAsync(voter, (one, options) => one.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl }, IsLearner = true }, options), ChangeWithin, cancel);
+
+    /// <summary>Makes a learner a voter. etcd does this even if the learner has died since, and then may lose its majority.</summary>
+    public Task PromoteAsync(string voter, ulong learner, CancellationToken cancel) =>
+        CallAsync(voter, (one, options) => one.Cluster.MemberPromoteAsync(new() { Id = learner }, options), ChangeWithin, cancel);
+
+    public Task RemoveAsync(string voter, ulong member, CancellationToken cancel) =>
+        CallAsync(voter, (one, options) => one.Cluster.MemberRemoveAsync(new() { Id = member }, options), ChangeWithin, cancel);
+
+    public Task MoveLeaderAsync(string leader, ulong successor, CancellationToken cancel) =>
+        CallAsync(leader, (one, options) => one.Maintenance.MoveLeaderAsync(new() { Id = successor }, options), AnswerWithin, cancel);
+
+    /// <summary>The member answers no other request meanwhile.</summary>
+    public Task DefragmentAsync(string voter, CancellationToken cancel) =>
+        CallAsync(voter, (one, options) => one.Maintenance.DefragmentAsync(new(), options), DefragmentWithin, cancel);
+
+    /// <summary>Returns the alarms. While there is one, etcd refuses writes.</summary>
+    public async Task<(ulong Member, bool IsOfQuota)[]> ListAlarmsAsync(string voter, CancellationToken cancel) =>
+        [
+            .. (await CallAsync(voter, (one, options) => one.Maintenance.AlarmAsync(new(), options), AnswerWithin, cancel)).Alarms.Select(alarm =>
+                (alarm.MemberId, alarm.Alarm == NoSpace)
+            ),
+        ];
+
+    public Task EndQuotaAlarmAsync(string voter, ulong member, CancellationToken cancel) =>
+        CallAsync(
+            voter,
+            (one, options) =>
+                one.Maintenance.AlarmAsync(
+                    new()
+                    {
+                        Action = Deactivate,
+                        MemberId = member,
+                        Alarm = NoSpace,
+                    },
+                    options
+                ),
+            ChangeWithin,
+            cancel
+        );
+
+    public void Dispose()
+    {
+        foreach (var connection in _connections.Values)
+        {
+            connection.Dispose();
+        }
+    }
+
+    private async Task<T> CallAsync<T>(string address, Func<MemberConnection, CallOptions, AsyncUnaryCall<T>> call, TimeSpan within, CancellationToken cancel)
+    {
+        var member = _connections.GetOrAdd(address, _ => new(address, _location));
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(within);
+        try
+        {
+            return await call(member, new CallOptions(cancellationToken: deadline.Token)).ResponseAsync;
+        }
+        catch (RpcException failed)
+        {
+            var failure = EtcdErrors.Explain(failed, _location);
+            if (failure.Lasts)
+            {
+                member.Forget();
+            }
+
+            throw new StoreAwayException($"etcd at {address}: {failure.Why}", failed);
+        }
+        catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
+        {
+            throw new StoreAwayException($"etcd at {address}: no answer within {within.TotalSeconds:0.#} s", late);
+        }
+    }
+}
