@@ -15,6 +15,6 @@ def read_help(program, command):
     for line in text.replace(f" [default: {NO_DIR}]", "").splitlines():
         if heading := re.fullmatch(r"(\w[\w ]*):", line):
             lines = sections[heading[1]] = []
-        elif line.strip():
+        elif line.strip() and not re.fullmatch(r"  [A-Z][\w ]*:", line):  # not the title of a group of commands
             lines.append(line.strip())
     return sections

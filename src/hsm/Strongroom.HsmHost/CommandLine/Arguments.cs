@@ -26,7 +26,7 @@ internal sealed class Arguments
     private static readonly Dictionary<string, string[]> Switches = new()
     {
         ["run"] = ["--exit-with-parent"],
-        ["create"] = ["--passphrase-stdin", "--store-exists"],
+        ["create"] = ["--passphrase-stdin", "--store-exists", "--store-later"],
         ["unseal"] = ["--passphrase-stdin", "--shares", "--siblings", "--unattended"],
         ["set-root-of-trust"] = ["--passphrase-stdin", "--shares"],
         ["restore"] = ["--passphrase-stdin"],

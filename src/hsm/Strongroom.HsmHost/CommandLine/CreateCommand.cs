@@ -32,7 +32,7 @@ internal static class CreateCommand
         };
 
         // Check this for a new cluster too, so that nothing is created if etcd can't be reached.
-        if (!await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None) && arguments.Has("--store-exists"))
+        if (!arguments.Has("--store-later") && !await new StoreLocation(hsm.Store).ExistsAsync(CancellationToken.None) && arguments.Has("--store-exists"))
         {
             throw new StoreException($"There is no cluster at {new StoreLocation(hsm.Store).Name}. Check the cluster's id and the addresses of etcd.");
         }

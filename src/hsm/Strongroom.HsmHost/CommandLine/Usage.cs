@@ -6,8 +6,8 @@ internal static class Usage
     private const string Text = """
         strongroom-hsm: one HSM of a Strongroom cluster, in one process. "strongroom up" starts it for you.
 
-        strongroom-hsm create --state DIRECTORY --hsm ID --address IP --store STORE --root-of-trust TYPE [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--like PATH] [--zone ZONE] [--store-exists] [--passphrase-stdin]
-            Draws the identity of a new HSM. The passphrase is asked for on the terminal. With --store-exists it refuses if there is no store yet.
+        strongroom-hsm create --state DIRECTORY --hsm ID --address IP --store STORE --root-of-trust TYPE [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--like PATH] [--zone ZONE] [--store-exists | --store-later] [--passphrase-stdin]
+            Draws the identity of a new HSM. The passphrase is asked for on the terminal. With --store-exists it refuses if there is no store yet. With --store-later it does not ask the store.
             --fips-module FILE --fips-config FILE [--fips-certificate NUMBER] choose a FIPS provider. --fips-like DIRECTORY takes that of another HSM.
             TYPE is file, passphrase, shares, tpm2 or tpm2+passphrase. --like takes the share set, TPM and PCRs from another HSM's directory, or the set from a backup.
             With a TPM, it also asks for the recovery shares, unless --like names an HSM or backup with the same set.

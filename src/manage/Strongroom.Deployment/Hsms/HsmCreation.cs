@@ -59,7 +59,10 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
                 "--zone",
                 record.Zone,
-                .. cluster is { Mode: DeployedCluster.UnknownMode, Member: null } ? ["--store-exists"] : Array.Empty<string>(),
+                // etcd trusts a machine that joins only after admins have approved it.
+                .. cluster is { Mode: DeployedCluster.UnknownMode, Member: null } ? ["--store-exists"]
+                : cluster.Member is { Peers: null } ? ["--store-later"]
+                : Array.Empty<string>(),
             ];
             var checksShares = record.RootOfTrust == RootsOfTrust.Tpm && wanted.Options.Contains("--share-set");
             if (!await commands.PeekAsync(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel))

@@ -39,7 +39,7 @@ public sealed class MachineServer(
             : throw new JsonException("it is empty or too long");
 
     private static Task WriteAsync<T>(HttpContext http, T answer, JsonTypeInfo<T> type) =>
-        http.Response.WriteAsJsonAsync(answer, type, cancellationToken: http.RequestAborted);
+        http.Response.Body.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(answer, type), http.RequestAborted).AsTask();
 
     private async Task<bool> ServeAsync(CancellationToken stop)
     {

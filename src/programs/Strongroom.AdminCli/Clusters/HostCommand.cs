@@ -35,7 +35,7 @@ internal static class HostCommand
 
     public static Command Create()
     {
-        var command = new Command("host", "Add an HSM on another machine to a cluster, in three steps or through the CloudHSM API.")
+        var command = new Command("host", "Offer machines to the CloudHSM API, and let an HSM leave. To add a machine, use `strongroom join`; with an etcd of your own, see docs/operate/etcd.md.")
         {
             CommandLineOptions.Command(
                 "enroll",
@@ -82,7 +82,12 @@ internal static class HostCommand
             PoolCommands.Add(),
             PoolCommands.Remove(),
         };
-        return ExampleHelp.Add(command, "strongroom host enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12");
+        foreach (var older in command.Subcommands.Where(one => one.Name is "enroll" or "admit" or "join"))
+        {
+            older.Hidden = true;
+        }
+
+        return ExampleHelp.Add(command, "strongroom host leave --hsm hsm-abcdefghijk --out receipt");
     }
 
     private static async Task<int> EnrollAsync(ParseResult parsed, CancellationToken cancel)

@@ -5,7 +5,7 @@ internal static class CommandGroups
 {
     private static readonly (string Title, string Commands)[] Groups =
     [
-        ("Common commands", "quickstart init join status approve unseal app connect"),
+        ("Common", "quickstart init join status approve unseal app connect"),
         ("Run", "dev up stop supervise ready doctor logs console config usage"),
         ("Machines and clusters", "machine cluster hsm host ceremony certificate apply"),
         ("Backups", "backup restore region store"),
@@ -21,13 +21,12 @@ internal static class CommandGroups
         // An entry continues in lines with more than two spaces.
         var entries = System.Text.RegularExpressions.Regex.Split(list.TrimEnd(), @"\n(?=  \S)").ToDictionary(entry => entry.TrimStart().Split(' ', ',')[0]);
         var groups = Groups.Append(
-            (Title: "Other commands", Commands: string.Join(' ', entries.Keys.Except(Groups.SelectMany(group => group.Commands.Split(' ')))))
+            (Title: "Other", Commands: string.Join(' ', entries.Keys.Except(Groups.SelectMany(group => group.Commands.Split(' ')))))
         );
-        return head
-            + string.Concat(
-                groups.Select(group =>
-                    $"{group.Title}:\n{string.Join('\n', group.Commands.Split(' ').Where(entries.ContainsKey).Select(name => entries[name]))}\n\n"
-                )
-            );
+        // Programs read this section up to its first empty line, so the line between two groups is indented too.
+        var lists = groups.Select(group =>
+            $"  {group.Title}:\n{string.Join('\n', group.Commands.Split(' ').Where(entries.ContainsKey).Select(name => entries[name]))}\n"
+        );
+        return $"{head}Commands:\n{string.Join("  \n", lists)}\n";
     }
 }

@@ -27,6 +27,7 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
         var (output, isRoot) = (parseResult.InvocationConfiguration.Output, parseResult.CommandResult.Command is RootCommand);
         using var text = new StringWriter();
         parseResult.InvocationConfiguration.Output = isRoot ? text : output;
+        parseResult.CommandResult.Command.Hidden = false; // Otherwise the library prints nothing.
         var code = usual.Invoke(parseResult);
         parseResult.InvocationConfiguration.Output = output;
         output.Write(isRoot ? CommandGroups.Arrange(text.ToString()) : "");

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Security;
+using Strongroom.Files;
+using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Configuration;
 
@@ -27,9 +29,10 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         var caFile = Path.GetFullPath(
             parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)present?["hsm_ca_file"] ?? (string?)present?["ca_file"] ?? DefaultPaths.CustomerCa
         );
-        var probe = await ProbeAsync(addresses, new ClusterConfiguration(null, caFile, null, addresses).Trust(), ClientCertificate(parsed, present), cancel);
+        var (trust, client) = (new ClusterConfiguration(null, caFile, null, addresses).Trust(), ClientCertificate(parsed, present));
+        var probe = await ProbeAsync(addresses, trust, client, cancel);
         return wanted is null || wanted == probe.ClusterId
-            ? new ConfiguredCluster(probe.ClusterId, probe.KeySha256, caFile, addresses)
+            ? new ConfiguredCluster(probe.ClusterId, probe.KeySha256, caFile, [.. addresses, .. await FindOthersAsync(addresses, trust, client, cancel)])
             : throw new CommandRefusedException($"The HSM serves {probe.ClusterId}, not {wanted}");
     }
 
@@ -193,6 +196,17 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         }
 
         throw last ?? (Exception)new CommandRefusedException("The cluster has no HSM whose key could be read");
+    }
+
+    // A program learns the other HSMs only after it has reached one. So the file names them all, and programs start while the given ones are down.
+    private static async Task<HostAndPort[]> FindOthersAsync(HostAndPort[] addresses, ClusterTrust trust, SslStreamCertificateContext? client, CancellationToken cancel)
+    {
+        IPEndPoint[] given = [.. HostAndPort.ResolveAny(addresses)];
+        await using var cluster = new HsmClient(new HsmClientOptions { ClusterId = null, Hsms = given, Trust = trust, ClientCertificate = client, FollowCluster = false, Application = "configure" });
+        var members = (await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port)).ToArray();
+
+        // If no member has a given address, the clients come through a tunnel or NAT, and may not reach the members' own addresses.
+        return members.Intersect(given).Any() ? [.. members.Except(given).Take(ClusterLimits.MaxHsms - addresses.Length).Select(hsm => new HostAndPort(hsm.Address.ToString(), hsm.Port))] : [];
     }
 
     private static HostAndPort ParseAddress(string text)

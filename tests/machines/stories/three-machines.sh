@@ -1,0 +1,83 @@
+#!/usr/bin/env bash
+# The page "Three machines" as written, with shares and a quorum. No call of a client may fail while machines are lost, replaced and cut off.
+# shellcheck source=tests/machines/lab.sh
+. "$(dirname "$0")/../lab.sh"
+
+# Lets every client finish some calls, and prints the longest ones for the benchmark.
+no_call_failed() { # EVENT
+    : >>client/calls
+    local before
+    before=$(grep -c '^pkcs11-new' client/calls || true)
+    eventually sh -c "[ \$(grep -c '^pkcs11-new' client/calls) -ge $((before + 6)) ]"
+    load report calls | sed "s/^/gap, $1: /"
+}
+
+step build
+first_machine
+boot b c
+approved page b join
+approved page c join
+page b status | tee said
+grep -q 'survives the loss of any one machine' said
+
+step connect
+page client connect
+page a 'endpoint proxies'
+page a 'config haproxy' | sed 1d >haproxy.cfg
+balance haproxy.cfg
+new_kms_key a web
+new_signing_key signer
+load once
+load run calls >load.log 2>&1 &
+no_call_failed "all machines work"
+eventually grep -rq "sourceIPAddress\": *\"${ip[client]}" {a,b,c}/strongroom
+
+step lose the first machine
+power_off a
+no_call_failed "a machine is lost"
+refused 'machine remove a' page b status
+grep -q 'One more failure stops the service' refusal
+sr b ready
+refused 'no working majority' sr b machine remove c
+
+step replace it
+approved page b 'machine remove'
+page b 'machine invite' | keep_token
+boot d
+approved page d join
+sr c config haproxy >haproxy.cfg
+balance haproxy.cfg
+page client connect
+sr d status | grep 'survives the loss of any one machine'
+no_call_failed "a machine is replaced"
+
+step the removed machine reaches nothing
+boot a
+etcd_of_a=$(echo a/strongroom/clusters/*/machine)
+refused 'certificate|alert|reset' on a curl -sSk -m 10 --cert "/srv/${etcd_of_a#a/}/machine.crt" --key "/srv/${etcd_of_a#a/}/machine.key" "https://${ip[b]}:2379/version"
+power_off a
+
+step cut off the leader
+leader=$(sr b status | awk '/ leader / { print $1 }')
+mapfile -t others < <(printf '%s\n' b c d | grep -vx "$leader")
+cut_off "$leader" "${others[@]}"
+eventually refused . sr "$leader" ready
+no_call_failed "a machine is cut off"
+heal "$leader" "${others[@]}"
+eventually sr "$leader" status
+no_call_failed "it returns"
+
+step restore the site elsewhere
+sr d backup create
+for machine in b c d client; do power_off $machine; done
+boot x y client
+rm client/haproxy.id
+shares | page x restore "${roots[@]}" "${passwords[@]}"
+page client 'connect web.bundle --address 10.0.0.21'
+sr x machine invite | keep_token
+for name in alice bob; do sr $name approve --key $name.key --address "${ip[x]}"; done
+approved sr y join "${ip[x]}" --zone b --token "$(cat token)"
+sr y config haproxy >haproxy.cfg
+balance haproxy.cfg
+load once
+sr y status | grep "Two machines don't survive the loss of x"
