@@ -68,7 +68,7 @@ eventually sr "$leader" status
 no_call_failed "it returns"
 
 step restore the site elsewhere
-sr d backup create
+sr d backup --region xx-central-1
 for machine in b c d client; do power_off $machine; done
 boot x y client
 rm client/haproxy.id

@@ -104,13 +104,29 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
                 ReachWithin = TimeSpan.FromSeconds(15),
             }
         );
-        var listed = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
+        var listed = await ListAsync(client, known, cancel);
         await use(client);
         return this with { Hsms = [.. listed.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port).ToString())] };
     }
 
     // The default implementation would print the credentials.
     public override string ToString() => Cluster;
+
+    private async Task<WireHsmPlace[]> ListAsync(HsmClient client, IPEndPoint[] known, CancellationToken cancel)
+    {
+        try
+        {
+            return (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
+        }
+        catch (HsmUnreachableException silent)
+        {
+            throw new RefusalException(
+                $"No HSM of {Cluster} serves at {string.Join(", ", known.Select(hsm => hsm.ToString()))}: {silent.Message}",
+                "If these machines are gone, name one that works with --address.",
+                silent
+            );
+        }
+    }
 
     private X509Certificate2Collection Authorities()
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Strongroom.Aws.Signatures;
+using Strongroom.Client;
 using Strongroom.Deployment.Api.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
@@ -92,6 +93,28 @@ public sealed class ManualBackups(Layout layout)
             {
                 File.Delete(written);
             }
+        }
+    }
+
+    /// <summary>Writes a backup with the KMS for the cluster's own region, and reports it as a step.</summary>
+    public Task StoreAsync(DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel) =>
+        progress.StepAsync(
+            time,
+            "backing up",
+            () => StoreAsync(cluster, new RegionFiles(layout).RegionOf(cluster), withKms: true, progress.Working, time, cancel),
+            backup => backup.Describe()
+        );
+
+    /// <summary>After a change that a restore must not undo. A failure is only a warning, because the change itself is done.</summary>
+    internal async Task TryStoreAsync(DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel)
+    {
+        try
+        {
+            await StoreAsync(cluster, progress, time, cancel);
+        }
+        catch (Exception failed) when (failed is RefusalException or DeploymentException or HsmRefusedException or IOException)
+        {
+            progress.Warning($"No backup has this change yet, so a restore would undo it: {failed.Message}");
         }
     }
 

@@ -222,6 +222,11 @@ public sealed class ClusterControl(Layout layout)
     {
         var (certificates, endPoints) = await FindAsync(cluster, cancel);
         var isKept = File.Exists(TrustAnchorFile(cluster)); // not if the cluster's initialization was interrupted
+        if (certificates.ClusterCertificate.Length == 0 && isKept)
+        {
+            throw new DeploymentException($"This machine's HSMs don't serve {cluster.Cluster}. `strongroom status` says why.");
+        }
+
         if (certificates.ClusterCertificate.Length == 0 || (certificates.TrustAnchor.Length == 0 && !isKept))
         {
             throw new DeploymentException(

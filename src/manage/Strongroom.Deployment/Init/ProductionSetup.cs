@@ -94,17 +94,7 @@ public sealed class ProductionSetup(
     }
 
     /// <summary>Backs up the finished cluster. An automatic backup may have run in the middle of the setup, and the next one is due a day later.</summary>
-    public async Task BackUpAsync(CancellationToken cancel)
-    {
-        var cluster = DeploymentFile.Read(layout).Clusters[0];
-        var region = new RegionFiles(layout).RegionOf(cluster);
-        await progress.StepAsync(
-            time,
-            "backing up",
-            () => new ManualBackups(layout).StoreAsync(cluster, region, withKms: true, progress.Working, time, cancel),
-            backup => backup.Describe()
-        );
-    }
+    public Task BackUpAsync(CancellationToken cancel) => new ManualBackups(layout).StoreAsync(DeploymentFile.Read(layout).Clusters[0], progress, time, cancel);
 
     // Admins find the cluster through the file beside their keys.
     private async Task WriteBundlesAsync(CancellationToken cancel)

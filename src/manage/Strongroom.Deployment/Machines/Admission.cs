@@ -66,9 +66,11 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
     }
 
     /// <summary>Removes a machine that gives up before it is admitted. The leader's machine then removes its learner.</summary>
-    public JoinAnswer Undo(JoinRequest request)
+    public async Task<JoinAnswer> UndoAsync(JoinRequest request, CancellationToken cancel)
     {
+        // The token may have expired since the admins approved.
         new Invitation(layout, list, time).Check(request.Token);
+        _ = await _requests.FindAsync(request.Acts, cancel) ?? throw new RefusalException("There is no such request to join.");
         list.Change(all => all.Where(machine => machine.Stage != MachineStage.Joining || machine.Certificate != request.Machine.Certificate));
         return new("");
     }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Joining;
@@ -19,6 +20,10 @@ internal sealed record JoinRequest(string Token, Machine Machine, SentApplicatio
                 .. Machine.KmsServer is { } server ? [ApprovalActs.EnrolKmsServer(server, KmsKey)] : Array.Empty<string>(),
             ]
         );
+
+    /// <summary>Returns the address of the machine that these acts add; null if they add none.</summary>
+    public static IPAddress? FindAddress(string acts) =>
+        acts.Split(' ') is ["add", "the", "machine", _, "at", var text, ..] && IPAddress.TryParse(text, out var address) ? address : null;
 
     /// <exception cref="CryptographicException">The text is not a certificate signing request.</exception>
     public static byte[] IdentityKeyOf(string request) =>

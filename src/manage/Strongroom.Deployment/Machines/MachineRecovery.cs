@@ -62,7 +62,8 @@ public sealed class MachineRecovery(
         await new KmsKeyChange(layout, cluster, progress, time).RunAsync(list.ReadFormer(), askAdmins(), cancel);
         new OwnMember(layout, list, time).DeleteData(except: list.Member.Store);
         DeploymentFile.Change(layout, cluster, known => known with { Member = known.Member! with { IsRecovering = false } });
-        progress.Done($"{cluster.Cluster} serves on {list.Member.Name} alone");
+        await new ManualBackups(layout).TryStoreAsync(cluster, progress, time, cancel);
+        progress.Done($"{cluster.Cluster} serves on {list.Member.Name}, which is its only machine now");
         progress.Line(
             $"Leave only {list.Member.Address} in the load balancer, and run `strongroom connect FILE --address {list.Member.Address}` on each client. Restart programs that stay connected elsewhere."
         );

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
@@ -57,10 +58,11 @@ public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> prog
         await AwaitRestartsAsync(machine, cancel);
         await new KmsKeyChange(layout, _list.Cluster, progress, time).RunAsync([machine], PendingRequests.Credentials, cancel);
         _list.Keep(_list.Change(all => all.Where(one => one.Certificate != machine.Certificate)));
+        await new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel);
         progress.Done($"{name} is removed");
         progress.Line(
             IsStolen
-                ? "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\"."
+                ? "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. If the thief can unseal its HSM, also replace the cluster's TLS key. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\"."
                 : $"If {name} still exists, delete its files there with `strongroom cluster delete`. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md."
         );
         progress.Line($"Take {machine.Address} out of the load balancer. `strongroom config haproxy` prints the new configuration.");

@@ -97,7 +97,7 @@ public sealed class MachineServer(
                     ),
                     "/undo" => WriteAsync(
                         http,
-                        new Admission(layout, list, time).Undo(await ReadAsync(http, MachineJson.Default.JoinRequest)),
+                        await new Admission(layout, list, time).UndoAsync(await ReadAsync(http, MachineJson.Default.JoinRequest), cancel),
                         MachineJson.Default.JoinAnswer
                     ),
                     "/erase" => WriteAsync(
@@ -166,6 +166,6 @@ public sealed class MachineServer(
             : asked.IsCompletedSuccessfully && (await asked).All(server => server.State == ChildState.Running) ? "ok"
             : MachineState.Failing;
         var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), one => one.Cluster == cluster);
-        return new(InstalledPrograms.Version, hsm, apis, "", false, backups?.Store is null ? null : backups.Last, backups?.IsFailing == true);
+        return new(InstalledPrograms.Version, hsm, apis, "", false, backups?.LastOfAnyMachine, backups?.IsFailing == true);
     }
 }

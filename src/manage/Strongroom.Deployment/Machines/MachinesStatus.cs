@@ -15,7 +15,8 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
 
     /// <summary>What the deployment can survive, in a sentence or two.</summary>
     public string Summary =>
-        SpareMachines < 0 ? "The service is stopped here: most members of etcd don't answer. If they are lost for good, run `strongroom machine recover`."
+        SpareMachines < 0 && Machines.Any(machine => machine.Store == "leader") ? "The service is stopped: no machine has an HSM and servers that work."
+        : SpareMachines < 0 ? "The service is stopped here: most members of etcd don't answer. If they are lost for good, run `strongroom machine recover`."
         : SpareMachines > 0 ? $"The service survives the loss of any {(SpareMachines == 1 ? "one machine" : $"{SpareMachines} machines")}."
         : Machines.Length >= 3 ? "One more failure stops the service."
         : Machines is [_, _] && Array.Find(Machines, machine => machine.Store == MachineStatus.Learner) is { } second
@@ -46,7 +47,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         }
 
         var serving = rows.Count(row => row is { Hsm: MachineState.Active, Apis: not MachineState.Failing });
-        return new(rows, machines is [] ? 0 : Math.Min(view.Spare, Math.Max(0, serving - 1)), states.Max(state => state?.OffSiteBackup), alarm)
+        return new(rows, machines is [] ? 0 : Math.Min(view.Spare, serving - 1), states.Max(state => state?.OffSiteBackup), alarm)
         {
             Hsms = [.. machines.SelectMany(machine => machine.Hsms)],
         };

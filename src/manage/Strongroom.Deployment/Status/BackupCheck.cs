@@ -103,7 +103,14 @@ public sealed class BackupCheck
             _own.LastOrDefault(Counts) is { } automatic && automatic.Created == last ? automatic.Position
             : manual.FirstOrDefault(file => file.Backup.Made == last).File is { } path ? BackupPosition.Find(_layout, path)
             : null;
-        return new BackupStatus(_cluster.Cluster, _region, _store, last, problems) { Position = newest };
+        var foreign = _record.Backups.Where(backup =>
+            backup is { IsForeign: true, State: BackupState.Ready, IsDeleted: false, Origin: null } && backup.Content == _cluster.Cluster && Counts(backup)
+        );
+        return new BackupStatus(_cluster.Cluster, _region, _store, last, problems)
+        {
+            Position = newest,
+            LastOfAnyMachine = _store is null ? null : foreign.Select(backup => (DateTimeOffset?)backup.Created).Append(last).Max(),
+        };
     }
 
     private IEnumerable<BackupProblem> StoreProblems()

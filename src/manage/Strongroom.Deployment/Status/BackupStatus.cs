@@ -13,6 +13,9 @@ public sealed record BackupStatus(string Cluster, string Region, string? Store, 
 
     internal Backups.BackupPosition? Position { get; init; }
 
+    /// <summary>Like <see cref="Last"/>, but backups of other machines count too. Null without a store.</summary>
+    internal DateTimeOffset? LastOfAnyMachine { get; init; }
+
     /// <summary>Whether a person must act to get backups that count.</summary>
     public bool IsFailing => Problems.Any(problem => problem.IsFault);
 }

@@ -51,7 +51,7 @@ public static class MachineFindings
         {
             yield return new("the deployment has no machine to spare", all.Summary, IsFault: all.SpareMachines < 0)
             {
-                Summary = all.SpareMachines < 0 ? "The store has no majority." : "One more failure stops the service.",
+                Summary = all.SpareMachines < 0 ? "The service is stopped." : "One more failure stops the service.",
             };
         }
     }

@@ -1,5 +1,8 @@
+using System.Net;
 using Strongroom.Client;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
+using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Users;
@@ -20,6 +23,15 @@ public static class RequestApproval
             return false;
         }
     }
+
+    /// <summary>Adds the machine that a request adds. Otherwise the admin would not know the last machine that has joined.</summary>
+    public static Apps.Bundle WithMachineOf(Apps.Bundle bundle, WirePendingRequest request) =>
+        Machines.JoinRequest.FindAddress(request.Acts) is { } address && bundle.Hsms.Length < ClusterLimits.MaxHsms
+            ? bundle with
+            {
+                Hsms = [.. bundle.Hsms.Union([new IPEndPoint(address, HsmAddress.Port).ToString()])],
+            }
+            : bundle;
 
     /// <summary>Signs exactly the acts that the admin has seen, whatever the HSM has stored.</summary>
     /// <param name="certificates">Null if this admin does not certify the HSM.</param>

@@ -25,6 +25,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         HelpName = "FILE",
     };
 
+    private readonly List<WirePendingRequest> _approved = [];
     private ApprovalKey? _key;
     private byte[]? _passphrase;
 
@@ -36,10 +37,12 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         if ((parsed.GetValue(BundleFile) ?? (File.Exists(beside) ? beside : null)) is { } file)
         {
             var bundle = Bundle.Read(file);
-            ConnectCommand.Update(
-                file,
-                await bundle.UseAsync(ConnectCommand.Addresses(parsed), async client => isDone = await AskAsync(client, bundle.Cluster, cancel), cancel)
+            var present = await bundle.UseAsync(
+                ConnectCommand.Addresses(parsed),
+                async client => isDone = await AskAsync(client, bundle.Cluster, cancel),
+                cancel
             );
+            ConnectCommand.Update(file, _approved.Aggregate(present, RequestApproval.WithMachineOf));
             return isDone ? 0 : 1;
         }
 
@@ -88,19 +91,18 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             Screen.Line($"No request waits for {admin} in {cluster}.");
         }
 
-        var isAnyApproved = false;
         foreach (var request in open)
         {
             Show(request, cluster);
             if (codes is not [] || (!Console.IsInputRedirected && Question.Confirm("Does the requester see the same code, and do you approve?", "")))
             {
                 await ApproveAsync(client, cluster, request, roots, cancel);
-                isAnyApproved = true;
+                _approved.Add(request);
             }
         }
 
         return open is []
-            || isAnyApproved
+            || _approved.Count > 0
             || (
                 Console.IsInputRedirected
                     ? throw new RefusalException("Nothing was approved: there is no terminal to ask on.", "Name the request with --code.")

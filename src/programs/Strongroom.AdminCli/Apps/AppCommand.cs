@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Apps;
+using Strongroom.Deployment.Init;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 
@@ -60,6 +61,11 @@ internal static class AppCommand
         );
         await (overlap is { } time ? credentials.RotateAsync(name, file, time, cancel) : credentials.CreateAsync(name, file, cancel));
         Screen.Done($"{file} has the credentials of {name}{(overlap is null ? "" : $". The former ones end at {DateTimeOffset.UtcNow + overlap:u}")}");
+        if (overlap is not null && new Applications(layout).EnvironmentOf(name) is var old && File.Exists(old))
+        {
+            Screen.Warning($"{old} and {name}.bundle beside it have the former credentials. Programs that use them need the new file too.");
+        }
+
         Screen.Line("Move that file to the application's machine, and run there:");
         Screen.Command($"strongroom connect {ShellEnvironment.Quote(Path.GetFileName(file))}");
         return 0;

@@ -15,7 +15,7 @@ internal static class MachineTable
             Screen.Line(
                 all.OffSiteBackup is { } made
                     ? $"The newest off-site backup is {StatusCommand.Duration((DateTimeOffset.UtcNow - made).Duration())} old."
-                    : "No machine that answers has an off-site backup."
+                    : "No machine knows of an off-site backup."
             );
             Screen.Line(all.Summary);
         }

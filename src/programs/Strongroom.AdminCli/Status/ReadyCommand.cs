@@ -8,7 +8,7 @@ internal static class ReadyCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "ready",
-            "Exit with 0 if this machine's HSMs and servers serve. For probes: it asks no other machine.",
+            "Exit with 0 if this machine's HSMs, its AWS endpoint and its KMS serve. For probes: it asks no other machine.",
             "strongroom ready",
             RunAsync,
             CommandLineOptions.Directory

@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# One survivor continues the cluster. The lost machines come back, and must not serve as a second cluster.
+# shellcheck source=tests/machines/lab.sh
+. "$(dirname "$0")/../lab.sh"
+
+recover() { shares | page c 'machine recover' "${passwords[@]}"; }
+start_again() { boot "$1" && { sr "$1" up || true; }; }
+lists_key() { on client cloudhsm-cli key list | grep -q "\"$1\""; }
+
+step build
+first_machine
+boot b c
+approved page b join
+approved page c join
+page client connect
+new_signing_key before
+new_kms_key c web
+refused 'still has a majority' recover
+
+step two machines are lost
+power_off a
+power_off b
+eventually refused 'machine recover' sr c status
+refused '--off a --off b' sr c machine recover --off a --as alice --as bob "${passwords[@]}"
+
+step the survivor recovers, although it is killed in between
+recover >said 2>&1 &
+eventually grep -q '"transfer"' c/strongroom/strongroom.json
+power_off c
+wait $! || true
+start_again c
+recover
+page client 'connect web.bundle --address 10.0.0.13'
+lists_key before
+new_signing_key after
+new_kms_key c after
+sr c status
+
+step the lost machines return
+start_again a
+start_again b
+for machine in a b; do
+    shares | sr $machine unseal || true
+    eventually refused 'has seen a newer state' sr $machine status
+    refused . sr $machine ready
+    refused . new_kms_key $machine lost
+done
+lists_key after
+sr c status
+
+step a new machine joins
+power_off a
+power_off b
+boot d
+sr c machine invite | keep_token
+approved sr d join "${ip[c]}" --zone a --token "$(cat token)"
+
+step a learner recovers
+power_off c
+shares | sr d machine recover --off c --as alice --as bob "${passwords[@]}"
+sr client connect web.bundle --address "${ip[d]}"
+lists_key after
+sr d status | tee said
+grep -q 'KMS: 2 keys' said
