@@ -19,6 +19,8 @@ public sealed record SharedRecord(string Name, ReadOnlyMemory<byte> Content)
 
     private const int Format = 1;
 
+    internal bool IsOfHsms => Name.StartsWith(OfHsms, StringComparison.Ordinal);
+
     internal byte[] Write()
     {
         var writer = new CborWriter(CborConformanceMode.Canonical);

@@ -73,7 +73,7 @@ internal static class Commits
     }
 
     private static Proposal<T> Using<T>(Mandate mandate, ISealedView view, Proposal<T> proposal, Predicate<T> isDone) =>
-        isDone(proposal.Value) && mandate.Use(view) is [_, ..] use ? Proposal.Write(proposal.Value, [.. proposal.Changes, .. use]) : proposal;
+        isDone(proposal.Value) && mandate.UseUp(view) is [_, ..] use ? Proposal.Write(proposal.Value, [.. proposal.Changes, .. use]) : proposal;
 
     private static Cause CauseOf(StoreException refused) => refused is StoreFullException ? Refusals.StoreFull : Refusals.StoreBusy;
 }

@@ -19,7 +19,7 @@ public sealed class Mandate
         (_refuse, _end, _use) = (refuse, end, use);
 
     /// <summary>Returns the changes that must be committed together with the permitted change.</summary>
-    internal Change[] Use(ISealedView view) => _use?.Invoke(view) ?? [];
+    internal Change[] UseUp(ISealedView view) => _use?.Invoke(view) ?? [];
 
     /// <summary>
     /// Returns why the change is not allowed any more, or null if it is allowed. The change then depends on the records that the permission

@@ -141,6 +141,7 @@ public static class Refusals
         "the key requires a context-specific login before each operation (CKA_ALWAYS_AUTHENTICATE)"
     );
     public static readonly Cause LoginEnded = new(Rv.UserNotLoggedIn, "the login has ended: log in again");
+    public static readonly Cause PasswordReplaced = new(Rv.PinExpired, "a replaced password can't change the user's credentials: use the new one");
     public static readonly Cause LoginOfOldPassword = new(
         Rv.UserNotLoggedIn,
         "the login has ended, because the user's password or second factor was changed: log in with the new one"

@@ -22,12 +22,17 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return refusal.Cause;
         }
 
+        if (permission is Permission.ChangeOwnPassword or Permission.ChangeOwnMfa)
+        {
+            return Admit(login!);
+        }
+
         QuorumService service = Permissions.ServiceOf(permission);
         Outcome passed = Pass(caller, login, service, null, judgeOnly: false, out TakenApproval? approval, operation);
         return passed.IsOk ? new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause))
             : operation is var (name, target, role)
             && requests.Permit(ApprovalActs.Operation(login!.Name, name.ToString(), (int)role, target), service) is { } requested
-                ? new Mandate(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.Use)
+                ? new Mandate(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.UseUp)
             : passed.Cause;
     }
 
@@ -42,8 +47,15 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             : passed.Cause;
     }
 
-    /// <summary>Returns the permission for an operation without approvals, for a user who has proved the password.</summary>
-    public Mandate Admit(Login proven) => new(view => Refuse(view, proven, QuorumService.None, ObjectHandle.None, null));
+    /// <summary>
+    /// Returns the permission to change the user's own credentials, which needs no approvals. A login with a <see cref="FormerPassword"/> is refused.
+    /// Otherwise the holder of a replaced password could keep the account, and lock out the holder of the new one.
+    /// </summary>
+    public Mandate Admit(Login proven) =>
+        new(view =>
+            Refuse(view, proven, QuorumService.None, ObjectHandle.None, null)
+            ?? (state.Users.Find(proven.User) is { } user && proven.IsOf(user) ? null : Refusals.PasswordReplaced)
+        );
 
     /// <summary>Makes a change if the caller is permitted to, and reports the result to the approval that was taken for it.</summary>
     public async ValueTask<Outcome> RunAsync(

@@ -24,6 +24,9 @@ public sealed class ApprovalRequests
     // Another HSM's clock may be ahead. A clock that is further behind would prolong the request.
     private const long MaxSkew = 3600;
 
+    // Each new request also writes this record. So two requests never share a commit, and the second one sees the first.
+    private const string Newest = SharedRecord.OfHsms + "newest-request";
+
     private static readonly Cause BadActs = new(Rv.ArgumentsBad, "a request needs 1 to 32 different acts, and the service User or Cluster");
     private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read requests. Upgrade all HSMs");
     private static readonly Cause TooMany = new(Rv.DeviceMemory, "the cluster has too many requests. Each expires after a day");
@@ -95,6 +98,12 @@ public sealed class ApprovalRequests
     /// <param name="answer">Replaces the request's answer, unless it is empty. The HSM that uses it checks its certificates.</param>
     public async ValueTask<Outcome<RequestInfo>> ApproveAsync(string id, string admin, ReadOnlyMemory<byte> signature, string answer, CancellationToken cancel)
     {
+        // Another HSM may have opened the request a moment ago.
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        {
+            return away.Cause;
+        }
+
         if (Valid.FirstOrDefault(request => request.Id == id) is not { } asked)
         {
             return Unknown;
@@ -136,7 +145,7 @@ public sealed class ApprovalRequests
     internal Mandate? Permit(string act, QuorumService service, bool isFinal = true)
     {
         ulong use = Draw() | 1;
-        return Valid.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: Use) : null;
+        return Valid.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: UseUp) : null;
 
         bool Allows(RequestRecord request) =>
             request.Acts.IndexOf(act) is >= 0 and var at
@@ -145,7 +154,7 @@ public sealed class ApprovalRequests
 
         Cause? Refuse(ISealedView view) => Read(view, found) is { } request && Allows(request) ? null : Refusals.QuorumNeeded;
 
-        Change[] Use(ISealedView view) =>
+        Change[] UseUp(ISealedView view) =>
             isFinal && Read(view, found) is { } request && request.Acts.IndexOf(act) is var at && request.Uses[at] == 0
                 ? [(request with { Uses = request.Uses.SetItem(at, use) }).Put()]
                 : [];
@@ -161,12 +170,16 @@ public sealed class ApprovalRequests
     private Proposal<Outcome<RequestInfo>> Propose(ISealedView view, RequestRecord wanted)
     {
         RequestRecord request = wanted with { Number = Stored.Select(other => other.Number).DefaultIfEmpty().Max() + 1 };
-        Change[] expired = [.. Stored.Where(other => Math.Abs(other.Expires - Now) > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path))];
+        Change newest = Change.Put(SharedRecord.Prefix + Newest, new SharedRecord(Newest, Convert.FromHexString(request.Id)).Write());
+        Change[] expired =
+        [
+            .. Stored.Where(other => other.Expires - Now is < -MaxSkew or > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path)),
+        ];
         return _state.Membership.WrittenForm < SharedRecord.Form ? Proposal.Refuse<Outcome<RequestInfo>>(TooOld)
             : Find(wanted.Text) is { } known ? Proposal.Refuse<Outcome<RequestInfo>>(known)
             : Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service) ? Proposal.Refuse<Outcome<RequestInfo>>(NoKeys)
             : Waiting.Count() >= MaxWaiting || Stored.Count() - expired.Length >= MaxStored ? Proposal.Refuse<Outcome<RequestInfo>>(TooMany)
-            : Proposal.Write<Outcome<RequestInfo>>(Describe(request), [request.Put(), .. expired]);
+            : Proposal.Write<Outcome<RequestInfo>>(Describe(request), [request.Put(), newest, .. expired]);
     }
 
     // Returns the request as it is now. The change then depends on it, on its approvers and on the quorum.

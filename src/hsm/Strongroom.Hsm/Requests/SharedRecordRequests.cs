@@ -31,14 +31,14 @@ public sealed class SharedRecordRequests
     public (ulong Version, TimeSpan Age, IEnumerable<SharedRecord> Records) Read()
     {
         SharedRecordSet shared = _state.Shared;
-        return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values.Where(record => !IsOfHsms(record)));
+        return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values.Where(record => !record.IsOfHsms));
     }
 
     /// <summary>Writes or deletes a record if the records still have this version.</summary>
     /// <returns>The new version, or 0 if the records have another one.</returns>
     public async ValueTask<Outcome<ulong>> WriteAsync(ulong version, SharedRecord record, CancellationToken cancel)
     {
-        if (record.Name.Length == 0 || IsOfHsms(record) || record.Name.AsSpan().ContainsAnyExceptInRange('!', '~'))
+        if (record.Name.Length == 0 || record.IsOfHsms || record.Name.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
             return BadName;
         }
@@ -51,8 +51,6 @@ public sealed class SharedRecordRequests
 
         return done;
     }
-
-    private static bool IsOfHsms(SharedRecord record) => record.Name.StartsWith(SharedRecord.OfHsms, StringComparison.Ordinal);
 
     private Proposal<Outcome<ulong>> Propose(ISealedView view, ulong version, SharedRecord record)
     {

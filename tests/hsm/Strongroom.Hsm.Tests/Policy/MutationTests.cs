@@ -19,7 +19,13 @@ public sealed class MutationTests
         ["Policy.UseTableTests", "Policy.ExportTableTests", "Policy.QuorumGateTests", "Policy.TrustedWrappingTests", "Quorum.QuorumTokensTests"],
         ["Policy.ClosedWorldTests"],
     ];
-    private static readonly string[][] AllJudges = [.. QuickJudges, ["Policy.OracleGuardTests"], ["Objects.SharingTests", "Quorum.QuorumTests"]];
+    private static readonly string[][] AllJudges =
+    [
+        .. QuickJudges,
+        ["Policy.OracleGuardTests"],
+        ["Objects.SharingTests", "Quorum.QuorumTests"],
+        ["Quorum.ApprovalRequestsTests", "Cluster.FormerPasswordTests"],
+    ];
     private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(5);
 
     // One check of ownership, one of approvals, and one cell of the table of roles.

@@ -37,7 +37,14 @@ internal sealed class PolicyWorld : IDisposable
         (_users, _objects) = (_state.Users, _state.Objects);
         Logins = new Logins(_state, new Clock(TimeProvider.System, BootClock), _live.Forget, _ => { });
         Tokens = new QuorumTokens(TestHsm.ClusterName, TestHsm.HsmName, Logins, BootClock);
-        Gate = new QuorumGate(_state, Logins, Tokens);
+
+        // This world has no store and no requests. Looking for one reads only the state and the clock.
+        Gate = new QuorumGate(
+            _state,
+            Logins,
+            Tokens,
+            new(TestHsm.ClusterName, _state, committer: null!, journal: null!, new Clock(TimeProvider.System, BootClock))
+        );
         Ring = new KeyRing(_objects, Logins, Gate, new TrustedWrapping(() => Settings, _objects, _sealed), _sealed, _live);
         _callers["nobody"] = new CallingInstance(default, new Budget());
         AddUser("admin", 1, Role.Admin);

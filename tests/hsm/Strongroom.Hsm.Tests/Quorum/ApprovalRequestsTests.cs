@@ -1,0 +1,298 @@
+using Strongroom.Files;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Tests.Cluster;
+
+namespace Strongroom.Hsm.Tests.Quorum;
+
+/// <summary>Requests that wait in the cluster. Two of the three admins must approve.</summary>
+public sealed class ApprovalRequestsTests : IAsyncLifetime
+{
+    private const string Server = "kms-a";
+
+    private static readonly AdminCredential[] Nameless = [new("", default, default)];
+    private static readonly InstanceKey ServerKey = new TestInstance().Key;
+    private static readonly string Enrolment = ApprovalActs.EnrolKmsServer(Server, ServerKey.ToArray());
+    private static readonly string Withdrawal = ApprovalActs.WithdrawKmsServer(Server);
+    private static readonly string Creation = OnUser(ApprovedOperation.CreateUser, Role.CryptoUser, "shop");
+
+    private QuorumWorld _world = null!;
+
+    private ApprovalRequests Requests => _world.Module.Approvals;
+
+    public async ValueTask InitializeAsync()
+    {
+        _world = await QuorumWorld.StartAsync();
+        await _world.TurnOnAsync();
+    }
+
+    public ValueTask DisposeAsync() => _world.DisposeAsync();
+
+    [Fact]
+    public async Task Nameless_credentials_open_a_request_that_needs_two_different_admins()
+    {
+        Assert.Contains(
+            $"request 1 (code {ApprovalActs.Code(Enrolment)}) waits for 2 more",
+            (await ChangeServerAsync(ServerKey))?.Text,
+            StringComparison.Ordinal
+        );
+        RequestInfo request = Assert.Single(Requests.Waiting);
+
+        await ApproveAsync(request, "admin", "admin");
+        Assert.Contains("waits for 1 more", (await ChangeServerAsync(ServerKey))?.Text, StringComparison.Ordinal);
+        Assert.Equal(["admin"], Assert.Single(Requests.Waiting).Approvers);
+
+        await ApproveAsync(request, "admin3");
+        Assert.Empty(Requests.Waiting);
+        Assert.Null(await ChangeServerAsync(ServerKey));
+        Assert.Null(await ChangeServerAsync(ServerKey));
+    }
+
+    [Fact]
+    public async Task Request_needs_one_signature_when_the_quorum_is_off()
+    {
+        await _world.ApproveAsync(_world.Admin, QuorumService.Quorum, ObjectHandle.None, "admin", "admin2");
+        Assert.Equal(Outcome.Ok, await _world.Module.Quorum.SetValueAsync(_world.Admin.Caller, QuorumService.Cluster, 1, TestHsm.Cancel));
+        RequestInfo request = await OpenAsync(Enrolment);
+        Assert.NotNull(await ChangeServerAsync(ServerKey));
+        await ApproveAsync(request, "admin2");
+        Assert.Null(await ChangeServerAsync(ServerKey));
+    }
+
+    [Fact]
+    public async Task Approval_is_refused_unless_an_admin_has_signed_exactly_this_request()
+    {
+        RequestInfo request = await OpenAsync(Enrolment);
+        (string User, byte[] Signature, Cause Refusal)[] attempts =
+        [
+            ("admin2", Sign("admin3", request), Refusals.ApprovalWrong),
+            ("admin2", Sign("erin", request), Refusals.ApprovalWrong),
+            ("admin2", [], Refusals.ApprovalWrong),
+            ("admin2", Sign("admin2", request with { Acts = Withdrawal }), Refusals.ApprovalWrong),
+            ("admin2", Sign("admin2", request with { Id = new string('0', 32) }), Refusals.ApprovalWrong),
+            ("admin2", Sign("admin2", request with { Expires = request.Expires + 1 }), Refusals.ApprovalWrong),
+            ("admin2", Sign("admin2", request, "cluster-otherothero"), Refusals.ApprovalWrong),
+            ("alice", Sign("alice", request), Refusals.ApproverWrong),
+            ("nobody", Sign("admin2", request), Refusals.ApproverWrong),
+            ("", Sign("admin2", request), Refusals.ApproverWrong),
+        ];
+        foreach ((string user, byte[] signature, Cause refusal) in attempts)
+        {
+            Assert.Equal(refusal, (await Requests.ApproveAsync(request.Id, user, signature, "", TestHsm.Cancel)).Cause);
+        }
+
+        Assert.Equal(2, Assert.Single(Requests.Waiting).Missing);
+    }
+
+    [Fact]
+    public async Task Approved_request_permits_only_its_own_acts()
+    {
+        await ApproveAsync(await OpenAsync($"{Enrolment}\n{Creation}"), "admin", "admin2");
+
+        Assert.NotNull(await ChangeServerAsync(new TestInstance().Key));
+        Assert.NotNull(await ChangeServerAsync(ServerKey, "kms-b"));
+        Assert.Equal(Refusals.QuorumNeeded, await CreateAsync("other"));
+        Assert.Equal(Refusals.QuorumNeeded, await CreateAsync("shop", Role.Admin));
+        Assert.Equal(Refusals.QuorumNeeded, await CreateAsync("shop", by: _world.OtherAdmin));
+        Assert.Equal(Rv.UserNotLoggedIn, (await CreateAsync("shop", by: _world.Alice))?.Rv);
+        Assert.Null(await CreateAsync("shop"));
+        Assert.Null(await ChangeServerAsync(ServerKey));
+    }
+
+    [Fact]
+    public async Task Act_needs_the_quorum_of_its_own_service_whichever_the_request_names()
+    {
+        await _world.ApproveAsync(_world.Admin, QuorumService.Quorum, ObjectHandle.None, "admin", "admin2");
+        Assert.Equal(Outcome.Ok, await _world.Module.Quorum.SetValueAsync(_world.Admin.Caller, QuorumService.User, 1, TestHsm.Cancel));
+        await ApproveAsync((await Requests.OpenAsync(Enrolment, "", QuorumService.User, TestHsm.Cancel)).Value, "admin");
+        Assert.NotNull(await ChangeServerAsync(ServerKey));
+    }
+
+    [Fact]
+    public async Task Each_act_is_usable_once_even_after_a_restart()
+    {
+        RequestInfo first = await OpenAsync($"{Enrolment}\n{Withdrawal}");
+        await ApproveAsync(first, "admin", "admin2");
+        Assert.Null(await ChangeServerAsync(ServerKey));
+        await _world.Hsm.RestartAsync();
+        Assert.Null(await ChangeServerAsync(null));
+        await _world.Hsm.RestartAsync();
+
+        await ApproveAsync(first, "admin3");
+        Assert.NotNull(await ChangeServerAsync(ServerKey));
+        RequestInfo second = await OpenAsync(first.Acts);
+        Assert.Equal(Refusals.ApprovalWrong, (await Requests.ApproveAsync(second.Id, "admin", Sign("admin", first), "", TestHsm.Cancel)).Cause);
+    }
+
+    [Fact]
+    public async Task Only_one_of_several_concurrent_uses_succeeds()
+    {
+        await ApproveAsync(await OpenAsync(OnUser(ApprovedOperation.ChangePassword, Role.CryptoUser, "carol")), "admin", "admin2");
+        Outcome[] changes = await Task.WhenAll(
+            Enumerable
+                .Range(0, 8)
+                .Select(at =>
+                    _world.Module.Users.ReplacePasswordAsync(_world.Admin.Caller, "carol", TestHsm.Bytes($"password-{at}"), 60, TestHsm.Cancel).AsTask()
+                )
+        );
+        Assert.Single(changes, change => change.IsOk);
+    }
+
+    [Fact]
+    public async Task Failed_act_does_not_use_the_request_up()
+    {
+        await ApproveAsync(await OpenAsync(Creation), "admin", "admin2");
+        _world.Hsm.DiskIsFull = true;
+        Assert.Equal(Refusals.StoreFull, await CreateAsync("shop"));
+        _world.Hsm.DiskIsFull = false;
+        Assert.Null(await CreateAsync("shop"));
+    }
+
+    [Theory]
+    [InlineData((24 * 3600) - 1, true)]
+    [InlineData(24 * 3600, false)]
+    [InlineData(-3600, true)]
+    [InlineData(-3601, false)]
+    public async Task Request_is_valid_for_a_day_and_a_slow_clock_adds_at_most_an_hour(int seconds, bool isValid)
+    {
+        RequestInfo request = await OpenAsync(Enrolment);
+        await ApproveAsync(request, "admin", "admin2");
+        _world.Hsm.Clock.Jump(TimeSpan.FromSeconds(seconds));
+        Assert.Equal(isValid, (await Requests.ApproveAsync(request.Id, "admin3", Sign("admin3", request), "", TestHsm.Cancel)).IsOk);
+        Assert.Equal(isValid, await ChangeServerAsync(ServerKey) is null);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Approval_stops_counting_when_its_admin_is_deleted_or_registers_another_key(bool isDeleted)
+    {
+        await ApproveAsync(await OpenAsync(Enrolment), "admin", "admin2");
+        if (isDeleted)
+        {
+            await ApproveAsync(await OpenAsync(OnUser(ApprovedOperation.DeleteUser, Role.Admin, "admin2")), "admin", "admin3");
+            Assert.Equal(Outcome.Ok, await _world.Module.Users.DeleteAsync(_world.Admin.Caller, "admin2", Role.Admin, TestHsm.Cancel));
+        }
+        else
+        {
+            await _world.RegisterAsync("admin2", _world.OtherAdmin, TestSigner.P256);
+        }
+
+        Assert.NotNull(await ChangeServerAsync(ServerKey));
+        Assert.Equal(["admin"], Assert.Single(Requests.Waiting).Approvers);
+    }
+
+    [Fact]
+    public async Task Request_of_another_hsm_can_be_approved_at_once()
+    {
+        long expires = _world.Hsm.Clock.Now.ToUnixTimeSeconds() + 60;
+        var stored = new RequestRecord(new string('a', 32), 7, expires, QuorumService.Cluster, "", "", [Enrolment], [0], []);
+        await _world.Hsm.WriteElsewhereAsync(stored.Put());
+        await ApproveAsync(new(7, stored.Id, expires, Enrolment, "", "", [], 2, false), "admin", "admin2");
+        Assert.Null(await ChangeServerAsync(ServerKey));
+    }
+
+    [Fact]
+    public async Task Act_is_refused_when_another_hsm_uses_it_meanwhile()
+    {
+        RequestInfo request = await OpenAsync(Creation);
+        await ApproveAsync(request, "admin", "admin2");
+        RequestRecord stored = RequestRecord.Read(_world.Module.Parts.State.Shared.ByName[RequestRecord.Prefix + request.Id])!;
+        _world.Hsm.Meanwhile = () => _world.Hsm.WriteElsewhereAsync((stored with { Uses = [2] }).Put());
+        Assert.Equal(Refusals.QuorumNeeded, await CreateAsync("shop"));
+    }
+
+    [Fact]
+    public async Task Concurrent_requests_for_the_same_acts_are_one_request()
+    {
+        RequestInfo[] opened = await Task.WhenAll(Enumerable.Range(0, 16).Select(at => OpenAsync($"act {at % 4}")));
+        Assert.Equal(4, opened.DistinctBy(request => request.Id).Count());
+        Assert.Equal([1ul, 2ul, 3ul, 4ul], Requests.Waiting.Select(request => request.Number));
+    }
+
+    [Fact]
+    public async Task At_most_32_requests_wait_and_expired_ones_are_deleted()
+    {
+        Outcome<RequestInfo>[] opened = await Task.WhenAll(
+            Enumerable.Range(0, 40).Select(at => Requests.OpenAsync($"act {at}", "", QuorumService.Cluster, TestHsm.Cancel).AsTask())
+        );
+        Assert.Equal((32, 8), (opened.Count(one => one.IsOk), opened.Count(one => one.Rv == Rv.DeviceMemory)));
+
+        _world.Hsm.Clock.Jump(TimeSpan.FromHours(26));
+        Assert.Equal(33ul, (await OpenAsync(Enrolment)).Number);
+        Assert.Single(_world.Module.Parts.State.Shared.ByName.Keys, name => name.StartsWith(RequestRecord.Prefix, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Open_refuses_empty_repeated_or_too_many_acts_and_other_services()
+    {
+        (string Acts, QuorumService Service)[] attempts =
+        [
+            ("", QuorumService.Cluster),
+            ("a\n", QuorumService.Cluster),
+            ("a\na", QuorumService.Cluster),
+            (string.Join('\n', Enumerable.Range(0, 33)), QuorumService.Cluster),
+            ("a", QuorumService.None),
+            ("a", QuorumService.Quorum),
+            ("a", QuorumService.KeyUsage),
+        ];
+        foreach ((string acts, QuorumService service) in attempts)
+        {
+            Assert.Equal(Rv.ArgumentsBad, (await Requests.OpenAsync(acts, "", service, TestHsm.Cancel)).Rv);
+        }
+    }
+
+    [Fact]
+    public async Task Request_with_a_question_waits_for_its_answer_and_keeps_it()
+    {
+        RequestInfo request = (await Requests.OpenAsync(Enrolment, "question", QuorumService.Cluster, TestHsm.Cancel)).Value;
+        await ApproveAsync(request, "admin", "admin2");
+        Assert.Equal(0, Assert.Single(Requests.Waiting).Missing);
+
+        Assert.True((await Requests.ApproveAsync(request.Id, "admin", Sign("admin", request), "answer", TestHsm.Cancel)).IsOk);
+        await ApproveAsync(request, "admin3");
+        Assert.Empty(Requests.Waiting);
+        Assert.Equal("answer", Requests.Find(Enrolment)?.Answer);
+    }
+
+    [Fact]
+    public async Task Shared_settings_neither_show_nor_change_requests()
+    {
+        ulong version = _world.Module.SharedRecords.Read().Version;
+        RequestInfo request = await OpenAsync(Enrolment);
+        Assert.Empty(_world.Module.SharedRecords.Read().Records);
+        Assert.Equal(version, _world.Module.SharedRecords.Read().Version);
+
+        var replaced = new SharedRecord(RequestRecord.Prefix + request.Id, new byte[] { 1 });
+        Assert.Equal(Rv.ArgumentsBad, (await _world.Module.SharedRecords.WriteAsync(version, replaced, TestHsm.Cancel)).Rv);
+    }
+
+    private static string OnUser(ApprovedOperation operation, Role role, string name) => ApprovalActs.Operation("admin", operation.ToString(), (int)role, name);
+
+    private byte[] Sign(string user, RequestInfo request, string cluster = TestHsm.ClusterName) =>
+        _world.Signer(user).Sign(ApprovalActs.Digest(cluster, request.Id, request.Expires, request.Acts));
+
+    private async Task<RequestInfo> OpenAsync(string acts)
+    {
+        Outcome<RequestInfo> opened = await Requests.OpenAsync(acts, "", QuorumService.Cluster, TestHsm.Cancel);
+        Assert.Null(opened.Cause);
+        return opened.Value;
+    }
+
+    private async Task ApproveAsync(RequestInfo request, params string[] admins)
+    {
+        foreach (string admin in admins)
+        {
+            Assert.Null((await Requests.ApproveAsync(request.Id, admin, Sign(admin, request), "", TestHsm.Cancel)).Cause);
+        }
+    }
+
+    private async Task<Cause?> ChangeServerAsync(InstanceKey? key, string name = Server) =>
+        (await _world.Module.KmsServers.ChangeAsync(name, key, Nameless, TestHsm.Cancel)).Cause;
+
+    private async Task<Cause?> CreateAsync(string name, Role role = Role.CryptoUser, TestInstance? by = null) =>
+        (await _world.Module.Users.CreateAsync((by ?? _world.Admin).Caller, name, role, TestHsm.Bytes(TestHsm.UserPassword), TestHsm.Cancel)).Cause;
+}
