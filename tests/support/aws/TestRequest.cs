@@ -11,6 +11,8 @@ internal sealed class TestRequest
 {
     private static readonly HttpClient Http = new();
 
+    public HttpClient Client { get; set; } = Http;
+
     public string Method { get; set; } = "POST";
 
     public string Path { get; set; } = "/";
@@ -111,7 +113,7 @@ internal sealed class TestRequest
             message.Headers.TryAddWithoutValidation("Authorization", authorization);
         }
 
-        var answer = await Http.SendAsync(message, TestContext.Current.CancellationToken);
+        var answer = await Client.SendAsync(message, TestContext.Current.CancellationToken);
         Assert.True(answer.Headers.Contains("x-amzn-RequestId") && answer.Headers.Date is not null);
         return answer;
     }
