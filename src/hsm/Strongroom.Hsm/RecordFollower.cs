@@ -28,6 +28,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         : path.StartsWith(AuditHeadRecord.Prefix, StringComparison.Ordinal) ? AuditHeadRecord.Read(path, content)
         : path.StartsWith(TrustAnchorRecord.Prefix, StringComparison.Ordinal) ? TrustAnchorRecord.Read(path, content)
         : path.StartsWith(SharedRecord.Prefix, StringComparison.Ordinal) ? SharedRecord.Read(path, content)
+        : path.StartsWith(ModuleRecord.Prefix, StringComparison.Ordinal) ? new ModuleRecord(path, content.ToArray())
         : path == EnforcementRecord.Path ? EnforcementRecord.Read(content)
         : path == QuorumRecord.Path ? QuorumRecord.Read(content)
         : path == CreationRecord.Path ? CreationRecord.Read(content)
@@ -46,6 +47,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                     AuditHeadRecord.Prefix,
                     TrustAnchorRecord.Prefix,
                     SharedRecord.Prefix,
+                    ModuleRecord.Prefix, // It only permits, so its loss permits nothing.
                     KmsRecords.PathOfServer(""),
                     KmsRecords.PathOfPartner(""),
                 ],
@@ -116,6 +118,9 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
             case SharedRecord shared:
                 view.Shared = view.Shared.With(shared, now.SinceBoot);
                 break;
+            case ModuleRecord own:
+                view.ModuleRecords = view.ModuleRecords.SetItem(own.Path, own);
+                break;
             case var record when view.Membership.TryPut(record) || view.Kms.TryPut(record):
                 break;
             default:
@@ -151,6 +156,10 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         else if (path.StartsWith(SharedRecord.Prefix, StringComparison.Ordinal))
         {
             view.Shared = view.Shared.With(new(path[SharedRecord.Prefix.Length..], default), clock.Now.SinceBoot);
+        }
+        else if (path.StartsWith(ModuleRecord.Prefix, StringComparison.Ordinal))
+        {
+            view.ModuleRecords = view.ModuleRecords.Remove(path);
         }
         else if (!view.Membership.TryRemove(path))
         {

@@ -130,7 +130,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             view =>
                 _users.Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
                 : withdrawn.HasFlag(KeyServices.Approvals) && !Approvers.AreEnoughWithout(current, state, view) ? Refuse(Refusals.ApproverNeeded)
-                : overlap > TimeSpan.Zero && state.Membership.WrittenForm < SharedRecord.Form ? Refuse(NoOverlap)
+                : overlap > TimeSpan.Zero && state.Membership.WrittenForm < ModuleRecord.Form ? Refuse(NoOverlap)
                 : Replace(current),
             cancel
         );

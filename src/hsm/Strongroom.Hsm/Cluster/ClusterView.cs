@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using Strongroom.Audit;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
@@ -33,6 +34,9 @@ internal sealed class ClusterView(Clock clock)
 
     /// <summary>The settings of the programs beside the HSMs.</summary>
     public SharedRecordSet Shared { get; set; } = SharedRecordSet.Empty;
+
+    /// <summary>Requests for approvals and former passwords, by path.</summary>
+    public ImmutableDictionary<string, ModuleRecord> ModuleRecords { get; set; } = ImmutableDictionary<string, ModuleRecord>.Empty;
 
     /// <summary>How many approvals the admins' services need.</summary>
     public QuorumSettings Quorum { get; set; } = QuorumSettings.Initial;

@@ -5,7 +5,7 @@ using Strongroom.Store.Commits;
 namespace Strongroom.Hsm.Cluster;
 
 /// <summary>
-/// A crypto-user's replaced password, which stays valid for some time. The shared record <c>hsm/passwords/NAME</c> has
+/// A crypto-user's replaced password, which stays valid for some time. The record <c>module/passwords/NAME</c> has
 /// <c>[1, hash, generation, successor, until (Unix s)]</c>.
 /// </summary>
 /// <param name="Generation">That of the logins with this password.</param>
@@ -14,13 +14,13 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
 {
     public static readonly TimeSpan MaxOverlap = TimeSpan.FromDays(30);
 
-    private const string Prefix = SharedRecord.OfHsms + "passwords/";
+    private const string Prefix = ModuleRecord.Prefix + "passwords/";
     private const int Format = 1;
 
     /// <returns>Null if the user has no former password that is still valid.</returns>
     public static FormerPassword? Of(UserRecord user, ClusterView state, DateTimeOffset now)
     {
-        if (user.Role != Role.CryptoUser || !state.Shared.ByName.TryGetValue(Prefix + user.Name, out SharedRecord? record))
+        if (user.Role != Role.CryptoUser || !state.ModuleRecords.TryGetValue(Prefix + user.Name, out ModuleRecord? record))
         {
             return null;
         }
@@ -50,6 +50,6 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
         writer.WriteUInt64(Successor);
         writer.WriteInt64(Until.ToUnixTimeSeconds());
         writer.WriteEndArray();
-        return Change.Put(SharedRecord.Prefix + Prefix + user, new SharedRecord(Prefix + user, writer.Encode()).Write());
+        return Change.Put(Prefix + user, writer.Encode());
     }
 }

@@ -11,15 +11,10 @@ public sealed record SharedRecord(string Name, ReadOnlyMemory<byte> Content)
 {
     internal const string Prefix = "shared/";
 
-    /// <summary>Only HSMs read and write the records whose names begin like this.</summary>
-    internal const string OfHsms = "hsm/";
-
     /// <summary>The cluster's record format from which these records can be written.</summary>
     internal const int Form = 8;
 
     private const int Format = 1;
-
-    internal bool IsOfHsms => Name.StartsWith(OfHsms, StringComparison.Ordinal);
 
     internal byte[] Write()
     {

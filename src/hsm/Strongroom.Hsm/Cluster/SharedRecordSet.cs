@@ -12,12 +12,13 @@ internal sealed record SharedRecordSet(ImmutableSortedDictionary<string, SharedR
 {
     public static SharedRecordSet Empty { get; } = new(ImmutableSortedDictionary.Create<string, SharedRecord>(StringComparer.Ordinal), 1, default);
 
-    /// <summary>Adds, replaces or deletes a record. The HSMs' own records are not settings, so they change neither the version nor its time.</summary>
-    public SharedRecordSet With(SharedRecord record, TimeSpan now)
-    {
-        var records = record.Content.IsEmpty ? ByName.Remove(record.Name) : ByName.SetItem(record.Name, record);
-        return record.IsOfHsms ? new(records, Version, Changed) : new(records, Version ^ HashOf(ByName.GetValueOrDefault(record.Name)) ^ HashOf(record), now);
-    }
+    /// <summary>Adds, replaces or deletes a record.</summary>
+    public SharedRecordSet With(SharedRecord record, TimeSpan now) =>
+        new(
+            record.Content.IsEmpty ? ByName.Remove(record.Name) : ByName.SetItem(record.Name, record),
+            Version ^ HashOf(ByName.GetValueOrDefault(record.Name)) ^ HashOf(record),
+            now
+        );
 
     // The lowest bit is 0, so that no version is 0.
     private static ulong HashOf(SharedRecord? record) =>

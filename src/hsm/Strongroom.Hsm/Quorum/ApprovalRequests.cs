@@ -25,7 +25,7 @@ public sealed class ApprovalRequests
     private const long MaxSkew = 3600;
 
     // Each new request also writes this record. So two requests never share a commit, and the second one sees the first.
-    private const string Newest = SharedRecord.OfHsms + "newest-request";
+    private const string Newest = ModuleRecord.Prefix + "newest-request";
 
     private static readonly Cause BadActs = new(Rv.ArgumentsBad, "a request needs 1 to 32 different acts, and the service User or Cluster");
     private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read requests. Upgrade all HSMs");
@@ -46,7 +46,7 @@ public sealed class ApprovalRequests
 
     private IEnumerable<RequestRecord> Stored =>
         _state
-            .Shared.ByName.Values.Where(record => record.Name.StartsWith(RequestRecord.Prefix, StringComparison.Ordinal))
+            .ModuleRecords.Values.Where(record => record.Path.StartsWith(RequestRecord.Prefix, StringComparison.Ordinal))
             .Select(RequestRecord.Read)
             .OfType<RequestRecord>();
 
@@ -170,12 +170,12 @@ public sealed class ApprovalRequests
     private Proposal<Outcome<RequestInfo>> Propose(ISealedView view, RequestRecord wanted)
     {
         RequestRecord request = wanted with { Number = Stored.Select(other => other.Number).DefaultIfEmpty().Max() + 1 };
-        Change newest = Change.Put(SharedRecord.Prefix + Newest, new SharedRecord(Newest, Convert.FromHexString(request.Id)).Write());
+        Change newest = Change.Put(Newest, Convert.FromHexString(request.Id));
         Change[] expired =
         [
             .. Stored.Where(other => other.Expires - Now is < -MaxSkew or > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path)),
         ];
-        return _state.Membership.WrittenForm < SharedRecord.Form ? Proposal.Refuse<Outcome<RequestInfo>>(TooOld)
+        return _state.Membership.WrittenForm < ModuleRecord.Form ? Proposal.Refuse<Outcome<RequestInfo>>(TooOld)
             : Find(wanted.Text) is { } known ? Proposal.Refuse<Outcome<RequestInfo>>(known)
             : Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service) ? Proposal.Refuse<Outcome<RequestInfo>>(NoKeys)
             : Waiting.Count() >= MaxWaiting || Stored.Count() - expired.Length >= MaxStored ? Proposal.Refuse<Outcome<RequestInfo>>(TooMany)

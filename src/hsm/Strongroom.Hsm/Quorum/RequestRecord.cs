@@ -5,7 +5,7 @@ using Strongroom.Store.Commits;
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>
-/// A request for approvals, in the shared record <c>hsm/requests/ID</c>:
+/// A request for approvals, in the record <c>module/requests/ID</c>:
 /// <c>[1, number, expires (Unix s), service, question, answer, [act, use …], [admin's id, key …]]</c>.
 /// </summary>
 /// <param name="Uses">For each act: the random number of the permission that has used it; 0 while it is unused.</param>
@@ -22,11 +22,11 @@ internal sealed record RequestRecord(
     ImmutableArray<(UserId User, byte[] Key)> Signers
 )
 {
-    public const string Prefix = SharedRecord.OfHsms + "requests/";
+    public const string Prefix = ModuleRecord.Prefix + "requests/";
 
     private const int Format = 1;
 
-    public string Path => SharedRecord.Prefix + Prefix + Id;
+    public string Path => Prefix + Id;
 
     public string Text => string.Join('\n', Acts);
 
@@ -57,11 +57,11 @@ internal sealed record RequestRecord(
 
         writer.WriteEndArray();
         writer.WriteEndArray();
-        return Change.Put(Path, new SharedRecord(Prefix + Id, writer.Encode()).Write());
+        return Change.Put(Path, writer.Encode());
     }
 
     /// <returns>Null if the record has another format. It then permits nothing.</returns>
-    public static RequestRecord? Read(SharedRecord record)
+    public static RequestRecord? Read(ModuleRecord record)
     {
         try
         {
@@ -72,7 +72,7 @@ internal sealed record RequestRecord(
             }
 
             var request = new RequestRecord(
-                record.Name[Prefix.Length..],
+                record.Path[Prefix.Length..],
                 reader.ReadUInt64(),
                 reader.ReadInt64(),
                 (QuorumService)reader.ReadInt32(),

@@ -10,10 +10,7 @@ public sealed class SharedRecordRequests
 {
     private const int MaxRecords = 4096;
 
-    private static readonly Cause BadName = new(
-        Rv.ArgumentsBad,
-        "the name of a shared record must be printable ASCII without spaces, and must not begin with hsm/"
-    );
+    private static readonly Cause BadName = new(Rv.ArgumentsBad, "the name of a shared record must be printable ASCII without spaces");
     private static readonly Cause TooMany = new(Rv.DeviceMemory, "the cluster already has 4096 shared records");
     private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read shared records. Upgrade all HSMs");
 
@@ -31,14 +28,14 @@ public sealed class SharedRecordRequests
     public (ulong Version, TimeSpan Age, IEnumerable<SharedRecord> Records) Read()
     {
         SharedRecordSet shared = _state.Shared;
-        return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values.Where(record => !record.IsOfHsms));
+        return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values);
     }
 
     /// <summary>Writes or deletes a record if the records still have this version.</summary>
     /// <returns>The new version, or 0 if the records have another one.</returns>
     public async ValueTask<Outcome<ulong>> WriteAsync(ulong version, SharedRecord record, CancellationToken cancel)
     {
-        if (record.Name.Length == 0 || record.IsOfHsms || record.Name.AsSpan().ContainsAnyExceptInRange('!', '~'))
+        if (record.Name.Length == 0 || record.Name.AsSpan().ContainsAnyExceptInRange('!', '~'))
         {
             return BadName;
         }

@@ -200,7 +200,7 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
     {
         RequestInfo request = await OpenAsync(Creation);
         await ApproveAsync(request, "admin", "admin2");
-        RequestRecord stored = RequestRecord.Read(_world.Module.Parts.State.Shared.ByName[RequestRecord.Prefix + request.Id])!;
+        RequestRecord stored = RequestRecord.Read(_world.Module.Parts.State.ModuleRecords[RequestRecord.Prefix + request.Id])!;
         _world.Hsm.Meanwhile = () => _world.Hsm.WriteElsewhereAsync((stored with { Uses = [2] }).Put());
         Assert.Equal(Refusals.QuorumNeeded, await CreateAsync("shop"));
     }
@@ -223,7 +223,7 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
 
         _world.Hsm.Clock.Jump(TimeSpan.FromHours(26));
         Assert.Equal(33ul, (await OpenAsync(Enrolment)).Number);
-        Assert.Single(_world.Module.Parts.State.Shared.ByName.Keys, name => name.StartsWith(RequestRecord.Prefix, StringComparison.Ordinal));
+        Assert.Single(_world.Module.Parts.State.ModuleRecords.Keys, name => name.StartsWith(RequestRecord.Prefix, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -266,8 +266,9 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
         Assert.Empty(_world.Module.SharedRecords.Read().Records);
         Assert.Equal(version, _world.Module.SharedRecords.Read().Version);
 
-        var replaced = new SharedRecord(RequestRecord.Prefix + request.Id, new byte[] { 1 });
-        Assert.Equal(Rv.ArgumentsBad, (await _world.Module.SharedRecords.WriteAsync(version, replaced, TestHsm.Cancel)).Rv);
+        var namesake = new SharedRecord(RequestRecord.Prefix + request.Id, new byte[] { 1 });
+        Assert.True((await _world.Module.SharedRecords.WriteAsync(version, namesake, TestHsm.Cancel)).IsOk);
+        Assert.Equal(request.Id, Assert.Single(Requests.Waiting).Id);
     }
 
     private static string OnUser(ApprovedOperation operation, Role role, string name) => ApprovalActs.Operation("admin", operation.ToString(), (int)role, name);
