@@ -7,11 +7,18 @@ recover() { shares | page c 'machine recover' "${passwords[@]}"; }
 start_again() { boot "$1" && { sr "$1" up || true; }; }
 lists_key() { on client cloudhsm-cli key list | grep -q "\"$1\""; }
 
-step build
+step two machines join at the same time
 first_machine
 boot b c
-approved page b join
-approved page c join
+for machine in b c; do
+    shares | refused 'waits for 2 admins' page $machine join --no-wait
+    approve refusal
+done
+page b join &
+page c join
+wait $!
+sr a status | grep 'survives the loss of any one machine'
+
 page client connect
 new_signing_key before
 new_kms_key c web

@@ -12,6 +12,8 @@ no_call_failed() { # EVENT
     load report calls | sed "s/^/gap, $1: /"
 }
 
+vault_answers() { on client sh -c "curl -sSf --cacert \$AWS_CA_BUNDLE https://keys.example.com:8200/v1/sys/health"; }
+
 step build
 first_machine
 boot b c
@@ -22,6 +24,7 @@ grep -q 'survives the loss of any one machine' said
 
 step connect
 page client connect
+sr a vault serve
 page a 'endpoint proxies'
 page a 'config haproxy' | sed 1d >haproxy.cfg
 balance haproxy.cfg
@@ -42,6 +45,8 @@ refused 'no working majority' sr b machine remove c
 
 step replace it
 approved page b 'machine remove'
+sed '/waits for/q' said | grep 'must log in again' # before anybody approves
+
 page b 'machine invite' | keep_token
 boot d
 approved page d join
@@ -49,6 +54,8 @@ sr c config haproxy >haproxy.cfg
 balance haproxy.cfg
 page client connect
 sr d status | grep 'survives the loss of any one machine'
+[ "$(sr d iam account list | wc -l)" = 1 ]
+eventually vault_answers
 no_call_failed "a machine is replaced"
 
 step the removed machine reaches nothing
@@ -80,4 +87,6 @@ approved sr y join "${ip[x]}" --zone b --token "$(cat token)"
 sr y config haproxy >haproxy.cfg
 balance haproxy.cfg
 load once
+eventually vault_answers
+sr x status
 sr y status | grep "Two machines don't survive the loss of x"

@@ -13,11 +13,19 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
 {
     private const int ChallengeSize = 32;
 
+    /// <summary>Null unless the file is for a request that waits in the cluster.</summary>
+    private RequestFile? Waiting { get; init; }
+
     /// <summary>Reads a token file, and checks that the bytes to sign belong to the operation that is shown.</summary>
     /// <exception cref="InvalidDataException">The file is not a valid token file.</exception>
     public static SigningRequest Read(string path)
     {
         var file = FileLock.WhenUnlocked(() => QuorumTokenFile.Read(path));
+        if (RequestFile.Find(file, path) is { } waiting)
+        {
+            return new SigningRequest(path, waiting.Digest(), request: null, isRegistration: false) { Waiting = waiting };
+        }
+
         if (file["tokens"] is not null)
         {
             return ReadOwn(path, QuorumTokenFile.Only(file, path));
@@ -35,6 +43,13 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     /// <param name="user">The user who signs.</param>
     public void Show(string user)
     {
+        if (Waiting is not null)
+        {
+            Screen.Line($"{user} approves the request with the code {ApprovalActs.Code(Waiting.Acts)} in {Printable.Text(Waiting.Cluster)}:");
+            Array.ForEach(Waiting.Acts.Split('\n'), act => Screen.Line($"  {ApprovalText.OfAct(act)}"));
+            return;
+        }
+
         if (request is null)
         {
             Screen.Line(
@@ -90,14 +105,14 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
 
     private void AddTo(JsonObject file, string user, string signature)
     {
-        if (request is null)
+        if (request is null && Waiting is null)
         {
             QuorumTokenFile.Only(file, path)["signed"] = signature;
             return;
         }
 
         // Crypto users approve what is done with a key. Admins approve everything else.
-        var role = RoleName.Of(request.Key == 0 ? Wire.Role.Admin : Wire.Role.CryptoUser);
+        var role = RoleName.Of(request is null or { Key: 0 } ? Wire.Role.Admin : Wire.Role.CryptoUser);
         var others = (file["signatures"] as JsonArray ?? []).Where(one =>
             !string.Equals((string?)one?["username"], user, StringComparison.OrdinalIgnoreCase) || (string?)one?["role"] != role
         );

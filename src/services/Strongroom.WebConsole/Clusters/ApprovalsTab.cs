@@ -11,11 +11,18 @@ internal static class ApprovalsTab
 {
     public static async Task<Html> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login)
     {
-        var waiting = visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role).Select(entry => Show(cluster, login, entry)).ToArray();
+        Html[] waiting =
+        [
+            .. visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role).Select(entry => Show(cluster, login, entry)),
+            .. await ClusterRequests.ShowAsync(visit, cluster, login),
+        ];
         var tokens = await login.Client.ListQuorumTokensAsync(visit.Cancel);
         return Join(
             waiting.Length == 0
-                ? Card("Nothing waits for approval", Hint("A change that needs approvals appears here when somebody requests it in the console."))
+                ? Card(
+                    "Nothing waits for approval",
+                    Hint("A change that needs approvals appears here when somebody requests it in the console or with a command.")
+                )
                 : Join(waiting),
             When(
                 tokens.Length > 0,
@@ -61,6 +68,11 @@ internal static class ApprovalsTab
 
     public static async Task<Reply> DownloadAsync(Visit visit)
     {
+        if (ClusterRequests.IsMeant(visit))
+        {
+            return await ClusterRequests.DownloadAsync(visit);
+        }
+
         var (_, entry) = await FindAsync(visit);
         var key = ApprovalRequest.Read(entry.ApprovalData).Key;
         var service = entry.Service switch
@@ -76,6 +88,11 @@ internal static class ApprovalsTab
 
     public static async Task<Reply> ApproveAsync(Visit visit)
     {
+        if (ClusterRequests.IsMeant(visit))
+        {
+            return await ClusterRequests.ApproveAsync(visit);
+        }
+
         var (login, entry) = await FindAsync(visit);
         var file = ClusterLoginForm.TokenOf(visit);
         if (!QuorumTokenFile.Bytes(file, "approval_data", "The file").AsSpan().SequenceEqual(entry.ApprovalData))
@@ -83,12 +100,7 @@ internal static class ApprovalsTab
             throw new RefusedException("This token file belongs to another change. Download the file of this change, and sign it.");
         }
 
-        // People upload only their own signature. So nobody can replace the signature of another approver by a wrong one.
-        var own = file.Items("signatures")
-            .OfType<JsonObject>()
-            .FirstOrDefault(one => one.Text("username").Equals(login.User, StringComparison.OrdinalIgnoreCase))
-            ?? throw new RefusedException($"The file has no signature of {login.User}. Sign it with the command above.");
-        entry.Approvals[login.User] = new WireApproval(login.User, (ulong)login.Role, QuorumTokenFile.Bytes(own, "signature", "The file"));
+        entry.Approvals[login.User] = new WireApproval(login.User, (ulong)login.Role, SignatureOf(file, login));
         var next = ShownCluster.AddressOf(entry.Cluster, "approvals");
         visit.EventDetails["State"] = "waiting";
         if ((ulong)entry.Approvals.Count < entry.Change.Needed)
@@ -129,6 +141,15 @@ internal static class ApprovalsTab
         CryptographicOperations.ZeroMemory(entry.Change.Secret);
         return new Done(ShownCluster.AddressOf(entry.Cluster, "approvals"), "The change was withdrawn.");
     }
+
+    /// <summary>People upload only their own signature. So nobody can replace the signature of another approver by a wrong one.</summary>
+    public static byte[] SignatureOf(JsonObject file, ClusterLogin login) =>
+        QuorumTokenFile.Bytes(
+            file.Items("signatures").OfType<JsonObject>().FirstOrDefault(one => one.Text("username").Equals(login.User, StringComparison.OrdinalIgnoreCase))
+                ?? throw new RefusedException($"The file has no signature of {login.User}. Sign it with the command above."),
+            "signature",
+            "The file"
+        );
 
     private static async Task RunAsync(ClusterChange change)
     {

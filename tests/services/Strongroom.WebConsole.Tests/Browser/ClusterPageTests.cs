@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 using Role = Strongroom.Wire.Role;
 
@@ -56,6 +57,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await ConnectKeyStoreAsync(tab);
         await SeeLastUseAsync(tab, cluster);
         await ApproveAsync(tab, cluster);
+        await ApproveRequestAsync(tab, cluster);
 
         // The timeline has the HSM's events between the calls, and none of the first account.
         await tab.GoAsync("activity");
@@ -243,6 +245,31 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await second.SeeAsync("Approved and done: create the crypto-user carol");
         await second.FollowAsync("Users");
         Assert.Contains("carol", await second.TextAsync("table"), StringComparison.Ordinal);
+    }
+
+    private async Task ApproveRequestAsync(Tab tab, string cluster)
+    {
+        const string Acts = "withdraw the KMS server <b>gone</b>, and replace the KMS's metadata key";
+        var (requests, cancel) = (new PendingRequests(console.Layout, new ClusterControl(console.Layout).Find(cluster)), TestContext.Current.CancellationToken);
+        var number = (await requests.OpenAsync(Acts, "", QuorumService.Cluster, cancel)).Number;
+        await tab.GoAsync($"cluster?id={cluster}&tab=approvals");
+        await tab.SeeAsync(Acts);
+        var file = await tab.DownloadAsync("Download request.token");
+
+        await UploadAsync(file.Replace("gone", "other", StringComparison.Ordinal), "admin", "belongs to another request");
+        await UploadAsync(file, "second", "signature");
+        Assert.Equal(1ul, (await requests.FindAsync(Acts, cancel))!.Value.Missing);
+        await UploadAsync(file, "admin", $"Request {number} is approved");
+        Assert.Equal(0ul, (await requests.FindAsync(Acts, cancel))!.Value.Missing);
+
+        async Task UploadAsync(string text, string key, string expected)
+        {
+            var token = _files.Write("request.token", text);
+            Assert.Contains("approves the request with the code", Sign(token, "admin", key), StringComparison.Ordinal);
+            await tab.FillAsync(("Signed token file", File.ReadAllText(token)));
+            await tab.SubmitAsync("Approve");
+            await tab.SeeAsync(expected);
+        }
     }
 
     // All changes of users and of the quorum need two approvals now. Each requester is then deleted, or loses the permission.

@@ -1,11 +1,11 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Reporting;
 using Strongroom.Wire;
 
-namespace Strongroom.AdminCli.Approvals;
+namespace Strongroom.Deployment.Users;
 
 /// <summary>Describes operations in words that their approvers know.</summary>
-internal static class ApprovalText
+public static class ApprovalText
 {
     public static string Of(ApprovalRequest request) =>
         request.Operation is { } operation ? Of(operation, request.TargetRole, request.Target) : OfService(request);

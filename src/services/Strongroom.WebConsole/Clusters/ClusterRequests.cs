@@ -1,0 +1,74 @@
+using Strongroom.Deployment.Users;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>The requests that commands have opened in the cluster. The HSM checks and stores each approval, so every machine's console shows the same.</summary>
+internal static class ClusterRequests
+{
+    private const string Prefix = "request-";
+
+    /// <summary>Whether the address names such a request, and not a change that was requested in the console.</summary>
+    public static bool IsMeant(Visit visit) => visit["item"].StartsWith(Prefix, StringComparison.Ordinal);
+
+    public static async Task<Html[]> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login) =>
+        [.. (await ListAsync(visit, login)).Select(request => Show(cluster, login, request))];
+
+    public static async Task<Reply> DownloadAsync(Visit visit)
+    {
+        var (cluster, _, request) = await FindAsync(visit);
+        return new Download("request.token", "application/json", RequestFile.Of(cluster.Id, request).Format());
+    }
+
+    public static async Task<Reply> ApproveAsync(Visit visit)
+    {
+        var (cluster, login, request) = await FindAsync(visit);
+        var file = ClusterLoginForm.TokenOf(visit);
+        if (RequestFile.Find(file, "The file") != RequestFile.Of(cluster.Id, request))
+        {
+            throw new RefusedException("This token file belongs to another request. Download the file of this request, and sign it.");
+        }
+
+        var approval = new ApproveRequestRequest(request.Id, login.User, ApprovalsTab.SignatureOf(file, login), "");
+        var wait = PendingRequests.WaitOf((await login.Client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(approval, visit.Cancel)).Request);
+        visit.EventDetails["State"] = wait is null ? "approved" : "waiting";
+        return new Done(cluster.Address("approvals"), wait is null ? $"Request {request.Number} is approved." : $"Your approval was added. The {wait}.");
+    }
+
+    private static async Task<WirePendingRequest[]> ListAsync(Visit visit, ClusterLogin login) =>
+        login.Role == Role.Admin ? (await login.Client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), visit.Cancel)).Requests : [];
+
+    private static async Task<(ShownCluster Cluster, ClusterLogin Login, WirePendingRequest Request)> FindAsync(Visit visit)
+    {
+        var (cluster, login) = await ClusterLogin.RequireAsync(visit);
+        if (Array.FindAll(await ListAsync(visit, login), one => Prefix + one.Id == visit["item"]) is not [var request])
+        {
+            throw new RefusedException("This request no longer waits. It has all its approvals, or it has expired.");
+        }
+
+        visit.EventDetails["Change"] = $"request {request.Number}";
+        return (cluster, login, request);
+    }
+
+    private static Html Show(ShownCluster cluster, ClusterLogin login, WirePendingRequest request) =>
+        Card(
+            $"Request {request.Number}",
+            Join(
+                Table(["It permits"], request.Acts.Split('\n').Select(act => new Html?[] { ApprovalText.OfAct(act) }), ""),
+                Facts(
+                    ("Code", ApprovalActs.Code(request.Acts)),
+                    ("Approvals", Below($"{(long)request.Missing} missing", request.Approvers)),
+                    ("Expires", Time(DateTimeOffset.FromUnixTimeSeconds((long)request.Expires)))
+                ),
+                When(
+                    request is { Question: not "", Answer: "" },
+                    Hint("It also needs the roots. The admin who has them approves with strongroom approve --ceremony FOLDER.")
+                ),
+                Hint("Ask the requester for the code. If it is the same, download the token file, sign it on your machine, and upload it."),
+                Actions(LinkButton(cluster.Change("token", "", Prefix + request.Id), "Download request.token")),
+                Code($"strongroom approve request.token --as {Shell.Word(login.User)} --key KEY_FILE"),
+                Form.Of(cluster.Change("approve", "", Prefix + request.Id), Form.Submit("Approve"), Field.File("Signed token file", "token"))
+            )
+        );
+}
