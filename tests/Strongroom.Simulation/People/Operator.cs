@@ -75,6 +75,7 @@ internal sealed class Operator(Site site)
         status = status with
         {
             Servers = [.. status.Servers.Where(server => !server.Text.EndsWith($" {KmipActs.ClientName} is Disabled", StringComparison.Ordinal))],
+            Elsewhere = [.. status.Elsewhere.Where(hsm => !IsAway(hsm))],
         };
         if ((status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }).IsHealthy(certificates, now))
         {
@@ -147,11 +148,15 @@ internal sealed class Operator(Site site)
         return _certificates[site.Here].Table;
     }
 
+    // Status reports the HSMs of other machines that don't serve. That is expected while the story keeps their machine away.
+    private bool IsAway(HsmDescription hsm) => site.Hosts.Except(site.Serving).Any(host => Directory.Exists(host.Layout.Hsm(HsmId.Parse(hsm.Hsm))));
+
     private HsmStatus[] Wanted(DeploymentStatus status) => [.. status.Hsms.Where(hsm => !site.Model.LeftSealed.Contains(hsm.Hsm))];
 
     private IEnumerable<string> Problems(DeploymentStatus status) =>
         [
             .. Wanted(status).Where(hsm => !hsm.IsServing).Select(hsm => $"{hsm.Hsm} is {hsm.State}: {hsm.Cause}"),
+            .. status.OtherHsms.Where(hsm => hsm.Cause is not "").Select(hsm => $"{hsm.Hsm} on another machine: {hsm.Cause}"),
             .. status.ServersServe ? [] : new[] { $"KMS: {status.Kms?.Text}", $"endpoint: {status.Endpoint?.Cause}" },
             .. status.Servers.Where(server => !server.IsServing).Select(server => server.Text),
             .. status.Settings.Where(setting => setting.IsFault).Select(setting => $"{setting}"),
