@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 using Strongroom.Kms;
 using Strongroom.Simulation.Acts;

@@ -2,7 +2,6 @@ using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
-using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Users;
