@@ -11,7 +11,7 @@ cd $lab || exit 1
 touch token
 [ -e lan ] || { ip link add lan type bridge && ip link set lan up && : >lan; }
 trap 'echo "failed in line $LINENO of ${BASH_SOURCE[0]:-}: ${BASH_COMMAND:0:100}" >&2' ERR
-trap 'for file in *.pid; do power_off "${file%.pid}"; done' EXIT
+trap all_off EXIT
 
 step() { echo "== $* (at $SECONDS s)"; }
 
@@ -65,6 +65,11 @@ power_off() { # MACHINE
     rm "$1.pid"
 }
 
+all_off() {
+    local machine
+    for machine in "${!ip[@]}"; do power_off "$machine"; done
+}
+
 # The first machine loses the others, but clients still reach it.
 cut_off() { # MACHINE OTHER…
     local other
@@ -93,6 +98,7 @@ page() { # MACHINE BEGINNING [OPTION…]
 shares() { cat media/vault/shares/share-[12]-*.txt; }
 keep_token() { grep -o 'SR1-.*' >token.new && mv token.new token; }
 code_in() { grep -oP -m 1 '(?<=\(code )[0-9-]+' "$1"; }
+# shellcheck disable=SC2034 # the stories use it
 passwords=(--as-password-file /media/vault/alice.password --as-password-file /media/vault/bob.password)
 roots=(--ceremony-passphrase-file /media/vault/roots.password)
 

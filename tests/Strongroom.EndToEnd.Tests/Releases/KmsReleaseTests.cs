@@ -35,6 +35,7 @@ public sealed class KmsReleaseTests
     [InlineData(6)]
     [InlineData(7)]
     [InlineData(8)]
+    [InlineData(9)]
     public void Keys_of_the_earlier_release_encrypt_decrypt_and_sign(int format)
     {
         using var deployment = ReleasedDeployment.Of(format);

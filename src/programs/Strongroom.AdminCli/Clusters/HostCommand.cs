@@ -35,7 +35,10 @@ internal static class HostCommand
 
     public static Command Create()
     {
-        var command = new Command("host", "Offer machines to the CloudHSM API, and let an HSM leave. To add a machine, use `strongroom join`; with an etcd of your own, see docs/operate/etcd.md.")
+        var command = new Command(
+            "host",
+            "Offer machines to the CloudHSM API, and let an HSM leave. To add a machine, use `strongroom join`; with an etcd of your own, see docs/operate/etcd.md."
+        )
         {
             CommandLineOptions.Command(
                 "enroll",

@@ -20,9 +20,7 @@ internal static class CommandGroups
 
         // An entry continues in lines with more than two spaces.
         var entries = System.Text.RegularExpressions.Regex.Split(list.TrimEnd(), @"\n(?=  \S)").ToDictionary(entry => entry.TrimStart().Split(' ', ',')[0]);
-        var groups = Groups.Append(
-            (Title: "Other", Commands: string.Join(' ', entries.Keys.Except(Groups.SelectMany(group => group.Commands.Split(' ')))))
-        );
+        var groups = Groups.Append((Title: "Other", Commands: string.Join(' ', entries.Keys.Except(Groups.SelectMany(group => group.Commands.Split(' '))))));
         // Programs read this section up to its first empty line, so the line between two groups is indented too.
         var lists = groups.Select(group =>
             $"  {group.Title}:\n{string.Join('\n', group.Commands.Split(' ').Where(entries.ContainsKey).Select(name => entries[name]))}\n"

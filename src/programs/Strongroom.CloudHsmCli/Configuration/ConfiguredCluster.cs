@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using Strongroom.Files;
-using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmCli.Configuration;
 
@@ -199,14 +198,33 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     }
 
     // A program learns the other HSMs only after it has reached one. So the file names them all, and programs start while the given ones are down.
-    private static async Task<HostAndPort[]> FindOthersAsync(HostAndPort[] addresses, ClusterTrust trust, SslStreamCertificateContext? client, CancellationToken cancel)
+    private static async Task<HostAndPort[]> FindOthersAsync(
+        HostAndPort[] addresses,
+        ClusterTrust trust,
+        SslStreamCertificateContext? client,
+        CancellationToken cancel
+    )
     {
         IPEndPoint[] given = [.. HostAndPort.ResolveAny(addresses)];
-        await using var cluster = new HsmClient(new HsmClientOptions { ClusterId = null, Hsms = given, Trust = trust, ClientCertificate = client, FollowCluster = false, Application = "configure" });
-        var members = (await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port)).ToArray();
+        await using var cluster = new HsmClient(
+            new HsmClientOptions
+            {
+                ClusterId = null,
+                Hsms = given,
+                Trust = trust,
+                ClientCertificate = client,
+                FollowCluster = false,
+                Application = "configure",
+            }
+        );
+        var members = (await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel))
+            .Hsms.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port))
+            .ToArray();
 
         // If no member has a given address, the clients come through a tunnel or NAT, and may not reach the members' own addresses.
-        return members.Intersect(given).Any() ? [.. members.Except(given).Take(ClusterLimits.MaxHsms - addresses.Length).Select(hsm => new HostAndPort(hsm.Address.ToString(), hsm.Port))] : [];
+        return members.Intersect(given).Any()
+            ? [.. members.Except(given).Take(ClusterLimits.MaxHsms - addresses.Length).Select(hsm => new HostAndPort(hsm.Address.ToString(), hsm.Port))]
+            : [];
     }
 
     private static HostAndPort ParseAddress(string text)
