@@ -6,6 +6,9 @@
 join() { shares | sr "$1" join "${ip[a]}" --zone "$1" --token "$(cat token)" "${@:2}"; }
 has_only() { [ "$(sr a status | awk '$3 ~ /^10\./ && NF == 6 { printf "%s", $1 }')" = "$1" ]; }
 
+unseal() { shares | sr "$1" unseal; }
+is_whole() { sr "$1" status | grep 'survives the loss of any one machine'; }
+
 # Without a terminal, some commands don't wait for the admins.
 twice() { refused 'waits for 2 admins' "$@" && approve refusal && "$@"; }
 
@@ -92,8 +95,37 @@ cp b/third.bundle client/
 sr client connect third.bundle
 load once
 
-step a machine that works is removed
-approved sr a machine remove c
-grep -q 'has destroyed its keys' said
-sr c cluster delete --yes
+step a member without its data does not vote
+power_off b
+new_signing_key acknowledged
+power_off a
+power_off c
+rm -r c/strongroom/clusters/*/machine/data-*
+for machine in b c; do boot $machine && { sr $machine up || true; }; done
+eventually grep -q 'has lost its data' c/strongroom/supervisor.log
+refused 'most members of etcd' sr b status
+boot a
+sr a up || true
+for machine in a b c; do eventually unseal $machine; done
+eventually is_whole c
+on client cloudhsm-cli key list | grep '"acknowledged"'
+
+step two machines remove each other at the same time
+for pair in 'b c' 'c b'; do
+    refused 'waits for 2 admins' sr "${pair% *}" machine remove "${pair#* }" --no-wait
+    approve refusal
+done
+sr b machine remove c >b.said 2>&1 &
+sr c machine remove b >c.said 2>&1 || true
+wait $! || true
+cat b.said c.said
+[ "$(cat b.said c.said | grep -c 'has destroyed its keys')" = 1 ]
+removed=$(grep -ohP '^ok +\K[bc](?= is removed)' b.said c.said)
+sr a status
 load once
+
+step the removed machine says so, and does not return with its old keys
+refused 'was removed from the cluster' sr "$removed" status
+refused 'was removed from the cluster' join "$removed"
+sr "$removed" cluster delete --yes
+refused 'servers of an earlier cluster' join "$removed"

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Strongroom.Aws.Signatures;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
@@ -73,9 +74,9 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
                     when ResourceName.IsOf(bundle.Cluster, "cluster-")
                         && bundle.ClusterKey.All(char.IsAsciiHexDigit)
                         && bundle.Hsms.All(hsm => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0)
-                        && bundle.Authorities().Count > 0
+                        && Parse(bundle.ClusterCa).Count > 0
                         && bundle.Pin?.Contains(':', StringComparison.Ordinal) != false
-                        && (bundle.Endpoint is null) == (bundle.Region is null)
+                        && bundle.HasValidEndpoint()
                         && (bundle.AccessKeyId is null) == (bundle.SecretAccessKey is null) => bundle,
                 _ => throw new JsonException("a part of it is missing or not valid"),
             };
@@ -99,18 +100,29 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
             {
                 ClusterId = Cluster,
                 Hsms = known,
-                Trust = new ClusterTrust(Authorities(), ClusterKey),
+                Trust = new ClusterTrust(Parse(ClusterCa), ClusterKey),
                 Application = "strongroom",
                 ReachWithin = TimeSpan.FromSeconds(15),
             }
         );
         var listed = await ListAsync(client, known, cancel);
         await use(client);
-        return this with { Hsms = [.. listed.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port).ToString())] };
+        var places = Array.ConvertAll(listed, hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port));
+
+        // Other machines don't reach an HSM on a loopback address.
+        var reachable = Array.FindAll(places, place => !IPAddress.IsLoopback(place.Address));
+        return this with { Hsms = [.. (reachable is [] ? places : reachable).Select(place => place.ToString())] };
     }
 
     // The default implementation would print the credentials.
     public override string ToString() => Cluster;
+
+    private static X509Certificate2Collection Parse(string pem)
+    {
+        var all = new X509Certificate2Collection();
+        all.ImportFromPem(pem);
+        return all;
+    }
 
     private async Task<WireHsmPlace[]> ListAsync(HsmClient client, IPEndPoint[] known, CancellationToken cancel)
     {
@@ -128,12 +140,13 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         }
     }
 
-    private X509Certificate2Collection Authorities()
-    {
-        var all = new X509Certificate2Collection();
-        all.ImportFromPem(ClusterCa);
-        return all;
-    }
+    private bool HasValidEndpoint() =>
+        Endpoint is null
+            ? Region is null
+            : Uri.IsWellFormedUriString(Endpoint, UriKind.Absolute)
+                && RegionName.IsValid(Region ?? "")
+                && new Uri(Endpoint).Scheme is var scheme
+                && (scheme == Uri.UriSchemeHttp || (scheme == Uri.UriSchemeHttps && Parse(EndpointCa ?? "").Count > 0));
 }
 
 [JsonSourceGenerationOptions(

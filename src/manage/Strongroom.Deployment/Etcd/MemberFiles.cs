@@ -31,9 +31,32 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
 
     private string LoadedFile => Path.Combine(Folder, "trusted.loaded");
 
+    // Exists from the creation of a learner until just before it gets a vote.
+    private string LearnerFile => Path.Combine(Folder, "learner");
+
     public static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     public string DataOf(string store) => Path.Combine(Folder, $"data-{store}");
+
+    /// <summary>
+    /// Only a learner may start without data. A voter would forget what it has acknowledged, and could elect a leader that lacks those writes.
+    /// </summary>
+    public bool CanStart(string store) =>
+        File.Exists(LearnerFile)
+        || (Path.Combine(DataOf(store), "member", "wal") is var log && Directory.Exists(log) && Directory.GetFiles(log, "*.wal") is not []);
+
+    public void NoteLearner(bool isLearner)
+    {
+        if (isLearner)
+        {
+            PrivateFile.Write(LearnerFile, "");
+        }
+        else if (File.Exists(LearnerFile))
+        {
+            File.Delete(LearnerFile);
+            DiskSync.DirectoryOf(LearnerFile);
+        }
+    }
 
     /// <summary>The folders with the data of this and of earlier etcds.</summary>
     public string[] ListData() => Directory.Exists(Folder) ? Directory.GetDirectories(Folder, "data-*") : [];

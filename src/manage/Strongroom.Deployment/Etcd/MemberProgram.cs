@@ -55,7 +55,11 @@ public static class MemberProgram
             .. tls,
             .. tls.Select(option => $"peer-{option}"),
         ];
-        return Of(files, data, ["--data-dir", data, .. options.Select(option => $"--{option}")]);
+        return Of(files, data, ["--data-dir", data, .. options.Select(option => $"--{option}")]) with
+        {
+            FindObstacle = () =>
+                isNew || files.CanStart(member.Store) ? null : $"has lost its data in {data}, and must not vote before it has copied the store again",
+        };
     }
 
     // After SIGTERM, etcd would wait several seconds for its clients. It has written everything that it acknowledged, and the servers hand its leadership over.

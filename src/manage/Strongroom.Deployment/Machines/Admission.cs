@@ -33,7 +33,7 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
             ?? (isInvited ? await _requests.OpenAsync(request.Acts, request.Hsm.IdentityRequest, QuorumService.Cluster, cancel) : throw Invitation.Expired());
         if (known?.Stage == MachineStage.Leaving || (known is null && asked.Used))
         {
-            throw new RefusalException($"{wanted.Name} was removed from the cluster.", "Join with an empty --dir.");
+            throw new RefusalException($"{wanted.Name} was removed from the cluster.", MachineJoin.HowToBeginAgain);
         }
 
         if (PendingRequests.WaitOf(asked) is { } admins)

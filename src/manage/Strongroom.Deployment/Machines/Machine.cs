@@ -18,6 +18,9 @@ public sealed partial record Machine(string Name, string Zone, string Address, s
 
     public MachineStage Stage { get; init; }
 
+    /// <summary>Whether its removal has begun. It then can't remove another machine, so removals at the same time always leave one HSM.</summary>
+    public bool IsBeingRemoved { get; init; }
+
     /// <summary>Whether it was the second machine. It then votes only while there is a third.</summary>
     public bool IsSecond { get; init; }
 

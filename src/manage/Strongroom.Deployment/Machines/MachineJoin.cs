@@ -29,6 +29,9 @@ public sealed class MachineJoin(
     TimeProvider time
 )
 {
+    /// <summary>The folder keeps the identities of its servers, which must not return to the cluster.</summary>
+    internal const string HowToBeginAgain = "Run `strongroom stop`, and move the deployment's folder away; it has the audit logs. Then the machine can join.";
+
     // The cluster undoes a join after three minutes, and it can be repeated then.
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromMinutes(2);
 
@@ -47,6 +50,11 @@ public sealed class MachineJoin(
         Machine.CheckName(wanted.Zone);
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var list = FindBegun() ?? await PrepareAsync(cancel);
+        if (list.Cluster.Mode != DeployedCluster.UnknownMode && (await MachinesStatus.ReadAsync(list, cancel)).IsRemoved)
+        {
+            throw new RefusalException($"{name} was removed from the cluster.", HowToBeginAgain);
+        }
+
         var offer = SavedJson.Read(OfferFile, MachineJson.Default.JoinOffer)!;
         var hsm = await _provisioner.FindOrCreateFirstAsync(list.Cluster, HsmFor(list, offer), cancel);
         if (
@@ -78,13 +86,17 @@ public sealed class MachineJoin(
     private MachineList? FindBegun() =>
         DeploymentFile.Read(layout).Clusters switch
         {
+            [] when Directory.Exists(new KmsFiles(layout).Folder) || new EndpointFiles(layout).Exist => throw new RefusalException(
+                $"{layout.Root} has the servers of an earlier cluster.",
+                HowToBeginAgain
+            ),
             [] => null,
             [{ Member: { } member } cluster] when cluster.Cluster == token.Cluster.Value && File.Exists(OfferFile) => member.Name == name
             && member.Address == (wanted.Address?.ToString() ?? member.Address)
                 ? new(layout, cluster)
                 : throw new RefusalException(
                     $"{layout.Root} has begun to join as {member.Name} at {member.Address}.",
-                    $"Repeat that command, or begin again after: {OwnCommand.In(layout, "cluster delete", "--cluster", cluster.Cluster)}"
+                    $"Repeat that command, or begin again. {HowToBeginAgain}"
                 ),
             _ => throw new RefusalException($"{layout.Root} already has a cluster.", "Join with an empty --dir."),
         };
@@ -246,7 +258,11 @@ public sealed class MachineJoin(
         }
         catch (Exception passing) when (passing is DeploymentException or StoreAwayException)
         {
-            return new(passing.Message);
+            // etcd takes one learner at a time, and only when all members have been connected for some seconds.
+            var isUsual =
+                passing.Message.Contains("too many learner", StringComparison.Ordinal)
+                || passing.Message.Contains("unhealthy cluster", StringComparison.Ordinal);
+            return new(isUsual ? "etcd is not ready for another member" : passing.Message);
         }
     }
 

@@ -163,7 +163,8 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
         /// <returns>Whether nothing was left to do.</returns>
         public async Task<bool> RunAsync(CancellationToken cancel)
         {
-            if (!list.Files.IsTrustLoaded && list.Member.Peers is not null)
+            var isStartable = list.Member.Peers is not null && list.Files.CanStart(list.Member.Store);
+            if (!list.Files.IsTrustLoaded && isStartable)
             {
                 await RestartInTurnAsync(cancel);
                 return false;
@@ -172,7 +173,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
             var voter = view.RequireVoter();
             var mustVote = !own.IsSecond || machines.Count(machine => machine.Stage != MachineStage.Leaving) >= 3;
             var status = view.Answers.GetValueOrDefault(own.Name);
-            if (view.Find(own) is not { } listed || list.Member.Peers is null || (!mustVote && !listed.IsLearner && view.Voters == 2))
+            if (view.Find(own) is not { } listed || !isStartable || (!mustVote && !listed.IsLearner && view.Voters == 2))
             {
                 keeper.Begin("this machine's member of etcd starts again as a learner");
                 await keeper.MemberOf(list).JoinAsync(etcd, own, machines, cancel);
@@ -183,6 +184,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
             {
                 if (view.HasCaughtUp(own) && !await IsAnyRestartingAsync(machines, cancel))
                 {
+                    list.Files.NoteLearner(false);
                     await etcd.PromoteAsync(voter, listed.Id, cancel);
                     keeper.Begin("this machine's member of etcd votes from now on");
                 }

@@ -44,6 +44,7 @@ public sealed class MachineRecovery(
         {
             await CheckAsync(list, lost, cancel);
             await ReportLossAsync(list, cancel);
+            askAdmins(); // Only an HSM with a store can check them, but a missing password must stop the command now.
         }
 
         if (!list.Member.IsRecovering || list.Member.Transfer is not null)

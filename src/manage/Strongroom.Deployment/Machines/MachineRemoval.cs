@@ -52,6 +52,7 @@ public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> prog
             await new PendingRequests(layout, _list.Cluster).AwaitAsync(ActsOf(machine, _list.Cluster), Waits, progress, time, cancel);
             using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
             await RequireMajorityAsync(machine, cancel);
+            Begin(machine);
             await WithdrawAsync(machine, canErase, cancel);
         }
 
@@ -63,10 +64,21 @@ public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> prog
         progress.Line(
             IsStolen
                 ? "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. If the thief can unseal its HSM, also replace the cluster's TLS key. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\"."
-                : $"If {name} still exists, delete its files there with `strongroom cluster delete`. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md."
+                : $"If {name} still exists, run `strongroom cluster delete` and `strongroom stop` there. It can join again with an empty folder. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md."
         );
         progress.Line($"Take {machine.Address} out of the load balancer. `strongroom config haproxy` prints the new configuration.");
     }
+
+    // Checks and marks in one transaction, before any HSM destroys its keys.
+    private void Begin(Machine leaving) =>
+        _list.Change(all =>
+            Array.Find(all, one => one.Name == _list.Member.Name) is { IsBeingRemoved: false, Stage: MachineStage.Member }
+                ? all.Select(one => one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true } : one)
+                : throw new RefusalException(
+                    $"{_list.Member.Name} is being removed itself, so {leaving.Name} was not removed.",
+                    "Run the command on a machine that stays."
+                )
+        );
 
     private void Warn(Machine machine, bool canErase)
     {

@@ -78,6 +78,12 @@ public sealed class MachineServer(
                         {
                             Trust = list.Files.LoadedTrust,
                             IsBusy = keeper.IsBusy,
+                            Trusts =
+                            [
+                                .. list
+                                    .Known.Where(machine => machine.Stage != MachineStage.Leaving)
+                                    .Select(machine => Etcd.MemberFiles.HashOf(machine.Certificate)),
+                            ],
                         },
                         MachineJson.Default.MachineState
                     ),

@@ -12,6 +12,9 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
         WithoutStore = "no store",
         Failing = "failing";
 
+    /// <summary>The hashes of the certificates of the machines that it counts as a part of the cluster.</summary>
+    public string[] Trusts { get; init; } = [];
+
     /// <summary>Whether its HSMs are unsealed, so that it notices changes of the list of machines.</summary>
     internal bool FollowsRecords => Hsm is Active or WithoutStore;
 }

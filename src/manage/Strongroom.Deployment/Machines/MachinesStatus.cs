@@ -11,12 +11,17 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     /// <summary>The HSMs that belong to these machines.</summary>
     internal string[] Hsms { get; private init; } = [];
 
+    /// <summary>Whether the other machines no longer count this one as a part of the cluster.</summary>
+    public bool IsRemoved { get; private init; }
+
     public bool IsHealthy => SpareMachines >= 0 && Alarm is null && Machines.All(machine => machine.Trouble is null);
 
     /// <summary>What the deployment can survive, in a sentence or two.</summary>
     public string Summary =>
-        SpareMachines < 0 && Machines.Any(machine => machine.Store == "leader") ? "The service is stopped: no machine has an HSM and servers that work."
-        : SpareMachines < 0 ? "The service is stopped here: most members of etcd don't answer. If they are lost for good, run `strongroom machine recover`."
+        IsRemoved ? "The cluster continues without this machine."
+        : SpareMachines < 0 && Machines.Any(machine => machine.Store == "leader") ? "The service is stopped: no machine has an HSM and servers that work."
+        : SpareMachines < 0
+            ? "The service is stopped here: most members of etcd don't answer. Start them with `strongroom up`. Only if they are lost for good, run `strongroom machine recover`."
         : SpareMachines > 0 ? $"The service survives the loss of any {(SpareMachines == 1 ? "one machine" : $"{SpareMachines} machines")}."
         : Machines.Length >= 3 ? "One more failure stops the service."
         : Machines is [_, _] && Array.Find(Machines, machine => machine.Store == MachineStatus.Learner) is { } second
@@ -30,6 +35,21 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         var states = await asked;
+        if (Array.Find(machines, machine => machine.Name == list.Member.Name) is { } own && IsUnknown(own, states.Where((_, at) => machines[at] != own)))
+        {
+            var row = new MachineStatus(
+                own.Name,
+                own.Zone,
+                own.Address,
+                MachineStatus.Silent,
+                MachineStatus.Silent,
+                MachineStatus.Silent,
+                null,
+                "it was removed from the cluster"
+            );
+            return new([row with { Remedy = MachineJoin.HowToBeginAgain }], -1, null, null) { IsRemoved = true };
+        }
+
         var rows = machines.Select((machine, at) => RowOf(machine, states[at], view)).ToArray();
         string? alarm = null;
         try
@@ -53,6 +73,10 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         };
     }
 
+    private static bool IsUnknown(Machine own, IEnumerable<MachineState?> others) =>
+        others.OfType<MachineState>().Where(state => state.Trusts is not []).ToArray() is [_, ..] answering
+        && !answering.Any(state => state.Trusts.Contains(Etcd.MemberFiles.HashOf(own.Certificate)));
+
     private static MachineStatus RowOf(Machine machine, MachineState? state, MemberView view)
     {
         var store = view.Answers.GetValueOrDefault(machine.Name) switch
@@ -65,9 +89,9 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             _ => "voter",
         };
         var (remove, look) = ($"strongroom machine remove {machine.Name}", $"On {machine.Name}, run: strongroom doctor");
-        var (trouble, remedy) = (machine.Stage, state, store) switch
+        var (trouble, remedy) = (machine.IsBeingRemoved ? MachineStage.Leaving : machine.Stage, state, store) switch
         {
-            (MachineStage.Leaving, _, _) => ("its removal is not finished", $"Run: {remove}"),
+            (MachineStage.Leaving, _, _) => ("its removal is not finished", $"On another machine, run: {remove}"),
             (MachineStage.Joining, _, _) => ("it is joining", "Wait. A join that does not finish is undone after three minutes."),
             (_, null, MachineStatus.Silent) => ("it does not answer", view.Voter is null ? "Start it, or repair the network." : $"Repair it, or run: {remove}"),
             (_, null, _) => ($"its servers don't answer on port {MachinePort.Port}", look),
@@ -75,7 +99,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             (_, _, "no majority") => ("its member of etcd does not reach a majority", "Start the other machines, or repair the network."),
             (_, _, MachineStatus.Silent) => (
                 "its member of etcd does not answer",
-                $"On {machine.Name}, run `strongroom logs --hsm etcd`. If its data is lost, remove the machine, and join it again."
+                $"On {machine.Name}, run `strongroom logs --hsm etcd`. A member that has lost its data copies it again when most other members work."
             ),
             (_, { Hsm: not MachineState.Active and var hsm }, _) => ($"its HSM does not serve ({hsm})", look),
             (_, { Apis: MachineState.Failing }, _) => ("one of its servers does not work", look),

@@ -44,6 +44,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         view.RequireVoter();
         list.Files.NoteLoaded(await File.ReadAllTextAsync(list.Files.Trusted, cancel));
+        list.Files.NoteLearner(true);
         SetPeers(string.Join(',', view.Listed.Select(member => $"{(member.PeerUrl == own.PeerUrl ? own.Name : member.Name)}={member.PeerUrl}")));
         await _supervisor.ReloadAsync(cancel);
     }
@@ -59,6 +60,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     /// <param name="except">The etcd whose data stays. Null: none.</param>
     public void DeleteData(string? except)
     {
+        list.Files.NoteLearner(false);
         foreach (var folder in list.Files.ListData().Where(folder => except is null || folder != list.Files.DataOf(except)))
         {
             Directory.Delete(folder, recursive: true);

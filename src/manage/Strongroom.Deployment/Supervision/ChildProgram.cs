@@ -13,6 +13,9 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
     /// <summary>Whether the exit code 0 means that it must not start again. etcd ends like this when its member was removed.</summary>
     public bool StaysEndedAfterSuccess { get; init; }
 
+    /// <summary>Called before each start. Returns why the program must not start now; null if it can.</summary>
+    public Func<string?> FindObstacle { get; init; } = () => null;
+
     /// <summary>Whether its standard input is a pipe from the supervisor, whose end it watches. Ctrl-C in the supervisor's terminal does not reach it.</summary>
     public bool EndsWithParent { get; init; }
 

@@ -112,6 +112,11 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
     private async Task<string> StartAsync(CancellationToken stop)
     {
+        if (program.FindObstacle() is { } obstacle)
+        {
+            return obstacle;
+        }
+
         _log.Begin();
         using var process = new Process { StartInfo = StartInfo() };
         try

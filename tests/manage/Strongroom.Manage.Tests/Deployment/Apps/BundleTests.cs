@@ -22,6 +22,7 @@ public sealed class BundleTests : IDisposable
         {
             Endpoint = "https://kms.example",
             Region = "xx-central-1",
+            EndpointCa = authority.ExportCertificatePem(),
             Pin = "shop:secret-password",
             AccessKeyId = "AKIAEXAMPLE",
             SecretAccessKey = "secret-key",
@@ -60,6 +61,11 @@ public sealed class BundleTests : IDisposable
     [InlineData("hsms", "'192.0.2.1:2223'")]
     [InlineData("pin", "'secret-password'")]
     [InlineData("region", null)]
+    [InlineData("region", "'xx-central-1\\n'")]
+    [InlineData("endpoint", "'x y'")]
+    [InlineData("endpoint", "'ftp://kms.example'")]
+    [InlineData("endpoint_ca", "'junk'")]
+    [InlineData("endpoint_ca", null)]
     [InlineData("access_key_id", null)]
     public void Read_refuses_a_missing_or_invalid_member(string member, string? json)
     {
