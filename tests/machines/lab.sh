@@ -3,6 +3,8 @@
 # The bridge is in the story's own network, which has no route out.
 set -Eeuo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# shellcheck source=tests/machines/expect.sh
+. "$here/expect.sh"
 programs=${STRONGROOM_PROGRAMS:-$here/../../artifacts/strongroom}
 declare -A ip=([a]=10.0.0.11 [b]=10.0.0.12 [c]=10.0.0.13 [d]=10.0.0.14 [x]=10.0.0.21 [y]=10.0.0.22 [alice]=10.0.0.51 [bob]=10.0.0.52 [client]=10.0.0.100)
 lab=/srv/lab
@@ -15,27 +17,14 @@ trap all_off EXIT
 
 step() { echo "== $* (at $SECONDS s)"; }
 
-eventually() {
-    local end=$((SECONDS + ${STORY_PATIENCE:-180}))
-    until "$@" >attempt 2>&1; do
-        [ "$SECONDS" -lt "$end" ] || { cat attempt && return 1; }
-        sleep 0.5
-    done
-}
-
-refused() { # CAUSE COMMAND…
-    local status=0
-    "${@:2}" >refusal 2>&1 || status=$?
-    cat refusal
-    [ $status -ne 0 ] && grep -qiE -- "$1" refusal
-}
-
 on() { # MACHINE COMMAND…
     # shellcheck disable=SC2016 # the inner shell expands it
     nsenter -t "$(cat "$1.pid")" -n -m -u -p env -i HOME=/srv LANG=C.UTF-8 PATH="$programs:$PATH" ${DOTNET_ROOT:+DOTNET_ROOT="$DOTNET_ROOT"} \
         AWS_EC2_METADATA_DISABLED=true STRONGROOM_DIR=/srv/strongroom bash -c 'cd /srv; [ ! -f strongroom/env ] || . strongroom/env; exec "$@"' - "${@:2}"
 }
 sr() { on "$1" strongroom "${@:2}"; } # MACHINE ARGUMENT…
+
+shows() { sr "$1" status | grep -- "$2"; } # MACHINE TEXT
 
 boot() { # MACHINE…
     local machine outer

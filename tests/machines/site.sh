@@ -3,6 +3,8 @@
 # `run` gives each story its own network and its own /srv, so paths and addresses are the same in every run.
 set -Eeuo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# shellcheck source=tests/machines/expect.sh
+. "$here/expect.sh"
 PATH=${STRONGROOM_PROGRAMS:-$here/../../artifacts/strongroom}:$PATH
 declare -A address=([a]=127.0.0.11 [b]=127.0.0.12 [c]=127.0.0.13 [restored]=127.0.0.21)
 admin=(--as admin --as-password-file /srv/site/password)
@@ -24,21 +26,6 @@ on() { strongroom "${@:2}" --dir "/srv/$1"; } # MACHINE ARGUMENT…
 # shellcheck source=/dev/null
 as_admin() { (. "/srv/$1/env" && CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:$(cat password) cloudhsm-cli "${@:2}"); } # MACHINE ARGUMENT…
 sum() { sha256sum "$1" | cut -c -64; }
-
-eventually() {
-    local end=$((SECONDS + ${STORY_PATIENCE:-180}))
-    until "$@" >attempt 2>&1; do
-        [ "$SECONDS" -lt "$end" ] || { cat attempt && return 1; }
-        sleep 0.5
-    done
-}
-
-refused() { # CAUSE COMMAND…
-    local status=0
-    "${@:2}" >refusal 2>&1 || status=$?
-    cat refusal
-    [ $status -ne 0 ] && grep -qiE -- "$1" refusal
-}
 
 start_etcd() {
     etcd --data-dir /srv/etcd --{listen,advertise}-client-urls=https://127.0.0.9:2379 --{listen,initial-advertise}-peer-urls=http://127.0.0.9:2380 \

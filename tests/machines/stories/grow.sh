@@ -7,7 +7,6 @@ join() { shares | sr "$1" join "${ip[a]}" --zone "$1" --token "$(cat token)" "${
 has_only() { [ "$(sr a status | awk '$3 ~ /^10\./ && NF == 6 { printf "%s", $1 }')" = "$1" ]; }
 
 unseal() { shares | sr "$1" unseal; }
-is_whole() { sr "$1" status | grep 'survives the loss of any one machine'; }
 
 # Without a terminal, some commands don't wait for the admins.
 twice() { refused 'waits for 2 admins' "$@" && approve refusal && "$@"; }
@@ -41,7 +40,7 @@ wait $! || true
 boot a
 shares | page a 'store move'
 eventually load once
-sr a status
+eventually sr a status
 
 step wrong input leaves nothing behind
 sr a machine invite --valid-for 1s | keep_token
@@ -57,7 +56,7 @@ on b nft 'add table ip wall; add chain ip wall in { type filter hook input prior
 refused 'port 2380' join b
 on b nft flush ruleset
 [ ! -e b/strongroom/strongroom.json ]
-has_only a
+eventually has_only a
 
 step the second machine is interrupted before and after its approval
 interrupt b test -e b/strongroom/strongroom.json
@@ -68,8 +67,8 @@ interrupt b sh -c 'grep -q "\"peers\"" b/strongroom/strongroom.json'
 interrupt b sh -c 'test -e b/strongroom/clusters/*/machine/admission.json'
 join b
 join b
-has_only ab
-sr a status | grep "Two machines don't survive the loss of a"
+eventually has_only ab
+eventually shows a "Two machines don't survive the loss of a"
 
 step the learner is not needed
 power_off b
@@ -80,7 +79,7 @@ boot b
 sr b up || true
 shares | sr b unseal
 approved page c join
-sr c status | grep 'survives the loss of any one machine'
+eventually shows c 'survives the loss of any one machine'
 load once
 
 step credentials are replaced with an overlap
@@ -107,7 +106,7 @@ refused 'most members of etcd' sr b status
 boot a
 sr a up || true
 for machine in a b c; do eventually unseal $machine; done
-eventually is_whole c
+eventually shows c 'survives the loss of any one machine'
 on client cloudhsm-cli key list | grep '"acknowledged"'
 
 step two machines remove each other at the same time
@@ -121,11 +120,11 @@ wait $! || true
 cat b.said c.said
 [ "$(cat b.said c.said | grep -c 'has destroyed its keys')" = 1 ]
 removed=$(grep -ohP '^ok +\K[bc](?= is removed)' b.said c.said)
-sr a status
+eventually sr a status
 load once
 
 step the removed machine says so, and does not return with its old keys
-refused 'was removed from the cluster' sr "$removed" status
+eventually refused 'was removed from the cluster' sr "$removed" status
 refused 'was removed from the cluster' join "$removed"
 sr "$removed" cluster delete --yes
 refused 'servers of an earlier cluster' join "$removed"

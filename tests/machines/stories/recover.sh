@@ -17,7 +17,7 @@ done
 page b join &
 page c join
 wait $!
-sr a status | grep 'survives the loss of any one machine'
+eventually shows a 'survives the loss of any one machine'
 
 page client connect
 new_signing_key before
@@ -41,7 +41,7 @@ page client 'connect web.bundle --address 10.0.0.13'
 lists_key before
 new_signing_key after
 new_kms_key c after
-sr c status
+eventually sr c status
 
 step the lost machines return
 start_again a
@@ -53,7 +53,7 @@ for machine in a b; do
     refused . new_kms_key $machine lost
 done
 lists_key after
-sr c status
+eventually sr c status
 
 step a new machine joins
 power_off a
@@ -67,5 +67,4 @@ power_off c
 shares | sr d machine recover --off c --as alice --as bob "${passwords[@]}"
 sr client connect web.bundle --address "${ip[d]}"
 lists_key after
-sr d status | tee said
-grep -q 'KMS: 2 keys' said
+eventually shows d 'KMS: 2 keys'

@@ -19,8 +19,8 @@ first_machine
 boot b c
 approved page b join
 approved page c join
-page b status | tee said
-grep -q 'survives the loss of any one machine' said
+eventually page b status
+grep 'survives the loss of any one machine' attempt
 
 step connect
 page client connect
@@ -38,9 +38,9 @@ eventually grep -rq "sourceIPAddress\": *\"${ip[client]}" {a,b,c}/strongroom
 step lose the first machine
 power_off a
 no_call_failed "a machine is lost"
-refused 'machine remove a' page b status
-grep -q 'One more failure stops the service' refusal
-sr b ready
+eventually refused 'One more failure stops the service' sr b status
+grep -q 'machine remove a' refusal
+eventually sr b ready
 refused 'no working majority' sr b machine remove c
 
 step replace it
@@ -53,7 +53,7 @@ approved page d join
 sr c config haproxy >haproxy.cfg
 balance haproxy.cfg
 page client connect
-sr d status | grep 'survives the loss of any one machine'
+eventually shows d 'survives the loss of any one machine'
 [ "$(sr d iam account list | wc -l)" = 1 ]
 eventually vault_answers
 no_call_failed "a machine is replaced"
@@ -65,7 +65,8 @@ refused 'certificate|alert|reset' on a curl -sSk -m 10 --cert "/srv/${etcd_of_a#
 power_off a
 
 step cut off the leader
-leader=$(sr b status | awk '/ leader / { print $1 }')
+eventually shows b ' leader '
+leader=$(cut -d ' ' -f 1 attempt)
 mapfile -t others < <(printf '%s\n' b c d | grep -vx "$leader")
 cut_off "$leader" "${others[@]}"
 eventually refused . sr "$leader" ready
@@ -88,5 +89,5 @@ sr y config haproxy >haproxy.cfg
 balance haproxy.cfg
 load once
 eventually vault_answers
-sr x status
-sr y status | grep "Two machines don't survive the loss of x"
+eventually sr x status
+eventually shows y "Two machines don't survive the loss of x"

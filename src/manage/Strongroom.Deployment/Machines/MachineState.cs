@@ -1,6 +1,6 @@
 namespace Strongroom.Deployment.Machines;
 
-/// <summary>What a machine says about itself. Anybody who reaches the machine can read this, as with its metrics, so it has no paths and no names of keys.</summary>
+/// <summary>A machine's report about itself. Anybody who reaches the machine can read this, as with its metrics, so it has no paths and no names of keys.</summary>
 /// <param name="Hsm">The state of its HSMs in one word: active if all serve.</param>
 /// <param name="Apis">ok, failing or none.</param>
 /// <param name="Trust">See <see cref="Etcd.MemberFiles.LoadedTrust"/>.</param>

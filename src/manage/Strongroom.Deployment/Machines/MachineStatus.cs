@@ -2,12 +2,12 @@ namespace Strongroom.Deployment.Machines;
 
 /// <summary>One row of the table of machines. A part that does not answer is "-".</summary>
 /// <param name="Store">leader, voter, learner, or "no majority".</param>
-/// <param name="Trouble">What is wrong; null if the machine works.</param>
+/// <param name="Trouble">The fault; null if the machine works.</param>
 public sealed record MachineStatus(string Name, string Zone, string Address, string Store, string Hsm, string Apis, string? Version, string? Trouble)
 {
     public const string Silent = "-",
         Learner = "learner";
 
-    /// <summary>What a person can do about the trouble.</summary>
+    /// <summary>The next step for the operator.</summary>
     public string? Remedy { get; init; }
 }

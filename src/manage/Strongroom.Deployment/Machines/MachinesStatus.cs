@@ -16,7 +16,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
 
     public bool IsHealthy => SpareMachines >= 0 && Alarm is null && Machines.All(machine => machine.Trouble is null);
 
-    /// <summary>What the deployment can survive, in a sentence or two.</summary>
+    /// <summary>Says which losses the deployment can survive.</summary>
     public string Summary =>
         IsRemoved ? "The cluster continues without this machine."
         : SpareMachines < 0 && Machines.Any(machine => machine.Store == "leader") ? "The service is stopped: no machine has an HSM and servers that work."
@@ -28,7 +28,11 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             ? $"Two machines don't survive the loss of {Machines.First(machine => machine != second).Name}. {second.Name} would need `strongroom machine recover`, and may lack the last writes. Add a third with `strongroom machine invite`."
         : $"The loss of {(Machines is [_] ? "this" : "either")} machine stops the service. Add machines with `strongroom machine invite`, until there are three.";
 
-    public static async Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel)
+    /// <summary>Asks a second time before it reports a fault, because a busy machine can miss one deadline.</summary>
+    public static async Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel) =>
+        await ReadOnceAsync(list, cancel) is { IsHealthy: true } first ? first : await ReadOnceAsync(list, cancel);
+
+    private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, CancellationToken cancel)
     {
         var machines = list.Known;
         var asked = Task.WhenAll(machines.Select(machine => MachinePort.FindStateAsync(machine, cancel)));

@@ -49,7 +49,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
                             $"{unlisted} may be the newest backup, but the servers have not listed it. They may be down.",
                             OwnCommand.In(layout, "status")
                         )
-                    : newest is null ? throw new RefusalException($"{cluster.Cluster} has no backup in {region}.", backUp)
+                    : newest is null ? throw new RefusalException($"{cluster.Cluster} has no backup in {region} that this machine has made.", backUp)
                     : isWaiting ? throw new RefusalException($"{newest.Backup} has not reached the store of {region}.", OwnCommand.In(layout, "status"))
                     : new(layout, newest);
             }

@@ -45,7 +45,7 @@ internal static class MachineCommand
                 remove,
                 CommandLineOptions.Command(
                     "recover",
-                    "Continue the cluster on this machine alone, after most machines are lost. Their last writes may be lost. Needs admins, as `store accept` does. After an interruption, repeat the command.",
+                    "Continue the cluster with only this machine, after most machines are lost. Their last writes may be lost. Needs admins, as `store accept` does. After an interruption, repeat the command.",
                     "strongroom machine recover --off a --off b --as alice --as bob",
                     RecoverAsync,
                     [CommandLineOptions.Directory, Off, .. AdminCredentialsInput.Passwords]

@@ -1,6 +1,6 @@
 namespace Strongroom.Store.Etcd.Administration;
 
-/// <summary>What a member of etcd says about itself.</summary>
+/// <summary>The report of a member of etcd about itself.</summary>
 /// <param name="Leader">The id of the leader that it knows, or 0. A learner keeps this id when the leader is lost.</param>
 /// <param name="Applied">The index of the last entry of the log that it has applied.</param>
 /// <param name="Bytes">The size of its database, which counts against the quota.</param>
