@@ -56,6 +56,13 @@ on b nft 'add table ip wall; add chain ip wall in { type filter hook input prior
 refused 'port 2380' join b
 on b nft flush ruleset
 [ ! -e b/strongroom/strongroom.json ]
+boot d
+refused 'waits for 2 admins' join d --no-wait
+sr alice ceremony create --out other-roots --no-passphrase
+sr alice approve --key alice.key --key-passphrase-file /media/vault/alice.password --ceremony other-roots --code "$(code_in refusal)"
+page bob approve --key-passphrase-file /media/vault/bob.password --code "$(code_in refusal)"
+refused 'roots of another cluster' join d
+power_off d
 eventually has_only a
 
 step the second machine is interrupted before and after its approval

@@ -49,11 +49,14 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
         }
 
         var key = UniqueId.AccessKey(time.GetUtcNow());
+
+        // An IAM user that an admin has deleted stays deleted.
+        var hasKey = HasKms && (overlap is null || ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null);
         var bundle = await Bundle.OfAsync(layout, cluster, cancel) with
         {
             Pin = begun?.Pin ?? $"{name}:{RandomPassword.Draw()}",
-            AccessKeyId = HasKms ? begun?.AccessKeyId ?? key.Id : null,
-            SecretAccessKey = HasKms ? begun?.SecretAccessKey ?? key.Secret : null,
+            AccessKeyId = hasKey ? begun?.AccessKeyId ?? key.Id : null,
+            SecretAccessKey = hasKey ? begun?.SecretAccessKey ?? key.Secret : null,
         };
         bundle.Write(draft);
         try

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Joining;
 
@@ -17,6 +19,10 @@ public sealed record HsmCertificates(string Owner, string Manufacturer, string O
         return new(issued.Owner, issued.Manufacturer, roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer));
     }
 
+    /// <summary>Whether these roots have also certified a member. The member checks that again when it admits the HSM.</summary>
+    internal bool HaveRootsOf(GetCertificatesReply member) =>
+        IsIssuer(OwnerRoot, member.OwnerHardwareCertificate) && IsIssuer(ManufacturerRoot, member.ManufacturerHardwareCertificate);
+
     /// <summary>The reverse of <see cref="Text"/>.</summary>
     public static HsmCertificates Parse(string text)
     {
@@ -29,5 +35,23 @@ public sealed record HsmCertificates(string Owner, string Manufacturer, string O
         return found is [var owner, var manufacturer, var ownerRoot, var manufacturerRoot]
             ? new(owner, manufacturer, ownerRoot, manufacturerRoot)
             : throw new RefusalException("The request lacks the HSM's certificates.", "Let the admin who has the roots approve it again, with --ceremony.");
+    }
+
+    private static bool IsIssuer(string rootPem, string issuedPem)
+    {
+        using X509Certificate2 root = X509Certificate2.CreateFromPem(rootPem),
+            issued = X509Certificate2.CreateFromPem(issuedPem);
+        using var chain = new X509Chain
+        {
+            ChainPolicy =
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                CustomTrustStore = { root },
+                RevocationMode = X509RevocationMode.NoCheck,
+                DisableCertificateDownloads = true,
+                VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
+            },
+        };
+        return chain.Build(issued);
     }
 }

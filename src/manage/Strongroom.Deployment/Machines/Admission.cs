@@ -31,7 +31,10 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
 
         var asked = await _requests.FindAsync(request.Acts, cancel)
             ?? (isInvited ? await _requests.OpenAsync(request.Acts, request.Hsm.IdentityRequest, QuorumService.Cluster, cancel) : throw Invitation.Expired());
-        if (known?.Stage == MachineStage.Leaving || (known is null && asked.Used))
+        if (
+            known?.Stage == MachineStage.Leaving
+            || (known is null && (asked.Used || list.ReadFormer().Any(former => former.Certificate == wanted.Certificate)))
+        )
         {
             throw new RefusalException($"{wanted.Name} was removed from the cluster.", MachineJoin.HowToBeginAgain);
         }
@@ -39,6 +42,14 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
         if (PendingRequests.WaitOf(asked) is { } admins)
         {
             return new(admins) { NeedsAdmins = true };
+        }
+
+        if (known is null && !HsmCertificates.Parse(asked.Answer).HaveRootsOf(await _clusters.FindCertificatesAsync(list.Cluster, cancel)))
+        {
+            throw new RefusalException(
+                $"Request {asked.Number} was approved with the roots of another cluster, so {wanted.Name} has not joined.",
+                MachineJoin.HowToBeginAgain
+            );
         }
 
         if (known is null && await AddAsync(wanted, machines, cancel) is { } obstacle)
@@ -56,9 +67,9 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
             }
 
             using var etcd = MemberView.Connect(list.Files);
-            if (!(await MemberView.ReadAsync(etcd, machines, cancel)).HasCaughtUp(wanted))
+            if (await MemberView.ReadAsync(etcd, machines, cancel) is var view && !view.HasCaughtUp(wanted))
             {
-                return new("this machine's member of etcd copies the store") { Machines = machines };
+                return new("this machine's member of etcd copies the store") { Machines = machines, CopyTime = view.CopyTime };
             }
         }
 

@@ -9,6 +9,9 @@ internal sealed record JoinAnswer(string WaitsFor)
     /// <summary>Whether admins still have to approve it.</summary>
     public bool NeedsAdmins { get; init; }
 
+    /// <inheritdoc cref="MemberView.CopyTime"/>
+    public TimeSpan CopyTime { get; init; }
+
     /// <summary>All machines, as soon as they trust the new one. It must start its member of etcd then.</summary>
     public Machine[]? Machines { get; init; }
 

@@ -81,6 +81,9 @@ public sealed class MachineJoin(
             () => AwaitServiceAsync(cancel),
             _ => $"{name} has joined {token.Cluster}. It serves at {list.Member.Address}"
         );
+
+        // The service's sandbox must learn the folder for backups.
+        new Sharing.SharedSettings(layout).InheritStores();
     }
 
     private MachineList? FindBegun() =>
@@ -223,7 +226,7 @@ public sealed class MachineJoin(
             }
 
             (standstill, shown) = (
-                answer.NeedsAdmins || (answer.Machines is not null && answer.WaitsFor != shown) ? new(MaxStandstill, time) : standstill,
+                answer.NeedsAdmins || (answer.Machines is not null && answer.WaitsFor != shown) ? new(MaxStandstill + answer.CopyTime, time) : standstill,
                 answer.WaitsFor
             );
             if (standstill.IsOver)

@@ -233,7 +233,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
             {
                 keeper._silentJoin = (joining.Certificate, Time.GetTimestamp());
             }
-            else if (Time.GetElapsedTime(keeper._silentJoin.Value.Since) > MaxSilentJoin)
+            else if (Time.GetElapsedTime(keeper._silentJoin.Value.Since) > MaxSilentJoin + view.CopyTime)
             {
                 keeper.Begin($"{joining.Name} has not finished joining, so its join is undone");
                 list.Change(all => all.Where(machine => machine.Stage != MachineStage.Joining));

@@ -122,9 +122,9 @@ public sealed class MachineRecovery(
             hsm.Cluster == list.Cluster.Cluster && hsm.Sequence > 0
         );
         progress.Warning(
-            $"Writes that only the other machines have stored are lost. This machine's copy of the store last changed at {File.GetLastWriteTimeUtc(DatabaseOf(list)):u}."
+            "Writes that only the other machines have stored are lost: all since this machine last reached them."
                 + (seen is null ? "" : $" Its HSM has seen sequence {seen.Sequence}; compare that with the accepted one below.")
-                + " Check keys that were created since then, and repeat deletions of users and access keys."
+                + " Check keys that were created since then, and repeat deletions of users and access keys. If `strongroom backup list` shows a higher sequence than the accepted one, restore that backup instead, with --backup ID."
         );
     }
 

@@ -58,7 +58,9 @@ public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> prog
 
         await AwaitRestartsAsync(machine, cancel);
         await new KmsKeyChange(layout, _list.Cluster, progress, time).RunAsync([machine], PendingRequests.Credentials, cancel);
-        _list.Keep(_list.Change(all => all.Where(one => one.Certificate != machine.Certificate)));
+
+        // The record stays as one of no etcd, so that the machine can't join with an approval from before.
+        _list.Keep(_list.Change(machine, one => one with { Store = "removed", Hsms = [], KmsServer = null }));
         await new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel);
         progress.Done($"{name} is removed");
         progress.Line(

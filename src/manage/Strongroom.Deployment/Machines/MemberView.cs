@@ -14,6 +14,9 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
     /// <summary>How many more voters can fail before etcd stops. Negative if it has stopped.</summary>
     public int Spare => Voter is null ? -1 : Answers.Values.Count(IsWorkingVoter) - (Voters / 2) - 1;
 
+    /// <summary>The time that a new member gets to copy the store, at 2 MiB a second.</summary>
+    public TimeSpan CopyTime => TimeSpan.FromSeconds(Answers.Values.Select(member => member.Bytes).DefaultIfEmpty().Max() >> 21);
+
     public static EtcdAdministrator Connect(MemberFiles files) => new(files.Trusted, files.Certificate, files.Key);
 
     public static async Task<MemberView> ReadAsync(EtcdAdministrator etcd, IReadOnlyCollection<Machine> machines, CancellationToken cancel)

@@ -81,7 +81,10 @@ public sealed class StoreMove(Layout layout, IHsmCommands commands, IProgress<Pr
         await _etcd.CheckAsync(name, address, cancel);
         if (IPAddress.IsLoopback(address))
         {
-            progress.Warning($"Only this machine reaches {address}. To let other machines join, first use `strongroom hsm set-address`.");
+            throw new RefusalException(
+                $"Only this machine reaches {address}, and a member of etcd can't change its address.",
+                "First give the HSM an address that other machines reach, with `strongroom hsm set-address`."
+            );
         }
 
         await new ManualBackups(layout).MakeAsync(cluster, new BackupOptions(), progress, time, cancel);

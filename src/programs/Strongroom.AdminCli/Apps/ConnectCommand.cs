@@ -9,6 +9,13 @@ internal static class ConnectCommand
 {
     private static readonly Argument<string> File = new("FILE") { Description = "the bundle from `strongroom init` or `strongroom app`" };
 
+    // Never the folder of the installed service, which belongs to a deployment and to another user.
+    private static readonly Option<string?> Folder = new("--dir", "-d")
+    {
+        Description = "the folder to write (default: $STRONGROOM_DIR, then .strongroom)",
+        HelpName = "FOLDER",
+    };
+
     public static Option<IPAddress?> Address { get; } = AddressOption.Of("IP address of a machine of the cluster, if those in the bundle are gone");
 
     public static Command Create()
@@ -18,7 +25,7 @@ internal static class ConnectCommand
             "On a client: check an application's bundle, and write DIR/env for PKCS#11, cloudhsm-cli and AWS's clients. Repeat it after machines were replaced.",
             "strongroom connect web.bundle --dir /etc/strongroom/web",
             RunAsync,
-            CommandLineOptions.Directory,
+            Folder,
             Address
         );
         command.Add(File);
@@ -45,7 +52,8 @@ internal static class ConnectCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, file) = (parsed.Layout(), parsed.GetValue(File)!);
+        var usual = Environment.GetEnvironmentVariable(OwnCommand.DirectoryVariable) is { Length: > 0 } named ? named : CommandLineOptions.DefaultDirectory;
+        var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? usual), parsed.GetValue(File)!);
         var bundle = await BundleInstallation.RunAsync(layout, Bundle.Read(file), Addresses(parsed), cancel);
         Update(file, bundle);
         Screen.Done(

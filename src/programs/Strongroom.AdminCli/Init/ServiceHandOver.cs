@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Supervision;
 
@@ -6,7 +7,7 @@ namespace Strongroom.AdminCli.Init;
 
 /// <summary>
 /// The last step of <c>strongroom init</c> in the folder of an installed systemd service: lets the service run the deployment, and makes the first backup
-/// through it. Only root can do that, so root's process does it after the other steps have run as the folder's owner (<see cref="DeploymentOwner"/>).
+/// through it. <c>join</c>, and a <c>restore</c> that creates an etcd, end with it too, but without the backup. Only root can do that, so root's process does it after the other steps have run as the folder's owner (<see cref="DeploymentOwner"/>).
 /// </summary>
 internal sealed class ServiceHandOver(Layout layout, string service)
 {
@@ -16,13 +17,15 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     /// <summary>Whether root's process does the hand-over after this process has ended.</summary>
     public static bool Follows => Environment.GetEnvironmentVariable(Variable) is not null;
 
+    private bool IsOfInit { get; init; }
+
     /// <returns>Null for other commands, and for a folder that has no service.</returns>
     public static ServiceHandOver? For(ParseResult parsed) =>
-        parsed.CommandResult.Command is { Name: InitCommand.Name, Parents: var parents } command
+        parsed.CommandResult.Command is { Name: InitCommand.Name or "join" or "restore", Parents: var parents } command
         && parents.All(parent => parent is RootCommand)
         && parsed.Action == command.Action
         && ServiceUnit.Installed(parsed.Layout()) is { } service
-            ? new(parsed.Layout(), service)
+            ? new(parsed.Layout(), service) { IsOfInit = command.Name == InitCommand.Name }
             : null;
 
     /// <summary>Sets <see cref="Follows"/> for the process that runs the other steps.</summary>
@@ -31,9 +34,15 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     /// <summary>The same steps as commands for root, without the backup.</summary>
     public IEnumerable<string> Commands() => [.. ServiceSandbox.Commands(service, ServiceSandbox.Needs(layout)), $"systemctl enable --now {service}"];
 
-    /// <returns>The exit code of <c>strongroom init</c>.</returns>
+    /// <returns>The command's exit code.</returns>
     public async Task<int> RunAsync(CancellationToken cancel)
     {
+        var isMachine = MachineList.Find(layout) is not null;
+        if (!IsOfInit && !isMachine)
+        {
+            return 0;
+        }
+
         Screen.Line();
         var before = ServiceUnit.RunningPid(layout);
         var added = ServiceSandbox.Allow(service, ServiceSandbox.Needs(layout));
@@ -60,9 +69,15 @@ internal sealed class ServiceHandOver(Layout layout, string service)
             Screen.Line($"The HSMs were started before the service. They enter its sandbox at their next start: systemctl restart {service}");
         }
 
+        if (!IsOfInit)
+        {
+            return 0;
+        }
+
         var cluster = DeploymentFile.Read(layout).Clusters[0];
         string[] backup = ["backup", "--dir", layout.Root, "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)];
-        return await RunAsync(Environment.ProcessPath!, backup, cancel);
+        var code = await RunAsync(Environment.ProcessPath!, backup, cancel);
+        return code == 0 && isMachine ? await RunAsync(Environment.ProcessPath!, ["machine", "invite", "--dir", layout.Root], cancel) : code;
     }
 
     private async Task SystemctlAsync(string[] arguments, CancellationToken cancel)
@@ -71,7 +86,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         {
             throw new RefusalException(
                 $"The cluster is set up, but `systemctl {string.Join(' ', arguments)}` failed. `journalctl -u {service}` may say why.",
-                OwnCommand.In(layout, InitCommand.Name)
+                IsOfInit ? OwnCommand.In(layout, InitCommand.Name) : "Correct that, and repeat the command."
             );
         }
     }

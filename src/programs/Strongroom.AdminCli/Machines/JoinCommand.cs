@@ -1,8 +1,10 @@
 using System.Net;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Init;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Machines;
 
@@ -63,6 +65,12 @@ internal static class JoinCommand
         {
             Waits = !parsed.GetValue(MachineOptions.NoWait),
         }.RunAsync(cancel);
+        if (ServiceUnit.Installed(layout) is { } service && !ServiceHandOver.Follows && ServiceUnit.Running(layout) is null)
+        {
+            Screen.Line($"To let the service {service} run this machine, also after a restart, run as root:");
+            Array.ForEach([.. new ServiceHandOver(layout, service).Commands()], Screen.Command);
+        }
+
         Screen.Line((await MachinesStatus.ReadAsync(MachineList.Require(layout), cancel)).Summary);
         return 0;
     }
