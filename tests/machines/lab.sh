@@ -93,8 +93,8 @@ roots=(--ceremony-passphrase-file /media/vault/roots.password)
 
 approve() { # FILE-WITH-THE-CODE [OPTION…]
     eventually code_in "$1"
-    page alice approve --key-passphrase-file /media/vault/alice.password "${roots[@]}" --code "$(code_in "$1")" "${@:2}"
-    page bob approve --key-passphrase-file /media/vault/bob.password --code "$(code_in "$1")" "${@:2}"
+    page alice approve --key-passphrase-file /media/vault/alice.password "${roots[@]}" --request "$(code_in "$1")" "${@:2}"
+    page bob approve --key-passphrase-file /media/vault/bob.password --request "$(code_in "$1")" "${@:2}"
 }
 
 # Runs a command that waits for the admins, and lets them approve it.
@@ -145,10 +145,14 @@ new_signing_key() {
 }
 load() { on client /usr/bin/python3 "$here/load.py" "$@"; }
 
+has_one_balancer() { [ "$(on client pgrep -c -r R,S,D haproxy)" = 1 ]; }
+
 # Starts HAProxy on the client, or lets it take over from the one that runs.
 balance() { # FILE
     cp "$1" client/haproxy.cfg
     # shellcheck disable=SC2016 # the inner shell expands it
     on client sh -c 'haproxy -D -f haproxy.cfg -p haproxy.id $([ ! -e haproxy.id ] || echo -sf "$(cat haproxy.id)")' >>haproxy.log 2>&1
+    eventually has_one_balancer
+
     eventually on client sh -c "curl -sSf --cacert \$AWS_CA_BUNDLE \$AWS_ENDPOINT_URL/healthz"
 }

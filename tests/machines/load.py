@@ -81,8 +81,8 @@ def report(file: str) -> int:
     rows = [line.split(" ", 3) for line in taken.read_text("utf-8").splitlines()]
     failed = [row for row in rows if row[3] != "ok"]
     for name in CLIENTS:
-        seconds = [float(row[2]) for row in rows if row[0] == name]
-        print(f"{name}: {len(seconds)} calls, {sum(row[0] == name for row in failed)} failed, longest {max(seconds):.1f} s")
+                own = [row for row in rows if row[0].split(".")[0] == name]
+        print(f"{name}: {len(own)} calls, {sum(row in failed for row in own)} failed, longest {max(float(row[2]) for row in own):.1f} s")
     for row in failed[:5]:
         print(*row)
     return 1 if failed else 0
@@ -96,7 +96,7 @@ match sys.argv[1:]:
         decrypter()()
     case ["run", path]:
         # Three connections, so that the load balancer gives one to each machine.
-        calls = [("pkcs11", signer(), 0.2), ("pkcs11-new", sign_in_new_process, 1.0), *(("boto3", decrypter(), 0.2) for _ in range(3))]
+        calls = [("pkcs11", signer(), 0.2), ("pkcs11-new", sign_in_new_process, 1.0), *((f"boto3.{at}", decrypter(), 0.2) for at in range(3))]
         threads = [threading.Thread(target=repeat, args=(*call, path)) for call in calls]
         for thread in threads:
             thread.start()

@@ -6,9 +6,11 @@
 # Lets every client finish some calls, and prints the longest ones for the benchmark.
 no_call_failed() { # EVENT
     : >>client/calls
-    local before
-    before=$(grep -c '^pkcs11-new' client/calls || true)
-    eventually sh -c "[ \$(grep -c '^pkcs11-new' client/calls) -ge $((before + 6)) ]"
+        local client before
+    for client in pkcs11-new pkcs11 boto3.{0,1,2}; do
+        before=$(grep -c "^$client " client/calls || true)
+        eventually sh -c "[ \$(grep -c '^$client ' client/calls) -ge $((before + 4)) ]"
+    done
     load report calls | sed "s/^/gap, $1: /"
 }
 

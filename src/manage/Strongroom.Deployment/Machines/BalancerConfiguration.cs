@@ -24,6 +24,10 @@ public sealed class BalancerConfiguration(Layout layout)
         var proxy = ListedProxies.In(files.Records.ReadNewest()) is [] ? "" : " send-proxy-v2";
         var text = new StringBuilder(
             $"""
+            global
+                # After a reload, the old process checks no server. So it must not keep its connections.
+                hard-stop-after 5s
+
             defaults
                 mode tcp
                 timeout connect 1s

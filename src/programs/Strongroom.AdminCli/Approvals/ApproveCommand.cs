@@ -57,7 +57,7 @@ internal static class ApproveCommand
         {
             throw new RefusalException(
                 path is null ? $"{misplaced.Name} needs a FILE." : $"{misplaced.Name} is for the requests in the cluster, not for a file.",
-                path is null ? "To approve a request without being asked, name it with --code." : null
+                path is null ? "To approve a request without being asked, name it with --request." : null
             );
         }
 

@@ -14,7 +14,7 @@ namespace Strongroom.AdminCli.Approvals;
 /// <param name="openKey">Called at most once, after the first confirmation.</param>
 internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<ApprovalKey> openKey) : IDisposable
 {
-    private static readonly Option<string[]> Code = new("--code")
+    private static readonly Option<string[]> Code = new("--request")
     {
         Description = "approve the request with this code, which the requester sees, without asking; can be repeated",
         HelpName = "CODE",
@@ -77,7 +77,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         {
             throw new RefusalException(
                 $"No request with the code {unknown} waits in {cluster}. Nothing was approved.",
-                "It may have all its approvals already. Without --code, the command lists those that wait."
+                "It may have all its approvals already. Without --request, the command lists those that wait."
             );
         }
 
@@ -105,7 +105,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             || _approved.Count > 0
             || (
                 Console.IsInputRedirected
-                    ? throw new RefusalException("Nothing was approved: there is no terminal to ask on.", "Name the request with --code.")
+                    ? throw new RefusalException("Nothing was approved: there is no terminal to ask on.", "Name the request with --request.")
                     : false
             );
     }
