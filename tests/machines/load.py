@@ -81,7 +81,7 @@ def report(file: str) -> int:
     rows = [line.split(" ", 3) for line in taken.read_text("utf-8").splitlines()]
     failed = [row for row in rows if row[3] != "ok"]
     for name in CLIENTS:
-                own = [row for row in rows if row[0].split(".")[0] == name]
+        own = [row for row in rows if row[0].split(".")[0] == name]
         print(f"{name}: {len(own)} calls, {sum(row in failed for row in own)} failed, longest {max(float(row[2]) for row in own):.1f} s")
     for row in failed[:5]:
         print(*row)

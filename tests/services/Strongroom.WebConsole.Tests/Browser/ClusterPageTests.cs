@@ -257,7 +257,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         var file = await tab.DownloadAsync("Download request.token");
 
         await UploadAsync(file.Replace("gone", "other", StringComparison.Ordinal), "admin", "belongs to another request");
-        await UploadAsync(file, "second", "signature");
+        await UploadAsync(file, "second", "a signature was not made by its signer");
         Assert.Equal(1ul, (await requests.FindAsync(Acts, cancel))!.Value.Missing);
         await UploadAsync(file, "admin", $"Request {number} is approved");
         Assert.Equal(0ul, (await requests.FindAsync(Acts, cancel))!.Value.Missing);
@@ -267,7 +267,7 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
             var token = _files.Write("request.token", text);
             Assert.Contains("approves the request with the code", Sign(token, "admin", key), StringComparison.Ordinal);
             await tab.FillAsync(("Signed token file", File.ReadAllText(token)));
-            await tab.SubmitAsync("Approve");
+            await tab.PressAsync("Approve");
             await tab.SeeAsync(expected);
         }
     }
