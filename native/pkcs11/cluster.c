@@ -44,6 +44,8 @@ uint64_t sr_cluster_next_creation(struct sr_cluster *cluster) {
 void sr_cluster_saw(struct sr_cluster *cluster, uint64_t epoch, uint64_t sequence) {
   uint64_t e = atomic_load(&cluster->epoch), s = atomic_load(&cluster->sequence);
   if (epoch < e || (epoch == e && sequence <= s)) return;
+  // The removal of a lost HSM ends all tickets of earlier epochs. Without a new one, the next failover would log out.
+  if (epoch > e) sr_cluster_outdate_ticket(cluster);
   pthread_mutex_lock(&cluster->lock);
   e = atomic_load(&cluster->epoch);
   s = atomic_load(&cluster->sequence);

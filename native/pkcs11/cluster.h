@@ -95,7 +95,7 @@ uint64_t sr_cluster_next_creation(struct sr_cluster *cluster);
 void sr_cluster_keep_ticket(struct sr_cluster *cluster, const sr_bytes *ticket, uint64_t lifetime_seconds);
 bool sr_cluster_has_ticket(struct sr_cluster *cluster);
 void sr_cluster_drop_ticket(struct sr_cluster *cluster);
-// The user's credentials have changed in this login, so the ticket must be renewed before the next connection.
+// The user's credentials or the epoch have changed, so the ticket must be renewed before the next connection.
 void sr_cluster_outdate_ticket(struct sr_cluster *cluster);
 // Renews the ticket if it is due. This happens in a thread of the application, because the library has no threads.
 void sr_cluster_renew_ticket(struct sr_cluster *cluster);

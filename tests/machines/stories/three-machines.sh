@@ -77,6 +77,16 @@ heal "$leader" "${others[@]}"
 eventually sr "$leader" status
 no_call_failed "it returns"
 
+# The program's HSM is not known, so each one is restarted.
+step the login survives a failover after the removal
+for machine in b c d; do
+    on $machine pkill -9 -f '^[^ ]*strongroom-hsm '
+    eventually refused sealed sr $machine ready
+    shares | sr $machine unseal
+    eventually sr $machine status
+done
+no_call_failed "the HSMs restart in turn"
+
 step restore the site elsewhere
 sr d backup --region xx-central-1
 for machine in b c d client; do power_off $machine; done
