@@ -148,10 +148,28 @@ public sealed class Tab : IAsyncDisposable
         : within is null ? Page.Locator("body")
         : Page.Locator("tr, section").Filter(new() { HasText = within }).Last;
 
+    // Playwright can miss the event if it fires just as the wait begins. The next wait then finds the page loaded.
+    private async Task WaitForLoadAsync()
+    {
+        const int Step = 5_000;
+        for (var left = MaxWait; ; left -= Step)
+        {
+            try
+            {
+                await Page.WaitForLoadStateAsync(LoadState.Load, new() { Timeout = Step });
+                return;
+            }
+            catch (TimeoutException) when (left > Step)
+            {
+                // Wait again.
+            }
+        }
+    }
+
     // The mark disappears with the old page.
     private async Task LoadAsync(Func<Task> act)
     {
-        await Page.WaitForLoadStateAsync();
+        await WaitForLoadAsync();
         await Page.EvaluateAsync(
             "document.documentElement.dataset.old = 1; document.querySelectorAll('.result > *, #messages > *').forEach(old => old.remove())"
         );
@@ -160,6 +178,6 @@ public sealed class Tab : IAsyncDisposable
         // The new page may reload itself at any time, so find and read the element in one call. The element <base> has no text.
         var refusal = await TextAsync("html:not([data-old]) base, html[data-old] :is(.result, #messages) > .notice:is(.bad, .warn)");
         Assert.True(refusal.Length == 0, refusal);
-        await Page.WaitForLoadStateAsync();
+        await WaitForLoadAsync();
     }
 }
