@@ -234,8 +234,8 @@ public sealed partial class Module : IAsyncDisposable
     /// </summary>
     public bool MayMiss(ReadOnlySpan<ulong> handles) => _freshness.MayMiss(handles);
 
-    /// <summary>Whether other HSMs may have created objects that this one does not know.</summary>
-    public bool MayMissAny => !_parts.State.Membership.IsAlone;
+    /// <summary>Whether the cluster has other HSMs. They may have created objects that this one does not know.</summary>
+    public bool HasOtherHsms => !_parts.State.Membership.IsAlone;
 
     /// <summary>Reads the store once, and waits at most 250 ms for it. If no other HSM can write to the store, reading is not necessary.</summary>
     /// <returns>Whether this HSM may answer now. If not, the client tries another one.</returns>

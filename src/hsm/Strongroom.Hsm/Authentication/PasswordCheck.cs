@@ -66,8 +66,12 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
 
     private async ValueTask<Outcome<UserRecord>> CountAsync(UserRecord user, bool right, ulong attempt, CancellationToken cancel)
     {
-        // Wrong passwords that other HSMs have counted meanwhile must be included.
-        if (right && !state.Membership.IsAlone && await committer.TryLookAsync(cancel) is { IsOk: false } away)
+        // Wrong passwords that other HSMs have counted meanwhile must be included. If the store is away, right and wrong ones fail alike. The
+        // client repeats an attempt that has a tag at another HSM, so that one waits only briefly.
+        if (
+            !state.Membership.IsAlone
+            && await committer.TryLookAsync(attempt == 0 ? Timeout.InfiniteTimeSpan : Freshness.CatchUpLimit, cancel) is { IsOk: false } away
+        )
         {
             return away.Cause;
         }
@@ -90,7 +94,8 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             _uncounted.TryRemove(user.Id, out _);
         }
 
-        return counted;
+        // Nobody was logged in, and a repeated attempt is counted only once.
+        return counted.Cause == Refusals.CommitUnknown && attempt != 0 ? Refusals.StoreBusy : counted;
     }
 
     // Returns the user if its record has no failures that a correct password would clear.

@@ -59,12 +59,19 @@ internal static class Commits
         );
 
     /// <summary>Applies what other HSMs have committed.</summary>
-    public static async ValueTask<Outcome> TryLookAsync(this Committer committer, CancellationToken cancel)
+    public static ValueTask<Outcome> TryLookAsync(this Committer committer, CancellationToken cancel) =>
+        committer.TryLookAsync(Timeout.InfiniteTimeSpan, cancel);
+
+    public static async ValueTask<Outcome> TryLookAsync(this Committer committer, TimeSpan within, CancellationToken cancel)
     {
         try
         {
-            await committer.LookAsync().WaitAsync(cancel);
+            await committer.LookAsync().WaitAsync(within, cancel);
             return Outcome.Ok;
+        }
+        catch (TimeoutException)
+        {
+            return Refusals.StoreBusy;
         }
         catch (StoreException refused) when (!refused.Fatal)
         {

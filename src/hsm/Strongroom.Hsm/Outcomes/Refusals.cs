@@ -389,6 +389,6 @@ public static class Refusals
 
     // The store.
     public static readonly Cause StoreFull = new(Rv.DeviceMemory, "the store is full; nothing was changed");
-    public static readonly Cause StoreBusy = new(Rv.DeviceError, "the store is overloaded; nothing was changed");
+    public static readonly Cause StoreBusy = new(Rv.DeviceError, "the store is overloaded or does not answer; nothing was changed");
     public static readonly Cause CommitUnknown = new(Rv.DeviceError, "the store did not confirm whether the change was made: check, and try again");
 }

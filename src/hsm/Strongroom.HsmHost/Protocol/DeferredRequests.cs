@@ -18,12 +18,6 @@ internal sealed class DeferredRequests(
     CancellationToken stopping
 )
 {
-    private const string BehindText = "this HSM is behind what the client has seen";
-    private static readonly Cause Behind = new((Rv)Status.Behind, BehindText);
-
-    // Clients with version 1 of the protocol only know the return values of PKCS#11.
-    private static readonly Cause BehindForVersion1 = new(Rv.FunctionFailed, BehindText);
-
     private readonly Outstanding _outstanding = new(hsm.Limits);
 
     /// <summary>Completes when one of the requests has ended, or at once if there are none.</summary>
@@ -72,7 +66,7 @@ internal sealed class DeferredRequests(
             exchange.HasCaughtUp = true;
             if (!await hsm.Module.CatchUpAsync(new Position(exchange.Head.Epoch, exchange.Head.Sequence), stopping) && !function.IsFromAnyView)
             {
-                exchange.Refuse(peer.Version > 1 ? Behind : BehindForVersion1);
+                exchange.Refuse(Redirection.Behind);
             }
             else
             {

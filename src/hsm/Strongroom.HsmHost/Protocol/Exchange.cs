@@ -58,7 +58,7 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     /// <summary>
     /// Whether a search must wait until the HSM has read the store, because another HSM may have just created a matching object.
     /// </summary>
-    public bool AwaitsAll() => MustCatchUp = !HasCaughtUp && Module.MayMissAny;
+    public bool AwaitsAll() => MustCatchUp = !HasCaughtUp && Module.HasOtherHsms;
 
     /// <summary>
     /// Whether a request must wait until the HSM has read the store, because it names an object that another HSM may have just created.
@@ -100,6 +100,7 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     private void Refuse(Cause cause, Position position)
     {
         Peer.Counters.CountRefusal();
+        cause = Redirection.Apply(cause, Head.Function, Peer.Version, Module.HasOtherHsms);
         Writer.Refusal(
             output,
             Head.Id,
