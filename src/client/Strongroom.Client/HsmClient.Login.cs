@@ -19,7 +19,7 @@ public sealed partial class HsmClient
         {
             var moves = _pool.Moves;
             var reply = await CallAsync<LoginRequest, LoginReply>(new((ulong)role, pin), cancel).ConfigureAwait(false);
-            Keep(new LoginTicket(reply.Ticket.ToArray(), TimeSpan.FromSeconds(reply.Lifetime)), moves);
+            Keep(_pool.TicketOf(reply.Ticket, reply.Lifetime), moves);
         }
         finally
         {
@@ -51,7 +51,7 @@ public sealed partial class HsmClient
         {
             var moves = _pool.Moves;
             var reply = await CallAsync<LoginWithMfaRequest, LoginWithMfaReply>(new((ulong)role, pin, challenge, signature), cancel).ConfigureAwait(false);
-            Keep(new LoginTicket(reply.Ticket.ToArray(), TimeSpan.FromSeconds(reply.Lifetime)), moves);
+            Keep(_pool.TicketOf(reply.Ticket, reply.Lifetime), moves);
         }
         finally
         {
@@ -131,7 +131,7 @@ public sealed partial class HsmClient
         try
         {
             var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).ConfigureAwait(false);
-            _pool.Replace(ticket, new LoginTicket(reply.Ticket.ToArray(), TimeSpan.FromSeconds(reply.Lifetime)));
+            _pool.Replace(ticket, _pool.TicketOf(reply.Ticket, reply.Lifetime));
         }
         catch (HsmRefusedException)
         {

@@ -65,6 +65,7 @@ public sealed partial class HsmClient : IAsyncDisposable
         var id = _pool.NextId();
         var isRepeated = false;
         var behind = 0;
+        Deadline? catchUp = null;
         while (true)
         {
             var moves = _pool.Moves;
@@ -95,7 +96,8 @@ public sealed partial class HsmClient : IAsyncDisposable
             }
             catch (HsmBehindException e)
             {
-                if (giveUp.IsOver)
+                catchUp ??= _options.CatchUpWithin is { } within ? new Deadline(within) : giveUp;
+                if (giveUp.IsOver || catchUp.Value.IsOver)
                 {
                     throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: false, e);
                 }

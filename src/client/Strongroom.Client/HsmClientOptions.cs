@@ -84,6 +84,11 @@ public sealed record HsmClientOptions
     /// <summary>How long a call looks for an HSM that answers, including all attempts.</summary>
     public TimeSpan ReachWithin { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// How long a call is repeated while the HSMs answer that they can't read the cluster's newest state. Null: for <see cref="ReachWithin"/>.
+    /// </summary>
+    public TimeSpan? CatchUpWithin { get; init; }
+
     /// <summary>How long a call waits for its reply after it was sent. Generating an RSA-4096 key takes seconds.</summary>
     public TimeSpan AnswerWithin { get; init; } = TimeSpan.FromSeconds(60);
 }

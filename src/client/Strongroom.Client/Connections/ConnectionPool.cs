@@ -56,6 +56,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
         set => _connector.Ticket = value;
     }
 
+    public LoginTicket TicketOf(ReadOnlyMemory<byte> bytes, ulong seconds) => _connector.TicketOf(bytes, seconds);
+
     /// <summary>See <see cref="Connector.Replace"/>.</summary>
     public void Replace(LoginTicket? old, LoginTicket? next) => _connector.Replace(old, next);
 

@@ -29,6 +29,8 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         set => _ticket = value;
     }
 
+    public LoginTicket TicketOf(ReadOnlyMemory<byte> bytes, ulong seconds) => new(bytes.ToArray(), TimeSpan.FromSeconds(seconds), _seen);
+
     /// <summary>Replaces a ticket, unless the program has logged in or out meanwhile.</summary>
     /// <param name="old">The ticket whose login was renewed or has ended.</param>
     /// <param name="next">The new ticket. Null if the login has ended.</param>

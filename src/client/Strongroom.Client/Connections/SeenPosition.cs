@@ -9,6 +9,9 @@ internal sealed class SeenPosition
     private readonly Lock _lock = new();
     private (ulong Epoch, ulong Sequence) _newest;
 
+    /// <summary>The epoch of <see cref="Newest"/>. Every call reads it, so it takes no lock.</summary>
+    public ulong Epoch => Volatile.Read(ref _newest.Epoch);
+
     public (ulong Epoch, ulong Sequence) Newest
     {
         get

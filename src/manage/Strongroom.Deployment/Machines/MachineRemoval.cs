@@ -87,7 +87,7 @@ public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> prog
         if (!canErase)
         {
             progress.Warning(
-                $"{machine.Name} can't prove that its keys are destroyed, so all login tickets end. A program that loses its connection before it has a new ticket must log in again. PKCS#11 programs get one with their next call, and .NET programs within five minutes of use."
+                $"{machine.Name} can't prove that its keys are destroyed, so all login tickets end. Programs get a new ticket with their next calls. An idle program that loses its connection before that must log in again."
             );
         }
 

@@ -29,6 +29,9 @@ internal sealed class KmsConfiguration(Layout layout)
             Application = "strongroom-kms",
             Connections = Math.Max(1, Environment.ProcessorCount / 4),
             AsymmetricKmsConnections = Math.Min(16, Environment.ProcessorCount),
+
+            // If only HSMs without a store answer, this machine is cut off, and the caller should try another one. etcd elects a leader sooner.
+            CatchUpWithin = made.IsShared ? TimeSpan.FromSeconds(2) : null,
         };
         return new KmsSetup(files.Folder, client)
         {

@@ -198,6 +198,34 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
+    public async Task Call_fails_when_the_time_for_catching_up_is_over()
+    {
+        using var behind = new FakeHsm(hsm.Customer) { IsBehind = true };
+        await using var client = new HsmClient(
+            hsm.Options with
+            {
+                Hsms = [behind.EndPoint],
+                Trust = TestHsm.Trust(hsm.Customer, null),
+                ReachWithin = TimeSpan.FromDays(1),
+                CatchUpWithin = TimeSpan.FromMilliseconds(100),
+            }
+        );
+        await Assert.ThrowsAsync<HsmUnreachableException>(() => client.GetClusterInfoAsync(Cancel).WaitAsync(TimeSpan.FromMinutes(1), Cancel));
+    }
+
+    [Fact]
+    public void Ticket_is_renewed_when_a_reply_shows_a_new_epoch()
+    {
+        var seen = new Strongroom.Client.Connections.SeenPosition();
+        seen.Advance(1, 5);
+        var ticket = new Strongroom.Client.Connections.LoginTicket([], TimeSpan.FromDays(1), seen);
+        seen.Advance(1, 6);
+        Assert.False(ticket.IsAging);
+        seen.Advance(2, 7);
+        Assert.True(ticket.IsAging);
+    }
+
+    [Fact]
     public async Task Metrics_count_signatures()
     {
         await using var client = await CryptoUserAsync("counted");

@@ -13,7 +13,7 @@ public sealed class ConnectorTests : IDisposable
     public async Task Refused_ticket_is_dropped_unless_the_program_has_logged_in_again()
     {
         using var hsm = new FakeHsm(_customer);
-        var (old, newer) = (new LoginTicket([1], TimeSpan.FromHours(1)), new LoginTicket([2], TimeSpan.FromHours(1)));
+        var (old, newer) = (new LoginTicket([1], TimeSpan.FromHours(1), new()), new LoginTicket([2], TimeSpan.FromHours(1), new()));
         using var connector = new Connector(
             new HsmClientOptions
             {
