@@ -3878,6 +3878,29 @@ bool sr_read_replace_password(sr_reader *r, sr_arena *a, sr_replace_password_rep
     return true;
 }
 
+bool sr_write_reject_request(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_reject_request_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 7u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_REJECT_REQUEST);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_text(w, r->id.data, r->id.size);
+    sr_put_text(w, r->user.data, r->user.size);
+    sr_put_bytes(w, r->signature.data, r->signature.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_reject_request(sr_reader *r, sr_arena *a, sr_reject_request_reply *out)
+{
+    (void)r;
+    (void)out;
+    (void)a;
+    return true;
+}
+
 bool sr_write_get_cluster_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_cluster_rotation_request *r)
 {
     size_t mark = sr_frame_begin(w);

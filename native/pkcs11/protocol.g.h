@@ -87,6 +87,7 @@
 #define SR_APPROVED_OPERATION_SCHEDULE_CLUSTER_ROTATION 10u
 #define SR_APPROVED_OPERATION_ROTATE_KMS_KEY 11u
 #define SR_APPROVED_OPERATION_SCHEDULE_KMS_ROTATION 12u
+#define SR_APPROVED_OPERATION_REPLACE_PASSWORD 13u
 
 /* Values that a reply can have instead of a PKCS#11 return value, from version 2 on. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS. */
 #define SR_STATUS_BEHIND 65536u
@@ -210,6 +211,7 @@
 #define SR_FUNCTION_LIST_REQUESTS 116u
 #define SR_FUNCTION_APPROVE_REQUEST 117u
 #define SR_FUNCTION_REPLACE_PASSWORD 118u
+#define SR_FUNCTION_REJECT_REQUEST 119u
 #define SR_FUNCTION_GET_CLUSTER_ROTATION 176u
 #define SR_FUNCTION_LIST_HSMS 180u
 #define SR_FUNCTION_GET_CLUSTER_HEALTH 181u
@@ -344,6 +346,7 @@
 #define SR_RETRY_OF_list_requests SR_RETRY_ALWAYS
 #define SR_RETRY_OF_approve_request SR_RETRY_ALWAYS
 #define SR_RETRY_OF_replace_password SR_RETRY_UNSENT
+#define SR_RETRY_OF_reject_request SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_cluster_rotation SR_RETRY_ALWAYS
 #define SR_RETRY_OF_list_hsms SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_cluster_health SR_RETRY_ALWAYS
@@ -591,7 +594,7 @@ typedef struct sr_pending_request {
     uint64_t number; /* for people */
     sr_bytes id; /* random */
     uint64_t expires; /* Unix time */
-    sr_bytes acts; /* what it permits, one act in each line */
+    sr_bytes acts; /* the acts that it permits, one in each line */
     sr_bytes question; /* a certificate signing request for the admin who has the roots; or empty */
     sr_bytes answer; /* the certificates from that admin; or empty */
     sr_bytes approvers; /* the admins whose approvals count, separated by commas */
@@ -2159,7 +2162,7 @@ typedef struct sr_approve_request_reply {
 bool sr_write_approve_request(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_approve_request_request *r);
 bool sr_read_approve_request(sr_reader *r, sr_arena *a, sr_approve_request_reply *out);
 
-/* Sets a crypto-user's password. The present password and its logins stay valid for some time. Needs the same rights as ChangePassword by an admin. */
+/* Sets a crypto-user's password. The present password and its logins stay valid for some time. Only admins can do this, with approvals for the service User. */
 typedef struct sr_replace_password_request {
     sr_bytes name; /* the crypto-user */
     sr_bytes password; /* UTF-8 */
@@ -2172,6 +2175,20 @@ typedef struct sr_replace_password_reply {
 } sr_replace_password_reply;
 bool sr_write_replace_password(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_replace_password_request *r);
 bool sr_read_replace_password(sr_reader *r, sr_arena *a, sr_replace_password_reply *out);
+
+/* Ends a request that has not been used. One admin can do this. The signature replaces a login. */
+typedef struct sr_reject_request_request {
+    sr_bytes id; /* of the request */
+    sr_bytes user; /* the admin */
+    sr_bytes signature; /* by the admin's key for approvals, over the SHA-256 of these lines, each with a line feed: strongroom rejection 1, the cluster, id */
+} sr_reject_request_request;
+
+/* Answers RejectRequest. */
+typedef struct sr_reject_request_reply {
+    char unused; /* no fields */
+} sr_reject_request_reply;
+bool sr_write_reject_request(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_reject_request_request *r);
+bool sr_read_reject_request(sr_reader *r, sr_arena *a, sr_reject_request_reply *out);
 
 /* Returns the progress of the cluster key's rotation. No login needed. */
 typedef struct sr_get_cluster_rotation_request {
@@ -2419,7 +2436,7 @@ bool sr_read_set_quorum_timeouts(sr_reader *r, sr_arena *a, sr_set_quorum_timeou
 /* Creates a quorum token for one operation, which its approval data contains. It is valid only in this login. */
 typedef struct sr_generate_operation_token_request {
     uint64_t operation; /* ApprovedOperation */
-    sr_bytes target; /* name of the user, KMS server or cluster that the operation changes; for DeleteKeyOwner the user, a space and the new owner */
+    sr_bytes target; /* name of the user, KMS server or cluster that the operation changes; for DeleteKeyOwner the user, a space and the new owner; for ReplacePassword the user, a space and the overlap in seconds */
     struct { uint64_t value; bool present; } role; /* Role, if the target is a user */
 } sr_generate_operation_token_request;
 

@@ -119,4 +119,5 @@ public enum AuditOperation
     // ---- requests for approvals ----
     OpenRequest = 160,
     ApproveRequest = 161,
+    RejectRequest = 162,
 }

@@ -111,6 +111,7 @@ public enum ApprovedOperation : ulong
     ScheduleClusterRotation = 10,
     RotateKmsKey = 11,
     ScheduleKmsRotation = 12,
+    ReplacePassword = 13,
 }
 
 /// <summary>Values that a reply can have instead of a PKCS#11 return value, from version 2 on. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS.</summary>
@@ -244,6 +245,7 @@ public enum Function : ulong
     ListRequests = 116,
     ApproveRequest = 117,
     ReplacePassword = 118,
+    RejectRequest = 119,
     GetClusterRotation = 176,
     ListHsms = 180,
     GetClusterHealth = 181,
@@ -1208,7 +1210,7 @@ public readonly record struct WireStoreMember(string Name, bool Up)
 /// <param name="Number">for people</param>
 /// <param name="Id">random</param>
 /// <param name="Expires">Unix time</param>
-/// <param name="Acts">what it permits, one act in each line</param>
+/// <param name="Acts">the acts that it permits, one in each line</param>
 /// <param name="Question">a certificate signing request for the admin who has the roots; or empty</param>
 /// <param name="Answer">the certificates from that admin; or empty</param>
 /// <param name="Approvers">the admins whose approvals count, separated by commas</param>
@@ -6300,7 +6302,7 @@ public readonly record struct ApproveRequestReply(WirePendingRequest Request) : 
     }
 }
 
-/// <summary>Sets a crypto-user's password. The present password and its logins stay valid for some time. Needs the same rights as ChangePassword by an admin.</summary>
+/// <summary>Sets a crypto-user's password. The present password and its logins stay valid for some time. Only admins can do this, with approvals for the service User.</summary>
 /// <param name="Name">the crypto-user</param>
 /// <param name="Password">UTF-8</param>
 /// <param name="Overlap">seconds; at most 30 days</param>
@@ -6338,6 +6340,51 @@ public readonly record struct ReplacePasswordReply() : IWireFields<ReplacePasswo
     public static ReplacePasswordReply Read(CborReader reader)
     {
         return new ReplacePasswordReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Ends a request that has not been used. One admin can do this. The signature replaces a login.</summary>
+/// <param name="Id">of the request</param>
+/// <param name="User">the admin</param>
+/// <param name="Signature">by the admin's key for approvals, over the SHA-256 of these lines, each with a line feed: strongroom rejection 1, the cluster, id</param>
+public readonly record struct RejectRequestRequest(string Id, string User, ReadOnlyMemory<byte> Signature) : IWireRequest<RejectRequestRequest, RejectRequestReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<RejectRequestRequest>.Count => FieldCount;
+
+    static Function IWireRequest<RejectRequestRequest, RejectRequestReply>.Function => Function.RejectRequest;
+
+    public static RejectRequestRequest Read(CborReader reader)
+    {
+        var @id = Fields.Text(reader, 32, "RejectRequestRequest.Id");
+        var @user = Fields.Text(reader, 31, "RejectRequestRequest.User");
+        var @signature = Fields.Bytes(reader, 1024, "RejectRequestRequest.Signature");
+        return new RejectRequestRequest(@id, @user, @signature);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Id);
+        Fields.Write(writer, User);
+        Fields.Write(writer, Signature);
+    }
+}
+
+/// <summary>Answers RejectRequest.</summary>
+public readonly record struct RejectRequestReply() : IWireFields<RejectRequestReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<RejectRequestReply>.Count => FieldCount;
+
+    public static RejectRequestReply Read(CborReader reader)
+    {
+        return new RejectRequestReply();
     }
 
     public void Write(CborWriter writer)
@@ -7144,7 +7191,7 @@ public readonly record struct SetQuorumTimeoutsReply() : IWireFields<SetQuorumTi
 
 /// <summary>Creates a quorum token for one operation, which its approval data contains. It is valid only in this login.</summary>
 /// <param name="Operation">ApprovedOperation</param>
-/// <param name="Target">name of the user, KMS server or cluster that the operation changes; for DeleteKeyOwner the user, a space and the new owner</param>
+/// <param name="Target">name of the user, KMS server or cluster that the operation changes; for DeleteKeyOwner the user, a space and the new owner; for ReplacePassword the user, a space and the overlap in seconds</param>
 /// <param name="Role">Role, if the target is a user</param>
 public readonly record struct GenerateOperationTokenRequest(ulong Operation, string Target, ulong? Role = null) : IWireRequest<GenerateOperationTokenRequest, GenerateOperationTokenReply>
 {

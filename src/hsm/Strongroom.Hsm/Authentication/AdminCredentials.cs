@@ -12,7 +12,12 @@ namespace Strongroom.Hsm.Authentication;
 /// </summary>
 internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView state, ApprovalRequests requests)
 {
-    /// <summary>Returns a permission if enough different admins approve a statement: as many as changes of the cluster need.</summary>
+    private const string RequestWaits = "request ";
+
+    /// <summary>
+    /// Returns a permission if enough different admins approve a statement: as many as changes of the cluster need. If fewer give their credentials, it
+    /// opens a request, and permits the statement when that is approved.
+    /// </summary>
     /// <param name="words">The admins' credentials. A single one without a name stands for the approvals of a request.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
     /// <param name="isFinal">See <see cref="ApprovalRequests.Permit"/>.</param>
@@ -20,7 +25,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     {
         if (IsRequest(words))
         {
-            return requests.Permit(statement, QuorumService.Cluster, isFinal) is { } permitted ? permitted : await RequestAsync(statement, cancel);
+            return await RequestAsync(statement, isFinal, cancel);
         }
 
         byte[] said = new byte[SignerKey.ValueSize];
@@ -46,7 +51,16 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             admins[proven.Value.Id] = proven.Value;
         }
 
-        return TooFew(admins.Count) is { } refusal ? refusal : new Mandate(Judge);
+        if (TooFew(admins.Count) is not { } refusal)
+        {
+            return new Mandate(Judge);
+        }
+
+        // If the admins have no keys for approvals, only their passwords help.
+        return admins.Count == 0 ? refusal
+            : await RequestAsync(statement, isFinal, cancel) is var requested && requested.IsOk ? requested
+            : requested.Cause.Text.StartsWith(RequestWaits, StringComparison.Ordinal) ? refusal with { Text = $"{refusal.Text}: {requested.Cause.Text}" }
+            : refusal;
 
         // Checked again in the transaction, because an admin may have been deleted, or may have got a new password.
         Cause? Judge(ISealedView view)
@@ -71,13 +85,18 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
 
     private static bool IsRequest(IReadOnlyList<AdminCredential> words) => words is [{ Name: "" }];
 
-    private async ValueTask<Cause> RequestAsync(string statement, CancellationToken cancel)
+    private async ValueTask<Outcome<Mandate>> RequestAsync(string statement, bool isFinal, CancellationToken cancel)
     {
+        if (requests.Permit(statement, QuorumService.Cluster, isFinal) is { } permitted)
+        {
+            return permitted;
+        }
+
         Outcome<RequestInfo> opened = await requests.OpenAsync(statement, "", QuorumService.Cluster, cancel);
         return opened.IsOk
             ? new Cause(
                 Rv.FunctionRejected,
-                $"request {opened.Value.Number} (code {ApprovalActs.Code(statement)}) waits for {opened.Value.Missing} more admin(s)"
+                $"{RequestWaits}{opened.Value.Number} (code {ApprovalActs.Code(statement)}) waits for {opened.Value.Missing} more admin(s)"
             )
             : opened.Cause;
     }

@@ -29,8 +29,12 @@ public sealed class ApprovalRequests
 
     private static readonly Cause BadActs = new(Rv.ArgumentsBad, "a request needs 1 to 32 different acts, and the service User or Cluster");
     private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read requests. Upgrade all HSMs");
-    private static readonly Cause TooMany = new(Rv.DeviceMemory, "the cluster has too many requests. Each expires after a day");
-    private static readonly Cause Unknown = new(Rv.ArgumentsBad, "there is no such request, or it has expired");
+    private static readonly Cause TooMany = new(
+        Rv.DeviceMemory,
+        "the cluster has too many requests. Reject some with `strongroom approve --reject CODE`, or wait a day"
+    );
+    private static readonly Cause Unknown = new(Rv.ArgumentsBad, "there is no such request. It may have expired, or an admin may have rejected it");
+    private static readonly Cause Begun = new(Rv.ActionProhibited, "a part of the request is carried out already, so it can't be rejected");
     private static readonly Cause NoKeys = new(Rv.FunctionRejected, "too few admins have registered a key for approvals: docs/operate/approvals.md");
 
     private readonly string _cluster;
@@ -98,26 +102,19 @@ public sealed class ApprovalRequests
     /// <param name="answer">Replaces the request's answer, unless it is empty. The HSM that uses it checks its certificates.</param>
     public async ValueTask<Outcome<RequestInfo>> ApproveAsync(string id, string admin, ReadOnlyMemory<byte> signature, string answer, CancellationToken cancel)
     {
-        // Another HSM may have opened the request a moment ago.
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        Outcome<(RequestRecord, UserRecord)> signed = await VerifyAsync(
+            id,
+            admin,
+            signature,
+            request => ApprovalActs.Digest(_cluster, id, request.Expires, request.Text),
+            cancel
+        );
+        if (!signed.IsOk)
         {
-            return away.Cause;
+            return signed.Cause;
         }
 
-        if (Valid.FirstOrDefault(request => request.Id == id) is not { } asked)
-        {
-            return Unknown;
-        }
-
-        if (UserNames.Normalize(admin) is not { IsOk: true, Value: var name } || _state.Users.Find(Role.Admin, name) is not { Approves: true } user)
-        {
-            return Refusals.ApproverWrong;
-        }
-
-        if (!SignerKey.Verify(user.TokenKey, ApprovalActs.Digest(_cluster, id, asked.Expires, asked.Text), signature.Span))
-        {
-            return Refusals.ApprovalWrong;
-        }
+        (RequestRecord asked, UserRecord user) = signed.Value;
 
         Outcome<RequestInfo> done = await _committer.TryAsync(
             view =>
@@ -136,7 +133,31 @@ public sealed class ApprovalRequests
             },
             cancel
         );
-        await (done.IsOk ? RecordAsync(AuditOperation.ApproveRequest, $"request {asked.Number}, by {name}") : ValueTask.CompletedTask);
+        await (done.IsOk ? RecordAsync(AuditOperation.ApproveRequest, $"request {asked.Number}, by {user.Name}") : ValueTask.CompletedTask);
+        return done;
+    }
+
+    /// <summary>
+    /// Lets a request expire that has not been used. One admin is enough, because the request can be opened again. The next request deletes its record, and
+    /// gets a higher number.
+    /// </summary>
+    public async ValueTask<Outcome> RejectAsync(string id, string admin, ReadOnlyMemory<byte> signature, CancellationToken cancel)
+    {
+        Outcome<(RequestRecord, UserRecord)> signed = await VerifyAsync(id, admin, signature, _ => ApprovalActs.DigestOfRejection(_cluster, id), cancel);
+        if (!signed.IsOk)
+        {
+            return signed.Cause;
+        }
+
+        (RequestRecord asked, UserRecord user) = signed.Value;
+        Outcome done = await _committer.TryAsync(
+            view =>
+                Read(view, asked) is not { } request ? Proposal.Refuse<Outcome>(Unknown)
+                : request.Uses.Any(use => use != 0) ? Proposal.Refuse<Outcome>(Begun)
+                : Proposal.Write(Outcome.Ok, (request with { Expires = 0 }).Put()),
+            cancel
+        );
+        await (done.IsOk ? RecordAsync(AuditOperation.RejectRequest, $"request {asked.Number}, by {user.Name}") : ValueTask.CompletedTask);
         return done;
     }
 
@@ -165,6 +186,33 @@ public sealed class ApprovalRequests
         Span<byte> bytes = stackalloc byte[sizeof(ulong)];
         RandomSource.Fill(bytes);
         return BitConverter.ToUInt64(bytes);
+    }
+
+    private async ValueTask<Outcome<(RequestRecord, UserRecord)>> VerifyAsync(
+        string id,
+        string admin,
+        ReadOnlyMemory<byte> signature,
+        Func<RequestRecord, byte[]> digest,
+        CancellationToken cancel
+    )
+    {
+        // Another HSM may have opened the request a moment ago.
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        {
+            return away.Cause;
+        }
+
+        if (Valid.FirstOrDefault(request => request.Id == id) is not { } asked)
+        {
+            return Unknown;
+        }
+
+        if (UserNames.Normalize(admin) is not { IsOk: true, Value: var name } || _state.Users.Find(Role.Admin, name) is not { Approves: true } user)
+        {
+            return Refusals.ApproverWrong;
+        }
+
+        return SignerKey.Verify(user.TokenKey, digest(asked), signature.Span) ? (asked, user) : Refusals.ApprovalWrong;
     }
 
     private Proposal<Outcome<RequestInfo>> Propose(ISealedView view, RequestRecord wanted)

@@ -15,4 +15,5 @@ public enum ApprovedOperation
     ScheduleClusterRotation = 10,
     RotateKmsKey = 11,
     ScheduleKmsRotation = 12,
+    ReplacePassword = 13,
 }

@@ -15,4 +15,8 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
     /// <summary>The deletion of a crypto-user whose keys are given to another one.</summary>
     public static NamedOperation OnKeyOwner(string name, string newOwner) =>
         OnUser(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Identifiers.Role.CryptoUser);
+
+    /// <summary>A new password for a crypto-user whose present one stays valid for some time.</summary>
+    public static NamedOperation OnOverlap(string name, ulong seconds) =>
+        OnUser(ApprovedOperation.ReplacePassword, $"{name} {seconds}", Identifiers.Role.CryptoUser);
 }

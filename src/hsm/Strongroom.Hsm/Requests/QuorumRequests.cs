@@ -93,6 +93,11 @@ public sealed class QuorumRequests
             && UserNames.Normalize(heir).IsOk
                 ? _gate.Generate(caller, QuorumService.User, null, NamedOperation.OnKeyOwner(owner, heir))
                 : Refusals.UserNameInvalid,
+            ApprovedOperation.ReplacePassword => operation.Target.Split(' ') is [var user, var overlap]
+            && UserNames.Normalize(user).IsOk
+            && ulong.TryParse(overlap, out ulong seconds)
+                ? _gate.Generate(caller, QuorumService.User, null, NamedOperation.OnOverlap(user, seconds))
+                : Refusals.UserNameInvalid,
             ApprovedOperation.EnrolKmsServer
             or ApprovedOperation.WithdrawKmsServer
             or ApprovedOperation.RotateKmsKey

@@ -147,7 +147,7 @@ public sealed class UserRequests
                         cancel,
                         TimeSpan.FromSeconds(overlapSeconds)
                     ),
-            NamedOperation.OnUser(ApprovedOperation.ChangePassword, name, Role.CryptoUser)
+            NamedOperation.OnOverlap(name, overlapSeconds)
         );
         return NoteUser(caller, who, AuditOperation.ChangePassword, known, Role.CryptoUser, done.WithoutValue(), $"with an overlap of {overlapSeconds} s");
     }

@@ -90,6 +90,7 @@ internal static class Functions
         Deferred<ApproveQuorumTokenRequest, ApproveQuorumTokenReply>(Approvals.ApproveAsync),
         Deferred<ListRequestsRequest, ListRequestsReply>(PendingRequests.ListAsync),
         Deferred<ApproveRequestRequest, ApproveRequestReply>(PendingRequests.ApproveAsync),
+        Deferred<RejectRequestRequest, RejectRequestReply>(PendingRequests.RejectAsync),
         Immediate<ListQuorumTokensRequest, ListQuorumTokensReply>(Approvals.List),
         Immediate<DeleteQuorumTokensRequest, DeleteQuorumTokensReply>(Approvals.Delete),
         Immediate<GetQuorumSettingsRequest, GetQuorumSettingsReply>(Approvals.GetSettings),

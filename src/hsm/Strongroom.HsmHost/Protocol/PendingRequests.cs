@@ -2,7 +2,7 @@ using Strongroom.Hsm.Quorum;
 
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>Functions with which admins see and approve requests. They need no login, because each approval is signed.</summary>
+/// <summary>Functions with which admins see, approve and reject requests. They need no login, because each decision is signed.</summary>
 internal static class PendingRequests
 {
     public static async ValueTask<Outcome<ListRequestsReply>> ListAsync(Exchange exchange, ListRequestsRequest request, CancellationToken cancel)
@@ -19,6 +19,12 @@ internal static class PendingRequests
         _ = exchange.Caller;
         var done = await exchange.Module.Approvals.ApproveAsync(request.Id, request.User, request.Signature, request.Answer, cancel);
         return done.IsOk ? new ApproveRequestReply(ToWire(done.Value)) : done.Cause;
+    }
+
+    public static async ValueTask<Outcome<RejectRequestReply>> RejectAsync(Exchange exchange, RejectRequestRequest request, CancellationToken cancel)
+    {
+        _ = exchange.Caller;
+        return (await exchange.Module.Approvals.RejectAsync(request.Id, request.User, request.Signature, cancel)).With(new RejectRequestReply());
     }
 
     public static WirePendingRequest ToWire(RequestInfo request) =>

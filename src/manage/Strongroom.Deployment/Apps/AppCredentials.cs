@@ -61,7 +61,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
         bundle.Write(draft);
         try
         {
-            var change = new ApprovedChange(overlap is null ? ApprovedOperation.CreateUser : ApprovedOperation.ChangePassword, name, Role.CryptoUser);
+            var change = overlap is { TotalSeconds: var seconds }
+                ? new ApprovedChange(ApprovedOperation.ReplacePassword, $"{name} {(ulong)seconds}", Role.CryptoUser)
+                : new ApprovedChange(ApprovedOperation.CreateUser, name, Role.CryptoUser);
             await (isSet ? Task.CompletedTask : approve(change, () => setPassword(Encoding.UTF8.GetBytes(bundle.Pin[(name.Length + 1)..]))));
         }
         catch (Exception refused) when (refused is RefusalException or HsmRefusedException { Rv: Ckr.FunctionRejected or Ckr.ArgumentsBad })

@@ -30,7 +30,11 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
         }
 
         var asked = await _requests.FindAsync(request.Acts, cancel)
-            ?? (isInvited ? await _requests.OpenAsync(request.Acts, request.Hsm.IdentityRequest, QuorumService.Cluster, cancel) : throw Invitation.Expired());
+            ?? (
+                request.IsOpen ? throw new RefusalException("The request to join was rejected, or has expired.", PendingRequests.OpenAgain)
+                : isInvited ? await _requests.OpenAsync(request.Acts, request.Hsm.IdentityRequest, QuorumService.Cluster, cancel)
+                : throw Invitation.Expired()
+            );
         if (
             known?.Stage == MachineStage.Leaving
             || (known is null && (asked.Used || list.ReadFormer().Any(former => former.Certificate == wanted.Certificate)))

@@ -10,6 +10,9 @@ namespace Strongroom.Deployment.Machines;
 /// <param name="KmsKey">The identity of its KMS server; empty if it has none.</param>
 internal sealed record JoinRequest(string Token, Machine Machine, SentApplication Hsm, string RootOfTrust, byte[] KmsKey)
 {
+    /// <summary>Whether the command has already shown a request. If that is gone, an admin has rejected it, and no other one is opened.</summary>
+    public bool IsOpen { get; init; }
+
     /// <summary>What admins approve. It covers everything that the cluster will trust.</summary>
     public string Acts =>
         string.Join(

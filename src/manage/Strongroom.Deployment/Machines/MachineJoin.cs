@@ -216,6 +216,7 @@ public sealed class MachineJoin(
                 throw PendingRequests.Waiting(answer.WaitsFor);
             }
 
+            request = request with { IsOpen = request.IsOpen || answer.NeedsAdmins };
             if (answer.WaitsFor != shown)
             {
                 progress.Line(

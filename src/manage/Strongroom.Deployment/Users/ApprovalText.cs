@@ -29,6 +29,8 @@ public static class ApprovalText
             ApprovedOperation.DeleteKeyOwner when target.Split(' ') is [var owner, var heir] =>
                 $"delete the crypto-user {owner} and give its keys to the crypto-user {heir}",
             ApprovedOperation.ChangePassword => $"set a new password for {user}",
+            ApprovedOperation.ReplacePassword when target.Split(' ') is [var name, var seconds] && uint.TryParse(seconds, out var overlap) =>
+                $"set a new password for the crypto-user {name}, and keep the present one for {overlap / 3600.0:0.##} hours",
             ApprovedOperation.RotateClusterKey => $"replace the cluster key of {target}",
             ApprovedOperation.ScheduleClusterRotation when target == "0" => "end the schedule that replaces the cluster key",
             ApprovedOperation.ScheduleClusterRotation => $"let the HSMs replace the cluster key every {target} days",

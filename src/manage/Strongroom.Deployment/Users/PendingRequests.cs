@@ -11,6 +11,8 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     /// <summary>What admins do about a request.</summary>
     public const string HowToApprove = "Each admin runs on their own computer: strongroom approve --key NAME.key";
 
+    internal const string OpenAgain = "To open a new request, repeat the command.";
+
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Makes an HSM use the approvals of a request in place of passwords.</summary>
@@ -54,7 +56,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             }
 
             await Task.Delay(TimeSpan.FromSeconds(1), time, cancel);
-            request = await FindAsync(acts, cancel) ?? throw new RefusalException($"Request {request.Number} has expired.", "Repeat the command.");
+            request = await FindAsync(acts, cancel) ?? throw new RefusalException($"Request {request.Number} was rejected, or has expired.", OpenAgain);
         }
     }
 

@@ -32,6 +32,12 @@ public static class RequestApproval
             }
             : bundle;
 
+    public static Task RejectAsync(HsmClient client, string cluster, WirePendingRequest request, string admin, ApprovalKey key, CancellationToken cancel) =>
+        client.CallAsync<RejectRequestRequest, RejectRequestReply>(
+            new(request.Id, admin, key.Sign(ApprovalActs.DigestOfRejection(cluster, request.Id))),
+            cancel
+        );
+
     /// <summary>Signs exactly the acts that the admin has seen, whatever the HSM has stored.</summary>
     /// <param name="certificates">Null if this admin does not certify the HSM.</param>
     public static async Task<WirePendingRequest> ApproveAsync(

@@ -75,6 +75,7 @@ internal static class ShownEvents
             [AuditOperation.AcceptStore] = (Topic.Backups, "Acceptance of an older or damaged store"),
             [AuditOperation.OpenRequest] = (Topic.Users, "Request for approvals"),
             [AuditOperation.ApproveRequest] = (Topic.Users, "Approval of a request"),
+            [AuditOperation.RejectRequest] = (Topic.Users, "Rejection of a request"),
             [AuditOperation.ApproveRepair] = (Topic.Backups, "Approval of a repair of the KMS"),
         };
 }

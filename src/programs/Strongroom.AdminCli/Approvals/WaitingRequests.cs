@@ -19,9 +19,14 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         Description = "approve the request with this code, which the requester sees, without asking; can be repeated",
         HelpName = "CODE",
     };
+    private static readonly Option<string[]> Reject = new("--reject")
+    {
+        Description = "end the waiting request with this code instead; can be repeated",
+        HelpName = "CODE",
+    };
     private static readonly Option<string?> BundleFile = new("--bundle")
     {
-        Description = $"names the cluster (default: {Bundle.OfAdmins} beside the key, or else the deployment in $STRONGROOM_DIR)",
+        Description = $"names the cluster (default: {Bundle.OfAdmins} beside the key, or else this machine's deployment)",
         HelpName = "FILE",
     };
 
@@ -29,7 +34,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private ApprovalKey? _key;
     private byte[]? _passphrase;
 
-    public static Option[] Options => [Code, BundleFile, ConnectCommand.Address, .. RootsOption.All];
+    public static Option[] Options => [Code, Reject, BundleFile, ConnectCommand.Address, .. RootsOption.All];
 
     public async Task<int> RunAsync(string keyFile, CancellationToken cancel)
     {
@@ -46,9 +51,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             return isDone ? 0 : 1;
         }
 
-        var layout = new Layout(
-            Environment.GetEnvironmentVariable(OwnCommand.DirectoryVariable) is { Length: > 0 } named ? named : CommandLineOptions.DefaultDirectory
-        );
+        var layout = new Layout(CommandLineOptions.FindDirectory(mayBeInstalled: true));
         if (!File.Exists(layout.DeploymentFile) || ConnectCommand.Addresses(parsed) is not [])
         {
             throw new RefusalException(
@@ -71,14 +74,31 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     // Returns false if the admin has declined all requests.
     private async Task<bool> AskAsync(HsmClient client, string cluster, CancellationToken cancel)
     {
-        var (codes, roots) = (parsed.GetValue(Code) ?? [], RootsOption.FindNamed(parsed));
+        var (codes, rejected, roots) = (parsed.GetValue(Code) ?? [], parsed.GetValue(Reject) ?? [], RootsOption.FindNamed(parsed));
+        if (rejected is not [] && (codes is not [] || roots is not null))
+        {
+            throw new RefusalException($"{Reject.Name} can't be combined with {(codes is [] ? "--ceremony" : Code.Name)}. Run two commands.");
+        }
+
         var waiting = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
-        if (codes.Except(waiting.Select(request => ApprovalActs.Code(request.Acts))).FirstOrDefault() is { } unknown)
+        if (codes.Concat(rejected).Except(waiting.Select(request => ApprovalActs.Code(request.Acts))).FirstOrDefault() is { } unknown)
         {
             throw new RefusalException(
-                $"No request with the code {unknown} waits in {cluster}. Nothing was approved.",
+                $"No request with the code {unknown} waits in {cluster}. Nothing was changed.",
                 "It may have all its approvals already. Without --request, the command lists those that wait."
             );
+        }
+
+        if (rejected is not [])
+        {
+            foreach (var request in waiting.Where(request => rejected.Contains(ApprovalActs.Code(request.Acts))))
+            {
+                Show(request, cluster);
+                await RequestApproval.RejectAsync(client, cluster, request, admin, _key ??= openKey(), cancel);
+                Screen.Done($"{admin} has rejected request {request.Number}");
+            }
+
+            return true;
         }
 
         var open = Array.FindAll(waiting, request =>

@@ -52,8 +52,7 @@ internal static class ConnectCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var usual = Environment.GetEnvironmentVariable(OwnCommand.DirectoryVariable) is { Length: > 0 } named ? named : CommandLineOptions.DefaultDirectory;
-        var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? usual), parsed.GetValue(File)!);
+        var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false)), parsed.GetValue(File)!);
         var bundle = await BundleInstallation.RunAsync(layout, Bundle.Read(file), Addresses(parsed), cancel);
         Update(file, bundle);
         Screen.Done(

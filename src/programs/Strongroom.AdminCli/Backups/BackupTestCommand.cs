@@ -40,7 +40,7 @@ internal static class BackupTestCommand
                 CommandLineOptions.Directory,
                 ClusterCommand.Cluster,
                 .. RootsOption.All,
-                .. AdminCredentialsInput.Passwords,
+                .. AdminCredentialsInput.Options,
                 User,
                 PasswordFile,
                 ClientCertificate,

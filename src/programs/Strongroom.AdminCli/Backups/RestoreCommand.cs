@@ -87,7 +87,7 @@ internal static class RestoreCommand
                 .. RootsOption.All,
                 .. StoreOption.All,
                 Machines.MachineOptions.Name,
-                .. AdminCredentialsInput.Passwords,
+                .. AdminCredentialsInput.Options,
             ]
         );
 

@@ -29,7 +29,7 @@ internal static class StoreCommand
                     "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Also accepts older records of the cluster's KMS. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost. Succeeds only if the HSMs and the KMS then serve.",
                     "strongroom store accept --as admin --as-password-file admin-password",
                     AcceptAsync,
-                    [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminCredentialsInput.Passwords]
+                    [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminCredentialsInput.Options]
                 ),
             },
             "strongroom store accept"

@@ -37,7 +37,7 @@ internal static class KmsRepairCommands
                 "Replace a key policy that locks everybody out. Needs the cluster's quorum of admins. Each admin sees the new policy first.",
                 "strongroom kms replace-policy --key 1234abcd-12ab-34cd-56ef-1234567890ab --as admin",
                 ReplaceAsync,
-                [CommandLineOptions.Directory, Key, Policy, .. AdminCredentialsInput.Passwords]
+                [CommandLineOptions.Directory, Key, Policy, .. AdminCredentialsInput.Options]
             ),
             CommandLineOptions.Command(
                 "set-aside",

@@ -48,7 +48,7 @@ internal static class MachineCommand
                     "Continue the cluster with only this machine, after most machines are lost. Their last writes may be lost. Needs admins, as `store accept` does. After an interruption, repeat the command.",
                     "strongroom machine recover --off a --off b --as alice --as bob",
                     RecoverAsync,
-                    [CommandLineOptions.Directory, Off, .. AdminCredentialsInput.Passwords]
+                    [CommandLineOptions.Directory, Off, .. AdminCredentialsInput.Options]
                 ),
             },
             "strongroom machine invite"

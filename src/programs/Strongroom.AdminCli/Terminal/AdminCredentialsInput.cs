@@ -27,35 +27,16 @@ internal static partial class AdminCredentialsInput
         HelpName = "USER=FILE",
     };
 
-    private static readonly Option<bool> Request = new("--request")
-    {
-        Description = "instead of passwords: open a request for `strongroom approve`, and repeat the command when admins have approved it",
-    };
-
-    /// <summary>The options for actions of a cluster that does not serve, and so has no requests.</summary>
-    public static Option[] Passwords => [As, AsPasswordFile, AsSignatureFile];
-
-    public static Option[] Options => [.. Passwords, Request];
+    public static Option[] Options => [As, AsPasswordFile, AsSignatureFile];
 
     /// <summary>Whether the command line names an admin or a password file.</summary>
-    public static bool AreGiven(ParseResult parsed) =>
-        parsed.GetValue(Request) || parsed.GetResult(As) is { Implicit: false } || (parsed.GetValue(AsPasswordFile) ?? []).Length > 0;
+    public static bool AreGiven(ParseResult parsed) => parsed.GetResult(As) is { Implicit: false } || (parsed.GetValue(AsPasswordFile) ?? []).Length > 0;
 
     /// <summary>Reads the names, passwords and signatures of admins.</summary>
     /// <param name="credentials">Receives them. The caller owns the list, so it can clear the passwords that were read even if a later one can't be read.</param>
     /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
     public static void Read(ParseResult parsed, List<WireAdminWord> credentials, string purpose)
     {
-        if (parsed.GetValue(Request))
-        {
-            credentials.AddRange(
-                Array.Find(Passwords, option => parsed.GetResult(option) is { Implicit: false }) is { } other
-                    ? throw new RefusalException($"Give either {Request.Name} or {other.Name}.")
-                    : PendingRequests.Credentials
-            );
-            return;
-        }
-
         var admins = parsed.GetValue(As)!;
         var files = parsed.GetValue(AsPasswordFile) ?? [];
         if (files.Length > 0 && files.Length != admins.Length)
@@ -111,9 +92,9 @@ internal static partial class AdminCredentialsInput
             return $"To sign it, run:\n{sign}\nThen repeat the command with {AsSignatureFile.Name} {admin}={admin}.signature";
         }
 
-        return refused.Cause.StartsWith("request ", StringComparison.Ordinal) ? $"{PendingRequests.HowToApprove}\nThen repeat this command."
+        return refused.Cause.Contains("(code ", StringComparison.Ordinal) ? $"{PendingRequests.HowToApprove}\nThen repeat this command."
             : refused.Cause.Contains("different admin", StringComparison.Ordinal)
-                ? $"Repeat the command with --as once for each admin, for example: --as alice --as bob{(parsed.CommandResult.Command.Options.Contains(Request) ? $"\nOr let them approve it on their own computers, with {Request.Name} in place of --as." : "")}"
+                ? "Repeat the command with --as once for each admin, for example: --as alice --as bob"
             : null;
     }
 

@@ -16,7 +16,8 @@ internal static class CommandLineOptions
         {
             Description = "the deployment's directory (default: $STRONGROOM_DIR, then .strongroom, then that of the installed service)",
             HelpName = "DIR",
-            DefaultValueFactory = FindDirectory,
+            // Quickstart creates a deployment for trying things out, so it never uses the directory of the installed service.
+            DefaultValueFactory = result => FindDirectory(mayBeInstalled: result.Parent?.Parent is not CommandResult { Command.Name: QuickstartCommand.Name }),
         };
 
     public static Option<bool> Json { get; } = new("--json") { Description = "print one JSON document" };
@@ -53,12 +54,9 @@ internal static class CommandLineOptions
         return command;
     }
 
-    // Quickstart creates a deployment for trying things out, so it never uses the directory of the installed service.
-    private static string FindDirectory(ArgumentResult result) =>
+    /// <summary>Returns the directory for a command line that names none.</summary>
+    public static string FindDirectory(bool mayBeInstalled) =>
         Environment.GetEnvironmentVariable(OwnCommand.DirectoryVariable) is { Length: > 0 } named ? named
-        : System.IO.Directory.Exists(DefaultDirectory)
-        || !System.IO.Directory.Exists(InstalledDirectory)
-        || result.Parent?.Parent is CommandResult { Command.Name: QuickstartCommand.Name }
-            ? DefaultDirectory
-        : InstalledDirectory;
+        : mayBeInstalled && !System.IO.Directory.Exists(DefaultDirectory) && System.IO.Directory.Exists(InstalledDirectory) ? InstalledDirectory
+        : DefaultDirectory;
 }

@@ -32,6 +32,9 @@ public static class ApprovalActs
     public static byte[] Digest(string cluster, string id, long expires, string acts) =>
         SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"strongroom request 1\n{cluster}\n{id}\n{expires}\n{acts}\n")));
 
+    /// <summary>Returns the 32 bytes that an admin signs to reject a request.</summary>
+    public static byte[] DigestOfRejection(string cluster, string id) => SHA256.HashData(Encoding.UTF8.GetBytes($"strongroom rejection 1\n{cluster}\n{id}\n"));
+
     /// <summary>Returns the digits by which two people check that they mean the same acts.</summary>
     public static string Code(string acts) =>
         (BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(acts))) % 1_000_000_000_000).ToString(

@@ -52,6 +52,48 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Too_few_passwords_open_a_request_that_permits_the_repeated_command()
+    {
+        AdminCredential[] one = [new("admin", TestHsm.Bytes(TestHsm.AdminPassword), default)];
+        Assert.Equal(Refusals.PinWrong, await ChangeAsync([new("admin", TestHsm.Bytes("wrong-password"), default)]));
+        Assert.NotNull(await ChangeAsync([]));
+        Assert.Empty(Requests.Waiting);
+
+        Assert.Contains(
+            $"2 different admin(s) is needed: request 1 (code {ApprovalActs.Code(Enrolment)})",
+            (await ChangeAsync(one))?.Text,
+            StringComparison.Ordinal
+        );
+        await ApproveAsync(Assert.Single(Requests.Waiting), "admin2", "admin3");
+        Assert.Null(await ChangeAsync(one));
+
+        async Task<Cause?> ChangeAsync(AdminCredential[] words) => (await _world.Module.KmsServers.ChangeAsync(Server, ServerKey, words, TestHsm.Cancel)).Cause;
+    }
+
+    [Fact]
+    public async Task Rejected_request_loses_its_approvals()
+    {
+        RequestInfo request = await OpenAsync(Enrolment);
+        await ApproveAsync(request, "admin", "admin2");
+        Assert.Equal(Refusals.ApprovalWrong, (await Requests.RejectAsync(request.Id, "admin3", Sign("admin3", request), TestHsm.Cancel)).Cause);
+        Assert.Equal(Refusals.ApproverWrong, await RejectAsync(request, "alice"));
+        Assert.Null(await RejectAsync(request, "admin3"));
+
+        Assert.Null(Requests.Find(Enrolment));
+        Assert.Contains("request 2 ", (await ChangeServerAsync(ServerKey))?.Text, StringComparison.Ordinal);
+        Assert.Empty(Assert.Single(Requests.Waiting).Approvers);
+    }
+
+    [Fact]
+    public async Task Request_cannot_be_rejected_after_its_first_act()
+    {
+        RequestInfo request = await OpenAsync($"{Enrolment}\n{Withdrawal}");
+        await ApproveAsync(request, "admin", "admin2");
+        Assert.Null(await ChangeServerAsync(ServerKey));
+        Assert.Equal(Rv.ActionProhibited, (await RejectAsync(request, "admin3"))?.Rv);
+    }
+
+    [Fact]
     public async Task Request_needs_one_signature_when_the_quorum_is_off()
     {
         await _world.ApproveAsync(_world.Admin, QuorumService.Quorum, ObjectHandle.None, "admin", "admin2");
@@ -130,7 +172,11 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
     [Fact]
     public async Task Only_one_of_several_concurrent_uses_succeeds()
     {
-        await ApproveAsync(await OpenAsync(OnUser(ApprovedOperation.ChangePassword, Role.CryptoUser, "carol")), "admin", "admin2");
+        await ApproveAsync(await OpenAsync(OnUser(ApprovedOperation.ReplacePassword, Role.CryptoUser, "carol 60")), "admin", "admin2");
+        Assert.Equal(
+            Refusals.QuorumNeeded,
+            (await _world.Module.Users.ReplacePasswordAsync(_world.Admin.Caller, "carol", TestHsm.Bytes("longer-overlap"), 61, TestHsm.Cancel)).Cause
+        );
         Outcome[] changes = await Task.WhenAll(
             Enumerable
                 .Range(0, 8)
@@ -290,6 +336,16 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
             Assert.Null((await Requests.ApproveAsync(request.Id, admin, Sign(admin, request), "", TestHsm.Cancel)).Cause);
         }
     }
+
+    private async Task<Cause?> RejectAsync(RequestInfo request, string user) =>
+        (
+            await Requests.RejectAsync(
+                request.Id,
+                user,
+                _world.Signer(user).Sign(ApprovalActs.DigestOfRejection(TestHsm.ClusterName, request.Id)),
+                TestHsm.Cancel
+            )
+        ).Cause;
 
     private async Task<Cause?> ChangeServerAsync(InstanceKey? key, string name = Server) =>
         (await _world.Module.KmsServers.ChangeAsync(name, key, Nameless, TestHsm.Cancel)).Cause;

@@ -144,6 +144,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.ScheduleClusterRotation, In, Bad, In, (hsm, _, _) => AskAsync<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>(hsm, new(3651))),
         (Function.ListRequests, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ListRequestsRequest, ListRequestsReply>(hsm, new())),
         (Function.ApproveRequest, Bad, Bad, Bad, (hsm, _, _) => AskAsync<ApproveRequestRequest, ApproveRequestReply>(hsm, new("", "admin", new byte[64], ""))),
+        (Function.RejectRequest, Bad, Bad, Bad, (hsm, _, _) => AskAsync<RejectRequestRequest, RejectRequestReply>(hsm, new("", "admin", new byte[64]))),
         (Function.ReplacePassword, In, Bad, In, (hsm, _, _) =>
             AskAsync<ReplacePasswordRequest, ReplacePasswordReply>(hsm, new("nobody-of-this-name", Password, 60))
         ),

@@ -61,7 +61,7 @@ internal static class FunctionRights
         Alone(Permission.ReadSettings, Reads, GetSettings),
         Alone(Permission.ReadMtlsEnforcement, Reads, GetMtlsEnforcement),
         Alone(Permission.SeeKeyInfo, Reads, GetKeyInfo, GetKeyTimes),
-        Alone(null, "it checks the approvers' signatures", ApproveQuorumToken, ApproveRequest),
+        Alone(null, "it checks the approvers' signatures", ApproveQuorumToken, ApproveRequest, RejectRequest),
         Alone(null, "a request permits nothing until admins have signed it", OpenRequest, ListRequests),
         Alone(null, "it returns a challenge, and ChangeMfa needs the approvals", BeginMfaRegistration),
         // Crypto users.

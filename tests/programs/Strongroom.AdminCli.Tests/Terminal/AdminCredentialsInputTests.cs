@@ -8,6 +8,7 @@ public sealed class AdminCredentialsInputTests
 {
     [Theory]
     [InlineData("approval by 2 different admin(s) is needed", "--as once for each admin")]
+    [InlineData("approval by 2 different admin(s) is needed: request 3 (code 1234-5678-9012) waits for 2 more admin(s)", "strongroom approve")]
     [InlineData("the cluster's quorum requires approvals from 2 different admins", "--as once for each admin")]
     [InlineData(
         "alice has a second factor: also sign the SHA-256 of 'remove hsm-abcdefghijk' with its key",
