@@ -18,7 +18,7 @@ public sealed partial class FileWriterTests
         "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms KmsHealth MachineChecks PidFile ServiceSandbox TrailKeeping TrailLog",
         "TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
-        "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles SettingFile",
+        "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles RegionStoreChange SettingFile",
         "MachineList SettingMerge WholeFileSetting",
         // Backups, and the steps of a restore.
         "BackupPosition BegunRestore ExpiryRequest FailedBackupTest FolderRegionStore FormerStores KmsInBackups LocalBackupFiles ManualBackups",

@@ -5,7 +5,6 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Init;
-using Strongroom.Deployment.Users;
 
 namespace Strongroom.Simulation;
 

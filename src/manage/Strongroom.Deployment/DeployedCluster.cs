@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Etcd;
+using System.Text.Json.Serialization;
 
 namespace Strongroom.Deployment;
 
@@ -15,6 +15,9 @@ public sealed record DeployedCluster(string Cluster, string Mode, DateTimeOffset
     public EtcdMember[]? Etcd { get; init; }
 
     /// <summary>Null unless each machine of the cluster runs a member of its etcd.</summary>
-    [System.Text.Json.Serialization.JsonIgnore(Condition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ManagedMember? Member { get; init; }
+
+    [JsonIgnore]
+    public ClusterId Id => ClusterId.Parse(Cluster);
 }

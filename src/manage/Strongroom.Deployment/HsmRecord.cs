@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Strongroom.Deployment;
 
 /// <summary>An HSM of this machine, as an entry of strongroom.json.</summary>
@@ -10,4 +12,7 @@ public sealed record HsmRecord(string Hsm, string Cluster, string Address, strin
     /// The folder of the roots that certified it, for commands that are shown to users. Null for DIR/ceremony, and in records of the first release.
     /// </summary>
     public string? Ceremony { get; init; }
+
+    [JsonIgnore]
+    public HsmId Id => HsmId.Parse(Hsm);
 }

@@ -77,6 +77,14 @@ public sealed class Layout
     /// <summary>Copies of the root keys that open the API's backups, including keys of HSMs that no longer exist.</summary>
     public string BackupKeys => Path.Combine(Root, "backup-keys");
 
+    public string RootKeyCopy(string hsm) => Path.Combine(BackupKeys, $"{hsm}.root.key");
+
+    /// <summary>Lists the accounts of an endpoint that a restored one has replaced, until the CloudHSM API has reassigned their clusters.</summary>
+    internal string ReplacedAccountsFile => Path.Combine(Root, "replaced-accounts");
+
+    /// <summary>This file of the KMS is written last. So if it exists, all other files exist too.</summary>
+    internal string KmsFile => Path.Combine(Root, "kms", "kms.json");
+
     public string Regions => Path.Combine(Root, "regions");
 
     /// <summary>The API's backups in one region.</summary>

@@ -77,7 +77,7 @@ public static class Migrations
     }
 
     private static MoveResult ResultOf(SkippedEntry entry) =>
-        new(entry.IsUnsupported ? MoveOutcome.Stays : MoveOutcome.Failed, string.Join(' ', entry.Remedy.Select(ShellEnvironment.Quote).Prepend(entry.Reason)));
+        new(entry.IsUnsupported ? MoveOutcome.Stays : MoveOutcome.Failed, string.Join(' ', entry.Remedy.Select(ShellWord.Quote).Prepend(entry.Reason)));
 
     internal static void RequireFile(string path, int maxSize, string kind)
     {

@@ -6,7 +6,7 @@ using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
-using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Files;
 

@@ -4,7 +4,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.CloudHsmApi;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 using Strongroom.ServiceHost.Development;
 
 namespace Strongroom.ServiceHost;

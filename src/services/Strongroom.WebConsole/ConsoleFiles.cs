@@ -3,7 +3,7 @@ using System.Text.Json;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 using Strongroom.Files;
 
 namespace Strongroom.WebConsole;

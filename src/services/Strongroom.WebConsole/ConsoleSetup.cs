@@ -4,8 +4,9 @@ using System.Security.Cryptography;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
 

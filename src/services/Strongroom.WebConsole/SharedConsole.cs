@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Sharing;
 using Strongroom.Deployment.Supervision;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using Strongroom.Audit;
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Regions;
 
 namespace Strongroom.Simulation.Acts;
 

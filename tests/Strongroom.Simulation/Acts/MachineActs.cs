@@ -2,6 +2,7 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
 using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.ServerChanges;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.Simulation.Acts;

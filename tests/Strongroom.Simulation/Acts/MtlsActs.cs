@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 
 namespace Strongroom.Simulation.Acts;

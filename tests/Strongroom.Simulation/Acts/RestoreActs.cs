@@ -1,9 +1,9 @@
-using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Restore;
+using Strongroom.Deployment.Provisioning;
 
 namespace Strongroom.Simulation.Acts;
 

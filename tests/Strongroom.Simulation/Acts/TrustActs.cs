@@ -6,7 +6,8 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.ServerChanges;
 
 namespace Strongroom.Simulation.Acts;
 

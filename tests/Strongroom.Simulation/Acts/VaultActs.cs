@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Servers;
 
 namespace Strongroom.Simulation.Acts;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Simulation.Machines;
 

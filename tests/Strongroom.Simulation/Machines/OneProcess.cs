@@ -1,6 +1,6 @@
 using System.IO.Pipes;
 using System.Runtime.InteropServices;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 using Strongroom.HsmHost.CommandLine;
 using Strongroom.HsmHost.Control;
 using Strongroom.HsmHost.Lifecycle;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.Simulation.Machines;

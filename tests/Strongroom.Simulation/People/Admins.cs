@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Users;
 
 namespace Strongroom.Simulation.People;

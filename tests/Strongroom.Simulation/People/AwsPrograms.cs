@@ -36,9 +36,9 @@ internal sealed class AwsPrograms(Site site)
         ChangeIdentities(record =>
         {
             Account = record.Accounts[0];
-            Admin = record.Find(Account, EndpointSetup.Administrator).Keys[0];
+            Admin = record.Find(Account, EndpointFiles.Administrator).Keys[0];
             record = record.WithUser(Account, "guest", DateTimeOffset.UtcNow).WithUser(Account, Employee, DateTimeOffset.UtcNow);
-            record = record.WithPolicy(record.Find(Account, Employee), record.Find(Account, EndpointSetup.Administrator).Policies[0]);
+            record = record.WithPolicy(record.Find(Account, Employee), record.Find(Account, EndpointFiles.Administrator).Policies[0]);
             return record.WithKey(record.Find(Account, "guest"), Guest);
         });
 

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;

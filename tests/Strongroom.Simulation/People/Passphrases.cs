@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Hsms;
 using Strongroom.HsmHost.Trust;
 
 namespace Strongroom.Simulation.People;

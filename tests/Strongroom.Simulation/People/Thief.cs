@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Kms;
 using Strongroom.HsmHost.Backups;
 using Strongroom.Store;

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.Simulation.Rules;

@@ -7,7 +7,7 @@ using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Sts;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.Files;
 using Strongroom.Wire;
 using Role = Strongroom.Aws.Identities.Role;

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
 using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -324,11 +325,11 @@ public sealed class BackupTests
             clock.Now
         )
         {
-            Deletion = clock.Now + Deployment.Regions.DeletionNotices.Period,
+            Deletion = clock.Now + DeletionNotices.Period,
         };
         records.Change(record => record.With(backup));
         fleet.Files.Add(backup.Backup);
-        clock.Advance(Deployment.Regions.DeletionNotices.Period);
+        clock.Advance(DeletionNotices.Period);
         var planned = steps.Next(backup)!;
         records.Change(record => record.With(backup with { State = BackupState.Ready, Deletion = null, Restored = clock.Now }));
         await planned(TestContext.Current.CancellationToken);

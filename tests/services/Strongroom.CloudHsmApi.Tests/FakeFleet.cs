@@ -1,8 +1,9 @@
 using System.Net;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Tests;

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Backups.Creation;
 
 namespace Strongroom.CloudHsmApi.Tests;
 

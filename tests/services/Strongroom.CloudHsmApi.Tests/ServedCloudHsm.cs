@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.Files;
 using Strongroom.Wire;
 

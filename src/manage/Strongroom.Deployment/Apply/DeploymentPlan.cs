@@ -1,13 +1,16 @@
 using System.Net;
 using System.Text.Json;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Pool;
 using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.Usage;
@@ -76,7 +79,7 @@ public sealed class DeploymentPlan(
         if (new RegionFiles(layout).Read(region) is not { } present || present with { IsMarked = record.IsMarked } != record)
         {
             yield return new PlannedStep($"keep the backups of {region} in {record.Store}", cancel =>
-                new RegionFiles(layout).WriteAsync(region, record, Path.GetFullPath(wanted.Key, folder), cancel)
+                new RegionStoreChange(layout).RunAsync(region, record, Path.GetFullPath(wanted.Key, folder), cancel)
             );
         }
     }

@@ -7,7 +7,6 @@ using Strongroom.Aws.Signatures;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Apps;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Wire;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Deployment.Certificates;
 
 namespace Strongroom.Deployment.Ceremony;
 
@@ -178,7 +177,7 @@ public sealed class CeremonyRoots(string folder)
         if (root.NotAfter <= now)
         {
             throw new DeploymentException(
-                $"The {Name(kind)} root in {folder} has expired. Run `strongroom certificate renew-roots --ceremony {ShellEnvironment.Quote(folder)}`, then repeat this command."
+                $"The {Name(kind)} root in {folder} has expired. Run `strongroom certificate renew-roots --ceremony {ShellWord.Quote(folder)}`, then repeat this command."
             );
         }
 

@@ -5,10 +5,9 @@ using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.KmipServing;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Status;
 using Kind = Strongroom.Deployment.Certificates.CertificateKind;
 
 namespace Strongroom.Deployment.Certificates;
@@ -58,7 +57,7 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
     private IEnumerable<DatedCertificate> OfCluster(DeployedCluster cluster)
     {
         var hsms = new ClusterControl(layout).Hsms(cluster);
-        string[] folders = [.. hsms.Select(hsm => layout.Hsm(HsmId.Parse(hsm.Hsm)))];
+        string[] folders = [.. hsms.Select(hsm => layout.Hsm(hsm.Id))];
 
         // The ceremony's folder is usually offline, so each HSM's folder has copies of its roots' certificates.
         string[] ceremonies = folders.Any(folder => File.Exists(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner)))
@@ -79,14 +78,12 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
 
     private IEnumerable<DatedCertificate> OfIdentity(HsmRecord hsm) =>
         from one in new[] { (Kind: Kind.HardwareOwner, Name: "owner-hardware.crt"), (Kind: Kind.HardwareManufacturer, Name: "manufacturer-hardware.crt") }
-        let file = Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), one.Name)
+        let file = Path.Combine(layout.Hsm(hsm.Id), one.Name)
         where File.Exists(file)
         select Chain(one.Kind, hsm.Hsm, file);
 
     private IEnumerable<DatedCertificate> OfReceivers(HsmRecord hsm) =>
-        InheritedSettings
-            .AuthorityFiles(SavedJson.ReadNode(layout.HsmSettings(HsmId.Parse(hsm.Hsm))))
-            .Select(file => Authorities(Kind.AuditReceiverCa, hsm.Hsm, file));
+        InheritedSettings.AuthorityFiles(SavedJson.ReadNode(layout.HsmSettings(hsm.Id))).Select(file => Authorities(Kind.AuditReceiverCa, hsm.Hsm, file));
 
     private static IEnumerable<DatedCertificate> OfTrustAnchors(HsmStatus hsm) =>
         HsmMetrics.TrustAnchors(hsm.Counters).Select(anchor => new DatedCertificate(Kind.ClientCa, hsm.Cluster, anchor.Reference, anchor.Expires));
@@ -96,7 +93,7 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
             ?
             [
                 .. Directory
-                    .GetFiles(layout.Etcd(ClusterId.Parse(cluster.Cluster)), "*.crt")
+                    .GetFiles(layout.Etcd(cluster.Id), "*.crt")
                     .Select(file => Chain(Kind.OwnEtcd, cluster.Cluster, file))
                     .OrderBy(one => one.Expires)
                     .Take(1),

@@ -1,9 +1,11 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Supervision;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -18,7 +20,7 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     public async Task<string> RequestAsync(CancellationToken cancel)
     {
         var hsm = await _clusters.ServingHsmAsync(cluster, except: null, cancel);
-        var file = Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "cluster.csr");
+        var file = Path.Combine(layout.Hsm(hsm.Id), "cluster.csr");
         return File.Exists(file)
             ? await File.ReadAllTextAsync(file, cancel)
             : throw new DeploymentException($"{hsm.Hsm} does not have the key of {cluster.Cluster} yet. `strongroom status` shows the next step.");
@@ -47,7 +49,7 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     /// <summary>Returns the named HSM, or all HSMs of this machine that have joined the cluster.</summary>
     public HsmRecord[] FindHsms(string? named)
     {
-        HsmRecord[] hsms = [.. _clusters.Hsms(cluster).Where(hsm => named is null ? layout.HasJoined(HsmId.Parse(hsm.Hsm)) : hsm.Hsm == named)];
+        HsmRecord[] hsms = [.. _clusters.Hsms(cluster).Where(hsm => named is null ? layout.HasJoined(hsm.Id) : hsm.Hsm == named)];
         if (hsms.Length == 0)
         {
             throw new RefusalException($"{cluster.Cluster} has no {named ?? "HSM"} on this machine.", OwnCommand.In(layout, "hsm list"));
@@ -70,7 +72,7 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
                 cancel
             );
         });
-        roots.CopyCertificatesTo(layout.Hsm(HsmId.Parse(hsm.Hsm)));
+        roots.CopyCertificatesTo(layout.Hsm(hsm.Id));
     }
 
     /// <summary>Replaces the certificates of the etcd that the supervisor runs.</summary>
@@ -79,7 +81,7 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
         var members = cluster.Etcd
             ?? throw new RefusalException($"`up` runs no etcd for {cluster.Cluster}.", "For an etcd that you run yourself, see docs/operate/certificates.md.");
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        await new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members, time).RenewAsync(cancel);
+        await new OwnEtcd(layout, cluster.Id, members, time).RenewAsync(new SupervisorControl(layout, time).RestartAsync, cancel);
         progress.Done("etcd serves with new certificates");
     }
 

@@ -1,10 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
-using Strongroom.Deployment.Backups;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Status;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters;
@@ -62,34 +59,6 @@ public sealed class ClusterControl(Layout layout)
     /// <summary>Returns a cluster that comes from a backup. It is new here, unless an interrupted restore has already added it.</summary>
     public DeployedCluster Adopt(string id, string mode, TimeProvider time) =>
         DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Cluster == id) ?? new DeployedCluster(id, mode, time.GetUtcNow());
-
-    /// <summary>Writes a backup of a cluster.</summary>
-    /// <param name="cluster">An initialized cluster.</param>
-    /// <param name="file">The absolute path of the backup's file.</param>
-    /// <param name="withKms">Whether to include the KMS whose keys the cluster makes, if the deployment has one.</param>
-    /// <param name="report">Receives the progress regularly: how many records are copied, and how many keys the cluster has.</param>
-    public async Task<BackupDescription> BackupAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
-    {
-        var hsm = await ServingHsmAsync(cluster, except: null, cancel);
-        await using var control = Control(hsm);
-        var backup = WriteBackupAsync(control, cluster, file, withKms, cancel);
-        while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)) != backup)
-        {
-            try
-            {
-                var counters = (await DescribeHsmAsync(hsm, cancel)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value);
-                report(
-                    $"backing up: {counters.GetValueOrDefault("strongroom_copied_records")} records; the cluster has {counters.GetValueOrDefault("strongroom_keys")} keys"
-                );
-            }
-            catch (HsmUnreachableException)
-            {
-                // A busy HSM may not report its progress in time. If the HSM has ended, the backup fails too.
-            }
-        }
-
-        return await backup;
-    }
 
     /// <summary>Sends the admins' decision about a store to an HSM that does not serve this store.</summary>
     public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] credentials, CancellationToken cancel)
@@ -171,10 +140,10 @@ public sealed class ClusterControl(Layout layout)
     public async Task<HsmClient> ConnectAsync(DeployedCluster cluster, CancellationToken cancel) => new(await ClientOptionsAsync(cluster, cancel));
 
     /// <summary>The file with the customer's CA with which the cluster was initialized.</summary>
-    public string TrustAnchorFile(DeployedCluster cluster) => Path.Combine(layout.Cluster(ClusterId.Parse(cluster.Cluster)), "customerCA.crt");
+    public string TrustAnchorFile(DeployedCluster cluster) => Path.Combine(layout.Cluster(cluster.Id), "customerCA.crt");
 
     /// <summary>The path of the HSM's control socket, which is for the administrator of the host.</summary>
-    public string ControlSocket(HsmRecord hsm) => layout.ControlSocket(HsmId.Parse(hsm.Hsm));
+    public string ControlSocket(HsmRecord hsm) => layout.ControlSocket(hsm.Id);
 
     /// <summary>Stores the customer's CA for the deployment's own clients.</summary>
     public void KeepTrust(DeployedCluster cluster, string trustAnchor) => PrivateFile.Write(TrustAnchorFile(cluster), trustAnchor, PrivateFile.Everyone);
@@ -269,42 +238,6 @@ public sealed class ClusterControl(Layout layout)
         catch (Exception away) when (away is HsmRefusedException or HsmUnreachableException && KnownCluster.Find(layout, here) is { } known)
         {
             return (known.Certificates, [.. known.EndPoints]);
-        }
-    }
-
-    private Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel) =>
-        new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel), cancel);
-
-    private static async Task<BackupDescription> RequestBackupAsync(
-        ControlClient control,
-        DeployedCluster cluster,
-        string file,
-        (string Store, WireBackupFile[] Files)? parts,
-        CancellationToken cancel
-    )
-    {
-        if (parts is var (store, files))
-        {
-            var both = await control.BackupAsync(file, store, files, cancel);
-            return new BackupDescription(cluster.Cluster, file, both.Bytes, both.Records, both.Epoch, both.Sequence, store.Length == 0 ? null : both.KmsRecords)
-            {
-                KmsSequence = store.Length == 0 ? null : await FindKmsSequenceAsync(control, file, cancel),
-            };
-        }
-
-        var made = await control.BackupAsync(file, cancel);
-        return new BackupDescription(cluster.Cluster, file, made.Bytes, made.Records, made.Epoch, made.Sequence);
-    }
-
-    private static async Task<ulong?> FindKmsSequenceAsync(ControlClient control, string file, CancellationToken cancel)
-    {
-        try
-        {
-            return (await control.InspectBackupAsync(file, cancel)).KmsSequence;
-        }
-        catch (HsmRefusedException)
-        {
-            return null; // The HSM runs release 0.1, or has got another root of trust just now. The backup is good anyway.
         }
     }
 

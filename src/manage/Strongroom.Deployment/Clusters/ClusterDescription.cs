@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Clusters;
 

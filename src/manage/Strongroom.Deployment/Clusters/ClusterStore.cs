@@ -48,11 +48,11 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
             : DeploymentFile
                 .Read(layout)
                 .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
-                .Select(hsm => layout.Hsm(HsmId.Parse(hsm.Hsm)))
+                .Select(hsm => layout.Hsm(hsm.Id))
                 .Select(hsm => ((string, string)?)(StoreOf(hsm) is { } store && store.StartsWith(EtcdScheme, StringComparison.Ordinal) ? (hsm, store) : null))
                 .FirstOrDefault(found => found is not null);
 
-    private ClusterId Id => ClusterId.Parse(cluster.Cluster);
+    private ClusterId Id => cluster.Id;
 
     /// <summary>The cluster whose records an HSM uses.</summary>
     /// <returns>Null if the HSM's settings are missing or damaged, or name a location that no command has chosen.</returns>

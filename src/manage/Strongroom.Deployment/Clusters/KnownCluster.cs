@@ -18,7 +18,7 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
     /// <summary>Reads these facts from the state directory of one of the HSMs.</summary>
     /// <returns>Null if the cluster has no HSM on another machine, or if none of those HSMs is known.</returns>
     public static KnownCluster? Find(Layout layout, IReadOnlyCollection<HsmRecord> here) =>
-        here.Select(hsm => layout.Hsm(HsmId.Parse(hsm.Hsm)))
+        here.Select(hsm => layout.Hsm(hsm.Id))
             .Select(state => (Elsewhere: Elsewhere(state, here), Certificate: TextOf(state, "cluster.crt"), Anchor: TextOf(state, "customerCA.crt")))
             .Where(known => known.Elsewhere.Length > 0 && known.Certificate.Length > 0)
             .Select(known => new KnownCluster(new GetCertificatesReply("", "", "", "", known.Certificate, known.Anchor), known.Elsewhere))
@@ -26,7 +26,7 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
 
     /// <summary>The cluster's HSMs on other machines.</summary>
     public static HsmPlace[] ElsewhereOf(Layout layout, IReadOnlyCollection<HsmRecord> here) =>
-        here.Select(hsm => Elsewhere(layout.Hsm(HsmId.Parse(hsm.Hsm)), here)).FirstOrDefault(places => places.Length > 0) ?? [];
+        here.Select(hsm => Elsewhere(layout.Hsm(hsm.Id), here)).FirstOrDefault(places => places.Length > 0) ?? [];
 
     private static HsmPlace[] Elsewhere(string state, IReadOnlyCollection<HsmRecord> here) =>
         [.. HsmPlace.Read(state).Where(place => here.All(hsm => hsm.Hsm != place.Hsm))];

@@ -27,7 +27,7 @@ public static class DevelopmentMode
         {
             throw new RefusalException(
                 $"{layout.Root} is in development mode, and can't become another kind of deployment.",
-                $"Choose another --dir. To start this one, run: {OwnCommand.Program} dev --dir {ShellEnvironment.Quote(layout.Root)}"
+                $"Choose another --dir. To start this one, run: {OwnCommand.Program} dev --dir {ShellWord.Quote(layout.Root)}"
             );
         }
     }

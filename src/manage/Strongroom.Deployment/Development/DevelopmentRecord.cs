@@ -29,7 +29,7 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
         try
         {
             return
-                SavedJson.Read(FileOf(layout), DeploymentJson.Default.DevelopmentRecord)
+                SavedJson.Read(FileOf(layout), DevelopmentJson.Default.DevelopmentRecord)
                     is { Format: 1, Account: not null, Region: not null, Pin: not null } record
                 ? record
                 : throw new JsonException("it is incomplete, or has a newer format");
@@ -47,7 +47,7 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
             ? "The PIN must be USER:PASSWORD, and the password must have 8 to 32 bytes."
         : null;
 
-    public void Write(Layout layout) => PrivateFile.Write(FileOf(layout), JsonSerializer.Serialize(this, DeploymentJson.Default.DevelopmentRecord) + "\n");
+    public void Write(Layout layout) => PrivateFile.Write(FileOf(layout), JsonSerializer.Serialize(this, DevelopmentJson.Default.DevelopmentRecord) + "\n");
 
     private static string FileOf(Layout layout) => Path.Combine(layout.Root, "development.json");
 }

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Ceremony;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Kms;
 
 namespace Strongroom.Deployment.Endpoint;

@@ -10,6 +10,9 @@ namespace Strongroom.Deployment.Endpoint;
 /// <summary>DIR/endpoint: the endpoint's address and certificate, this machine's copy of the deployment's records, and its key.</summary>
 public sealed class EndpointFiles(Layout layout)
 {
+    /// <summary>The IAM user whose access key DIR/env exports. This user has all permissions.</summary>
+    public const string Administrator = "admin";
+
     // One for each process, in effect. So the records are read once, and the servers' process can give them its KMS.
     private static readonly ConditionalWeakTable<Layout, DeploymentRecords> RecordsOfLayouts = [];
 
@@ -20,7 +23,7 @@ public sealed class EndpointFiles(Layout layout)
             {
                 Keeper = new RecordSocket(layout.RecordsSocket),
                 Earlier = new EarlierFiles(layout),
-                HasKms = () => Exist && File.Exists(new Kms.KmsFiles(layout).RecordFile),
+                HasKms = () => Exist && File.Exists(layout.KmsFile),
             });
 
     public IdentityStore Identities => new(Records);
@@ -49,7 +52,7 @@ public sealed class EndpointFiles(Layout layout)
         {
             return !Exist
                 ? null
-                : SavedJson.Read(RecordFile, DeploymentJson.Default.EndpointRecord) switch
+                : SavedJson.Read(RecordFile, EndpointJson.Default.EndpointRecord) switch
                 {
                     { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null } record => record,
                     { Format: > EndpointRecord.CurrentFormat } record => throw new DeploymentException(
@@ -85,5 +88,5 @@ public sealed class EndpointFiles(Layout layout)
     /// <summary>Lets only one thread or process at a time write the endpoint's files. Don't change the records meanwhile.</summary>
     internal IDisposable TakeTurn() => FileLock.Take(Path.Combine(Folder, "endpoint.lock"));
 
-    internal void Write(EndpointRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, DeploymentJson.Default.EndpointRecord) + "\n");
+    internal void Write(EndpointRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, EndpointJson.Default.EndpointRecord) + "\n");
 }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Endpoint;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Etcd;
 
@@ -22,7 +22,7 @@ public static class MemberProgram
     internal static IEnumerable<ChildProgram> Wanted(Layout layout, DeploymentRecord deployment) =>
         from cluster in deployment.Clusters
         where cluster.Member is { Peers: not null, Transfer: null }
-        select Of(new MemberFiles(layout, ClusterId.Parse(cluster.Cluster)), cluster.Member!, isNew: false);
+        select Of(new MemberFiles(layout, cluster.Id), cluster.Member!, isNew: false);
 
     /// <summary>Programs that only serve to find and end the members whose data is in DIR.</summary>
     internal static IEnumerable<ChildProgram> In(Layout layout) =>

@@ -1,8 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Etcd;
 
@@ -36,7 +35,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
     /// <summary>The etcds that <c>up</c> runs for the clusters of a DIR.</summary>
     public static IEnumerable<OwnEtcd> Of(Layout layout, DeploymentRecord deployment) =>
-        deployment.Clusters.Where(cluster => cluster.Etcd is not null).Select(cluster => new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), cluster.Etcd!));
+        deployment.Clusters.Where(cluster => cluster.Etcd is not null).Select(cluster => new OwnEtcd(layout, cluster.Id, cluster.Etcd!));
 
     /// <summary>How the HSMs of this machine connect to it.</summary>
     public EtcdAccess Access =>
@@ -68,9 +67,9 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
             members.Add(new EtcdMember(name, address));
         }
 
-        var folder = layout.Etcd(ClusterId.Parse(cluster.Cluster));
+        var folder = layout.Etcd(cluster.Id);
         Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
-        new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members, time).CreateCertificates();
+        new OwnEtcd(layout, cluster.Id, members, time).CreateCertificates();
         var made = cluster with { Etcd = [.. members] };
         DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters, made] });
         return made;
@@ -80,12 +79,13 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     /// Replaces the CA and all certificates, because the CA's key was not kept. The members read the CA only when they start, so they are restarted.
     /// The HSMs read the files again by themselves.
     /// </summary>
-    public async Task RenewAsync(CancellationToken cancel)
+    /// <param name="restart">Restarts the member with this name.</param>
+    public async Task RenewAsync(Func<string, CancellationToken, Task> restart, CancellationToken cancel)
     {
         CreateCertificates();
         foreach (var member in members)
         {
-            await new SupervisorControl(layout, _time).RestartAsync(member.Name, cancel);
+            await restart(member.Name, cancel);
         }
 
         await WaitAsync(cancel);

@@ -51,7 +51,7 @@ internal sealed class HsmDraft
     /// <summary>Deletes what killed commands have left.</summary>
     public static void DeleteLeft(Layout layout)
     {
-        var named = DeploymentFile.Read(layout).Hsms.Select(hsm => layout.Hsm(HsmId.Parse(hsm.Hsm))).ToHashSet();
+        var named = DeploymentFile.Read(layout).Hsms.Select(hsm => layout.Hsm(hsm.Id)).ToHashSet();
         foreach (var folder in Directory.GetDirectories(layout.Hsms))
         {
             if (named.Contains(folder))

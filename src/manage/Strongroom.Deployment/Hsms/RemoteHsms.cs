@@ -1,6 +1,5 @@
 using System.Net;
 using Strongroom.Client;
-using Strongroom.Deployment.Status;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms;

@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Hsms;
 
@@ -10,7 +9,7 @@ public static class RootOfTrustChecks
     {
         foreach (var hsm in File.Exists(layout.DeploymentFile) ? DeploymentFile.Read(layout).Hsms : [])
         {
-            var state = layout.Hsm(HsmId.Parse(hsm.Hsm));
+            var state = layout.Hsm(hsm.Id);
             string[] target = ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm];
             var pcrs = RootsOfTrust.PcrsOf(state);
             if (pcrs is { Count: 0 })

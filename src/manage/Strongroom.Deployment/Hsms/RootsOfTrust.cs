@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Hsms;
 
@@ -81,7 +81,7 @@ public static class RootsOfTrust
     {
         ArgumentNullException.ThrowIfNull(layout);
         ArgumentNullException.ThrowIfNull(hsm);
-        var id = HsmId.Parse(hsm.Hsm);
+        var id = hsm.Id;
         if (Read(layout.Hsm(id), file => file["rootOfTrust"]) is { } name && All.Contains(name))
         {
             HsmSettings.WriteRootOfTrust(layout, id, name);
@@ -95,8 +95,7 @@ public static class RootsOfTrust
     }
 
     /// <summary>Returns the copy of an HSM's root.key that opens the backups of the CloudHSM API, or null if there is none.</summary>
-    public static string? FindRootKeyCopy(Layout layout, string hsm) =>
-        new Backups.RootKeyCopies(layout).FileOf(hsm) is var copy && File.Exists(copy) ? copy : null;
+    public static string? FindRootKeyCopy(Layout layout, string hsm) => layout.RootKeyCopy(hsm) is var copy && File.Exists(copy) ? copy : null;
 
     /// <summary>The number grows with each change of the root of trust that also replaces the cluster key.</summary>
     internal static int CountWrappingKeys(string stateDirectory) => Directory.GetFiles(stateDirectory, "wrapping-key*.sealed").Length;

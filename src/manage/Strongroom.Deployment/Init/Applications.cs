@@ -47,7 +47,7 @@ public sealed class Applications(Layout layout)
                 file,
                 $"""
                 # Written by strongroom for the application {name}, whose PIN it has.
-                . {ShellEnvironment.Quote(Path.Combine(layout.Client, "env"))}
+                . {ShellWord.Quote(Path.Combine(layout.Client, "env"))}
                 {PinLine}{name}:{RandomPassword.Draw()}
                 export CLOUDHSM_PIN="$STRONGROOM_PIN"
                 export CLOUDHSM_ROLE=crypto-user

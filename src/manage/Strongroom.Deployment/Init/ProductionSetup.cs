@@ -2,19 +2,23 @@ using System.Net;
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment.Apps;
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.ServerChanges;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Init;
@@ -168,7 +172,7 @@ public sealed class ProductionSetup(
             != record
         )
         {
-            await files.WriteAsync(region, record, BackupKeyFile(answers), cancel);
+            await new RegionStoreChange(layout).RunAsync(region, record, BackupKeyFile(answers), cancel);
             progress.Done($"daily backups will go to {record.Store}");
         }
     }
@@ -179,7 +183,7 @@ public sealed class ProductionSetup(
     private async Task<(DeployedCluster Cluster, HsmRunState State)> CreateClusterAsync(CancellationToken cancel)
     {
         var cluster = DeploymentFile.Read(layout).Clusters is [var first, ..] ? first : ClusterControl.New(answers.Mode!, time);
-        var store = answers.Etcd?.StoreOf(ClusterId.Parse(cluster.Cluster));
+        var store = answers.Etcd?.StoreOf(cluster.Id);
         if (answers.Machine is { } machine && _clusters.Hsms(cluster) is [])
         {
             (cluster, store) = await new NewEtcd(layout, time).CreateAsync(cluster, machine, Address(answers.Hsms![0])!, cancel);

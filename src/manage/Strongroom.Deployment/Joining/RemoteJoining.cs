@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
@@ -117,7 +118,7 @@ public sealed class RemoteJoining(Layout layout, TimeProvider time)
                 await control.InstallIdentityAsync(admission.OwnerCertificate, admission.ManufacturerCertificate, cancel);
             }
 
-            admission.Settings?.GiveTo(layout, HsmId.Parse(hsm.Hsm));
+            admission.Settings?.GiveTo(layout, hsm.Id);
             await control.JoinAsync(admission.Admission, cancel);
         }
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Clusters;
 
 namespace Strongroom.Deployment.Joining;
 

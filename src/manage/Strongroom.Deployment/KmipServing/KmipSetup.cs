@@ -5,6 +5,7 @@ using Strongroom.Aws.Clients;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
 

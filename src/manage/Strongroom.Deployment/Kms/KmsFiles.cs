@@ -36,8 +36,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>The file with the keys that a test environment should have.</summary>
     public string SeedFile => Path.Combine(Folder, "seed.json");
 
-    // Written last. So if this file exists, all other files exist too.
-    internal string RecordFile => Path.Combine(Folder, "kms.json");
+    internal string RecordFile => layout.KmsFile;
 
     private string IdentityFile => Path.Combine(Folder, "identity.sealed");
 
@@ -59,7 +58,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         {
             return !File.Exists(RecordFile)
                 ? null
-                : SavedJson.Read(RecordFile, DeploymentJson.Default.KmsRecord) switch
+                : SavedJson.Read(RecordFile, KmsJson.Default.KmsRecord) switch
                 {
                     { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new DeploymentException(
                         $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
@@ -243,5 +242,5 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         return PublicKeyIn(file);
     }
 
-    private void Write(KmsRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, DeploymentJson.Default.KmsRecord) + "\n");
+    private void Write(KmsRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, KmsJson.Default.KmsRecord) + "\n");
 }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Users;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

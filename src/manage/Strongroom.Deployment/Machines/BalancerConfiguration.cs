@@ -3,7 +3,6 @@ using System.Text;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Machines;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Etcd;
 
 namespace Strongroom.Deployment.Machines;
 
@@ -25,10 +26,10 @@ public sealed partial record Machine(string Name, string Zone, string Address, s
     public bool IsSecond { get; init; }
 
     [JsonIgnore]
-    public string EtcdAddress => Etcd.MemberProgram.ClientAddress(Address);
+    public string EtcdAddress => MemberProgram.ClientAddress(Address);
 
     [JsonIgnore]
-    public string PeerUrl => Etcd.MemberProgram.PeerUrl(Address);
+    public string PeerUrl => MemberProgram.PeerUrl(Address);
 
     /// <summary>This machine's host name, without its domain.</summary>
     public static string DefaultName => Environment.MachineName.Split('.')[0].ToLowerInvariant();

@@ -11,10 +11,6 @@ namespace Strongroom.Deployment.Machines;
 )]
 [JsonSerializable(typeof(Machine[]))]
 [JsonSerializable(typeof(MachineState))]
-[JsonSerializable(typeof(JoinQuestion))]
-[JsonSerializable(typeof(JoinOffer))]
-[JsonSerializable(typeof(JoinRequest))]
-[JsonSerializable(typeof(JoinAnswer))]
 [JsonSerializable(typeof(byte[]))]
 [JsonSerializable(typeof(string))]
 internal sealed partial class MachineJson : JsonSerializerContext;

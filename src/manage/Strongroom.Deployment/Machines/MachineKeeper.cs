@@ -117,7 +117,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
 
     private async Task<Machine[]> UpdateOwnRecordAsync(MachineList list, EtcdAdministrator etcd, Machine[] machines, CancellationToken cancel)
     {
-        var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == list.Cluster.Cluster && layout.HasJoined(HsmId.Parse(hsm.Hsm))).ToArray();
+        var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == list.Cluster.Cluster && layout.HasJoined(hsm.Id)).ToArray();
         var server = new KmsFiles(layout).Read() is { } kms && kms.Cluster == list.Cluster.Cluster ? kms.Server : null;
 
         // The machine that has created an etcd is its only member, and writes the first record.

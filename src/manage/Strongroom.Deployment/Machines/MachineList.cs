@@ -8,13 +8,16 @@ namespace Strongroom.Deployment.Machines;
 /// <summary>The machines of a cluster whose etcd Strongroom runs. A copy in a file lets this machine reach the others while it is sealed or cut off.</summary>
 public sealed class MachineList(Layout layout, DeployedCluster cluster)
 {
+    /// <summary>For a machine that was removed. The folder keeps the identities of its servers, which must not return to the cluster.</summary>
+    internal const string HowToBeginAgain = "Run `strongroom stop`, and move the deployment's folder away; it has the audit logs. Then the machine can join.";
+
     private readonly ClusterRecords _records = new(layout, cluster.Cluster);
 
     public DeployedCluster Cluster => cluster;
 
     public ManagedMember Member => cluster.Member!;
 
-    public MemberFiles Files { get; } = new(layout, ClusterId.Parse(cluster.Cluster));
+    public MemberFiles Files { get; } = new(layout, cluster.Id);
 
     /// <summary>The machines as this machine last knew them, ordered by name.</summary>
     public Machine[] Known
@@ -111,7 +114,7 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
             Files.Trusted,
             Files.Certificate,
             Files.Key
-        ).StoreOf(ClusterId.Parse(cluster.Cluster));
+        ).StoreOf(cluster.Id);
 
     private static Machine[] Sort(IEnumerable<Machine> machines) => [.. machines.OrderBy(machine => machine.Name, StringComparer.Ordinal)];
 

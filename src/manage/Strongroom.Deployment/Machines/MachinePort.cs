@@ -5,6 +5,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.MachineChanges;
 
 namespace Strongroom.Deployment.Machines;
 
@@ -13,6 +15,9 @@ namespace Strongroom.Deployment.Machines;
 public sealed class MachinePort(IPAddress address, byte[] pin)
 {
     public const int Port = 2227;
+
+    /// <summary>The ports on which machines reach each other.</summary>
+    internal static readonly int[] AllPorts = [HsmAddress.Port, Port, MemberProgram.ClientPort, MemberProgram.PeerPort];
     public const int MaxMessageBytes = 256 << 10;
 
     private static readonly TimeSpan StateWithin = TimeSpan.FromSeconds(3),

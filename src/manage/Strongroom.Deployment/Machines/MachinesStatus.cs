@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Etcd;
 using Strongroom.Store;
 
 namespace Strongroom.Deployment.Machines;
@@ -51,7 +52,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
                 null,
                 "it was removed from the cluster"
             );
-            return new([row with { Remedy = MachineJoin.HowToBeginAgain }], -1, null, null) { IsRemoved = true };
+            return new([row with { Remedy = MachineList.HowToBeginAgain }], -1, null, null) { IsRemoved = true };
         }
 
         var rows = machines.Select((machine, at) => RowOf(machine, states[at], view)).ToArray();
@@ -79,7 +80,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
 
     private static bool IsUnknown(Machine own, IEnumerable<MachineState?> others) =>
         others.OfType<MachineState>().Where(state => state.Trusts is not []).ToArray() is [_, ..] answering
-        && !answering.Any(state => state.Trusts.Contains(Etcd.MemberFiles.HashOf(own.Certificate)));
+        && !answering.Any(state => state.Trusts.Contains(MemberFiles.HashOf(own.Certificate)));
 
     private static MachineStatus RowOf(Machine machine, MachineState? state, MemberView view)
     {

@@ -2,6 +2,7 @@ using System.Net;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
@@ -45,7 +46,7 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
             throw new RefusalException($"{layout.Root} already runs a member of etcd for {other.Cluster.Cluster}.", "Choose another --dir.");
         }
 
-        foreach (var port in Invitation.Ports.Except([HsmAddress.Port]))
+        foreach (var port in MachinePort.AllPorts.Except([HsmAddress.Port]))
         {
             if (HsmAddress.TryBind(address, port) is { } taken)
             {
@@ -84,7 +85,7 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
         own.DeleteData(except: list.Member.Store);
         list.Files.CreateIdentity(next.Name, IPAddress.Parse(next.Address));
         await own.RunAloneAsync(next, () => fill(list.LocationWith([])), cancel);
-        foreach (var hsm in new ClusterControl(layout).Hsms(cluster).Select(hsm => HsmId.Parse(hsm.Hsm)))
+        foreach (var hsm in new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Id))
         {
             HsmSettings.WriteStore(layout, hsm, list.LocationWith([]));
             File.Delete(Path.Combine(layout.Hsm(hsm), FollowedAddresses.EtcdFileName));

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;

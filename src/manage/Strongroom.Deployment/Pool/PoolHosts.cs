@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Pool;
 
@@ -20,7 +20,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         {
             return !File.Exists(RecordFile)
                 ? PoolRecord.Empty
-                : SavedJson.Read(RecordFile, DeploymentJson.Default.PoolRecord) switch
+                : SavedJson.Read(RecordFile, PoolJson.Default.PoolRecord) switch
                 {
                     { Format: PoolRecord.CurrentFormat, Hosts: not null, Hsms: not null } record => record,
                     { Format: > PoolRecord.CurrentFormat } record => throw new DeploymentException(
@@ -179,8 +179,8 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         layout.Create();
         using var alone = FileLock.Take(RecordFile + ".lock");
         var changed = change(Read());
-        PrivateFile.Write(RecordFile, JsonSerializer.Serialize(changed, DeploymentJson.Default.PoolRecord) + "\n");
+        PrivateFile.Write(RecordFile, JsonSerializer.Serialize(changed, PoolJson.Default.PoolRecord) + "\n");
     }
 
-    private static string Line(params string[] words) => string.Join(' ', words.Select(ShellEnvironment.Quote));
+    private static string Line(params string[] words) => string.Join(' ', words.Select(ShellWord.Quote));
 }

@@ -5,7 +5,6 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Provisioning;
@@ -58,7 +57,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
                 progress.Note($"{hsm.Hsm} runs. After every start it waits for its {secret}, also now:");
             }
 
-            isAccepted = await commands.PeekAsync(["unseal", "--state", layout.Hsm(HsmId.Parse(hsm.Hsm))], takesPassphrase: true, cancel);
+            isAccepted = await commands.PeekAsync(["unseal", "--state", layout.Hsm(hsm.Id)], takesPassphrase: true, cancel);
             state = isAccepted ? RequireRunning(await StartProcessAsync(hsm, cancel)) : state;
         }
 

@@ -17,7 +17,7 @@ public static class OwnCommand
 
     /// <summary>Returns a command for which --dir is not added automatically.</summary>
     public static string Of(string command, params IEnumerable<string> options) =>
-        string.Join(' ', [ShellEnvironment.Quote(Program), command, .. options.Select(ShellEnvironment.Quote)]);
+        string.Join(' ', [ShellWord.Quote(Program), command, .. options.Select(ShellWord.Quote)]);
 
     /// <summary>
     /// Returns a command for another machine, where the program may have another path. The command takes DIR from the variable that DIR/env exports there. If
@@ -27,8 +27,8 @@ public static class OwnCommand
     /// <param name="command">The command's name, such as <c>hsm remove</c>.</param>
     /// <param name="options">The names and values of options. Values are quoted if a shell needs it.</param>
     public static string Elsewhere(string here, string command, params IEnumerable<string> options) =>
-        string.Join(' ', ["strongroom", command, "--dir", ThereOrSame(here), .. options.Select(ShellEnvironment.Quote)]);
+        string.Join(' ', ["strongroom", command, "--dir", ThereOrSame(here), .. options.Select(ShellWord.Quote)]);
 
     private static string ThereOrSame(string here) =>
-        here.AsSpan().ContainsAny("\"$`\\}") ? ShellEnvironment.Quote(here) : $"\"${{{DirectoryVariable}:-{here}}}\"";
+        here.AsSpan().ContainsAny("\"$`\\}") ? ShellWord.Quote(here) : $"\"${{{DirectoryVariable}:-{here}}}\"";
 }

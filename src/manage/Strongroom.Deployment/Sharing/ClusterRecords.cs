@@ -38,7 +38,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
 
     private HsmRecord[] Hsms => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster)];
 
-    private IEnumerable<HsmRecord> Joined => Hsms.Where(hsm => layout.HasJoined(HsmId.Parse(hsm.Hsm)));
+    private IEnumerable<HsmRecord> Joined => Hsms.Where(hsm => layout.HasJoined(hsm.Id));
 
     public (RecordSet Records, DateTimeOffset Changed)? Read() =>
         !(_failure is { Paused: { } since } && TimeProvider.System.GetElapsedTime(since) < PauseAfterSilence) && Look() is { } seen
@@ -151,7 +151,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     private T Call<T>(HsmRecord hsm, Func<ControlClient, Task<T>> call) =>
         Task.Run(async () =>
             {
-                await using var control = new ControlClient(layout.ControlSocket(HsmId.Parse(hsm.Hsm)));
+                await using var control = new ControlClient(layout.ControlSocket(hsm.Id));
                 return await call(control);
             })
             .GetAwaiter()

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Settings;
 
 namespace Strongroom.Deployment.Sharing;
 

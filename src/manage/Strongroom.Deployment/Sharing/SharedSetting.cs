@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Strongroom.Deployment.Settings;
 
 namespace Strongroom.Deployment.Sharing;
 

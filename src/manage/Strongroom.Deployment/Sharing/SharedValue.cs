@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Api.Records;
 
 namespace Strongroom.Deployment.Sharing;
 
@@ -51,6 +50,4 @@ internal sealed record CommonValue(string? Hash, long Revision, DateTime? Writte
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(SharedValue))]
 [JsonSerializable(typeof(Dictionary<string, CommonValue>))]
-[JsonSerializable(typeof(ClusterChoices.ClusterValues))]
-[JsonSerializable(typeof(BackupChoices.BackupValues))]
 internal sealed partial class SharingJson : JsonSerializerContext;

@@ -1,7 +1,10 @@
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Reporting;
 using Strongroom.Kms.Machines;
 
 namespace Strongroom.Deployment.Status;
@@ -77,7 +80,7 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
         hsm.Sequence == 0 ? null : Hsms.Where(other => other.Cluster == hsm.Cluster).Max(other => other.Sequence) - hsm.Sequence;
 
     /// <summary>Whether <c>strongroom status</c> exits with 0.</summary>
-    public bool IsHealthy(IEnumerable<Certificates.DatedCertificate> certificates, DateTimeOffset now) =>
+    public bool IsHealthy(IEnumerable<DatedCertificate> certificates, DateTimeOffset now) =>
         IsServing
         && ServersServe
         && SupervisorPid != 0

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Status;
@@ -5,9 +6,6 @@ namespace Strongroom.Deployment.Status;
 /// <summary>Finds HSMs and servers that run an older version than the installed programs, or than another part of the deployment.</summary>
 public static class OlderPrograms
 {
-    /// <summary>The version of a process that answers without naming its version. All later versions name it.</summary>
-    public const string UnreportedVersion = "0.1.0";
-
     /// <param name="installed">The version of the programs on this machine.</param>
     public static IEnumerable<DoctorFinding> Find(DeploymentStatus status, string installed)
     {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Status;
 

@@ -1,12 +1,15 @@
 using Strongroom.Client;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Sharing;
-using Strongroom.Deployment.Supervision;
 using Strongroom.Kms.Machines;
 using Strongroom.Wire;
 
@@ -36,7 +39,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             one.Position is not null && here.Hsms.Any(hsm => hsm.Cluster == one.Cluster && hsm.State == HsmRunState.Active)
                 ? one with
                 {
-                    NewKeys = await Backups.NewKeys.CountAsync(layout, one.Cluster, one.Position, cancel),
+                    NewKeys = await NewKeys.CountAsync(layout, one.Cluster, one.Position, cancel),
                 }
                 : one
         );
@@ -45,7 +48,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Backups = await Task.WhenAll(backups),
             Elsewhere = await elsewhere,
             Machines = machines is null ? null : await machines,
-            Unfinished = list?.Member.IsRecovering == true ? MachineRecovery.Command : list?.Member.Transfer,
+            Unfinished = list?.Member.IsRecovering == true ? ManagedMember.Recovery : list?.Member.Transfer,
         };
     }
 
@@ -110,7 +113,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         {
             Endpoint = endpoint,
             Kms = kms,
-            ServersVersion = reports.Values.Select(report => report.SenderVersion ?? OlderPrograms.UnreportedVersion).FirstOrDefault(),
+            ServersVersion = reports.Values.Select(report => report.SenderVersion ?? InstalledPrograms.UnreportedVersion).FirstOrDefault(),
             OtherServers = kms is { IsServing: true } ? ReadOtherServers(status) : [],
             Backups = BackupCheck.Run(layout, _time.GetUtcNow(), status.Hsms),
             Settings = new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster =>
@@ -265,7 +268,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             var state = isStarting ? HsmRunState.Starting : (HsmRunState)described.State;
 
             // strongroom.json may still contain the address that the HSM had before it started.
-            var (address, next) = (HsmAddresses.Parse(described.Address) ?? hsm.Address, HsmSettings.ReadAddress(layout, HsmId.Parse(hsm.Hsm)));
+            var (address, next) = (HsmAddresses.Parse(described.Address) ?? hsm.Address, HsmSettings.ReadAddress(layout, hsm.Id));
             return Row(hsm with { Address = address, RootOfTrust = described.RootOfTrust }, child, state, described.Cause) with
             {
                 NextAddress = next == address ? null : next,

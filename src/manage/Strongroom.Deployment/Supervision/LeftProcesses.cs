@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Supervision;
 

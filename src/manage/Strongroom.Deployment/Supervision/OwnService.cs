@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Supervision;

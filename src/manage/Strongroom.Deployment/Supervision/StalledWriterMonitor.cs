@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Supervision;
 

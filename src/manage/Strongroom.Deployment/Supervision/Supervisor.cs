@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Supervision;
 
@@ -161,9 +162,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         ChildProgram[] programs =
         [
             .. etcd,
-            .. record
-                .Hsms.Where(hsm => !paused.Contains(hsm.Cluster))
-                .Select(hsm => HsmLauncher.Program(layout, HsmId.Parse(hsm.Hsm), endsWithParent: IsEmbedded)),
+            .. record.Hsms.Where(hsm => !paused.Contains(hsm.Cluster)).Select(hsm => HsmLauncher.Program(layout, hsm.Id, endsWithParent: IsEmbedded)),
             .. IsEmbedded || paused is not [] ? Array.Empty<ChildProgram>() : [ServersProgram.Program(layout)],
             .. ConsoleProgram.IfWanted(layout),
         ];

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Supervision;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Clients;
 
 namespace Strongroom.Deployment.Trail;
 

@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 using Strongroom.Kms;
 using Strongroom.Kms.Trail;
 

@@ -25,7 +25,7 @@ public static class UsageFile
 
         try
         {
-            return SavedJson.Read(path, DeploymentJson.Default.UsageRecord) switch
+            return SavedJson.Read(path, UsageJson.Default.UsageRecord) switch
             {
                 { Months: not null, Format: UsageRecord.CurrentFormat } record => record,
                 { Format: > UsageRecord.CurrentFormat } newer => throw new DeploymentException(
@@ -42,7 +42,7 @@ public static class UsageFile
     }
 
     public static void Write(Layout layout, UsageRecord record) =>
-        PrivateFile.Write(PathIn(layout), JsonSerializer.Serialize(record, DeploymentJson.Default.UsageRecord) + "\n");
+        PrivateFile.Write(PathIn(layout), JsonSerializer.Serialize(record, UsageJson.Default.UsageRecord) + "\n");
 
     /// <summary>Adds the use since the last measurement to the record, and returns the new record.</summary>
     /// <param name="now">The current moment, without operations.</param>

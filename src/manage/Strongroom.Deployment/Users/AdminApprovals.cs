@@ -1,4 +1,5 @@
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Restore;
+using Strongroom.Deployment.Backups.Restore;
 
 namespace Strongroom.Evidence.Sections;
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Strongroom.AdminCli.Apps;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.Client;
+using Strongroom.Deployment.Approvals;
 using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Joining;

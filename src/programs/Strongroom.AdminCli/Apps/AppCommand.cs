@@ -67,7 +67,7 @@ internal static class AppCommand
         }
 
         Screen.Line("Move that file to the application's machine, and run there:");
-        Screen.Command($"strongroom connect {ShellEnvironment.Quote(Path.GetFileName(file))}");
+        Screen.Command($"strongroom connect {ShellWord.Quote(Path.GetFileName(file))}");
         return 0;
     }
 }

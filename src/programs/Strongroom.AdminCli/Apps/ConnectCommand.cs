@@ -63,7 +63,7 @@ internal static class ConnectCommand
             Screen.Line($"AWS's clients will use {bundle.Endpoint}.");
         }
 
-        Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
+        Screen.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");
         return 0;
     }
 }

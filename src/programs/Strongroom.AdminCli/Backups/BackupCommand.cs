@@ -1,10 +1,12 @@
 using System.Text.Json;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Backups;
 
@@ -79,13 +81,13 @@ internal static class BackupCommand
     // Shows how to try a restore on this machine.
     private static void ShowRestore(Layout layout, HsmRecord hsm, string file, bool isWithoutKms)
     {
-        var rootKey = Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "root.key");
+        var rootKey = Path.Combine(layout.Hsm(hsm.Id), "root.key");
         if (hsm.RootOfTrust == "file")
         {
             Screen.Warning($"Only the HSM's root.key opens it. Keep a copy of that file elsewhere, separate from the backups ({rootKey}).");
         }
 
-        if (RootsOfTrust.SetOf(layout.Hsm(HsmId.Parse(hsm.Hsm))) is { } set)
+        if (RootsOfTrust.SetOf(layout.Hsm(hsm.Id)) is { } set)
         {
             Screen.Line($"The shares of set {set} open it, on any machine.");
         }

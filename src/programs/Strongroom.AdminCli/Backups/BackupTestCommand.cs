@@ -6,7 +6,7 @@ using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
-using Strongroom.Deployment.Restore;
+using Strongroom.Deployment.Backups.Restore;
 
 namespace Strongroom.AdminCli.Backups;
 

@@ -1,6 +1,7 @@
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Sandbox;
+using Strongroom.Deployment.Settings;
 
 namespace Strongroom.AdminCli.Backups;
 
@@ -100,7 +101,7 @@ internal static class RegionCommand
         layout.Create();
         var key = Path.GetFullPath(parsed.GetValue(Key)!);
         var isNew = !File.Exists(key);
-        await regions.WriteAsync(region, record, key, cancel);
+        await new RegionStoreChange(parsed.Layout()).RunAsync(region, record, key, cancel);
         Screen.Done($"{region} has its backups in {record.Store}");
         if (isNew)
         {

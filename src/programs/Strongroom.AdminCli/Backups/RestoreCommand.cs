@@ -4,9 +4,9 @@ using System.Security.Cryptography;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Restore;
 
 namespace Strongroom.AdminCli.Backups;
 

@@ -1,9 +1,9 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.Backups;
-using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.MachineChanges;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Backups;

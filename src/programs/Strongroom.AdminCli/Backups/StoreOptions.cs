@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Regions;
 
 namespace Strongroom.AdminCli.Backups;
 

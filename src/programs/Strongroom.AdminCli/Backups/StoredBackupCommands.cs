@@ -1,6 +1,7 @@
 using System.Globalization;
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Stores;
 
 namespace Strongroom.AdminCli.Backups;
 

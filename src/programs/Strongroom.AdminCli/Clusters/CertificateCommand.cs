@@ -132,7 +132,7 @@ internal static class CertificateCommand
         Screen.Done($"wrote {file}");
         Screen.Line("Next, have your CA sign it, and install the certificate. With openssl, the first command extends the CA itself, with the same key:");
         Screen.Command("openssl x509 -in customerCA.crt -key customerCA.key -days 3652 -out renewedCA.crt");
-        Screen.Command($"openssl x509 -req -in {ShellEnvironment.Quote(file)} -CA renewedCA.crt -CAkey customerCA.key -days 3652 -out cluster.crt");
+        Screen.Command($"openssl x509 -req -in {ShellWord.Quote(file)} -CA renewedCA.crt -CAkey customerCA.key -days 3652 -out cluster.crt");
         Screen.Command(
             OwnCommand.In(layout, "certificate renew-cluster", "--cluster", cluster.Cluster, "--signed-cert", "cluster.crt", "--trust-anchor", "renewedCA.crt")
         );

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Clusters;
@@ -130,7 +131,7 @@ internal static class ClusterCommand
                 "Next, have your CA sign it (with openssl, if the CA is customerCA.crt and its key customerCA.key), and give the cluster the certificate:"
             );
             Screen.Command(
-                $"openssl x509 -req -days 3652 -in {ShellEnvironment.Quote(file)} -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -out cluster.crt"
+                $"openssl x509 -req -days 3652 -in {ShellWord.Quote(file)} -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -out cluster.crt"
             );
             Screen.Command(
                 OwnCommand.In(layout, "cluster initialize", "--cluster", cluster.Cluster, "--signed-cert", "cluster.crt", "--trust-anchor", "customerCA.crt")

@@ -52,7 +52,7 @@ internal static class CreateClusterCommand
             parsed.GetValue(Zone)!,
             ceremony,
             parsed.GetValue(AddressOption.Address),
-            etcd?.StoreOf(ClusterId.Parse(cluster.Cluster))
+            etcd?.StoreOf(cluster.Id)
         )
         {
             Options = NewHsmOptions.Given(parsed),

@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Provisioning;
+
 namespace Strongroom.AdminCli.Clusters;
 
 /// <summary><c>strongroom cluster delete</c> deletes a cluster's HSMs, store and audit logs. Its backups are kept.</summary>

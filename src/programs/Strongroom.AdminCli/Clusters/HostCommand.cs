@@ -148,7 +148,7 @@ internal static class HostCommand
             string[] given = ["--admission", Path.GetFileName(file), "--sha256", sha256];
             Screen.Command(
                 application.Directory is { } there
-                    ? string.Join(' ', ["strongroom", "host join", "--dir", ShellEnvironment.Quote(there), .. given.Select(ShellEnvironment.Quote)])
+                    ? string.Join(' ', ["strongroom", "host join", "--dir", ShellWord.Quote(there), .. given.Select(ShellWord.Quote)])
                     : OwnCommand.Elsewhere(layout.Root, "host join", given)
             );
             return 0;

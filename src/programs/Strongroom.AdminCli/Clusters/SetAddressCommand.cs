@@ -1,7 +1,7 @@
 using System.Net;
 using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Provisioning;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Clients;
+
 namespace Strongroom.AdminCli.Clusters;
 
 /// <summary>Shows how a shell on this machine can use a cluster.</summary>
@@ -8,7 +10,7 @@ internal static class ShellHint
     {
         if (await ClientFiles.WriteMissingAsync(layout, cluster, cancel))
         {
-            Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
+            Screen.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");
         }
     }
 }

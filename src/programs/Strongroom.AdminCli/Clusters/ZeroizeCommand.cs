@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Clusters;
 

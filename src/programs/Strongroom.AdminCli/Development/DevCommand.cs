@@ -3,6 +3,7 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Processes;
 using Strongroom.Migration.Seeds;
 using Strongroom.ServiceHost.Development;
 

@@ -1,5 +1,6 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.AdminCli.Iam;

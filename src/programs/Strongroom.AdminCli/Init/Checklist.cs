@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Init;
@@ -51,13 +52,13 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         Screen.Command(OwnCommand.In(layout, "status"));
         if (answers.Applications is [var first, ..])
         {
-            Screen.Command($". {ShellEnvironment.Quote(new Applications(layout).EnvironmentOf(first))}");
+            Screen.Command($". {ShellWord.Quote(new Applications(layout).EnvironmentOf(first))}");
         }
 
         if (answers.Kms != InitAnswers.None && answers.Applications is [var application, ..])
         {
             Screen.Line($"To give {application} a KMS key, in your own shell:");
-            Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
+            Screen.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");
             Screen.Command(
                 $"aws kms create-alias --alias-name alias/{application} --target-key-id \"$(aws kms create-key --query KeyMetadata.KeyId --output text)\""
             );

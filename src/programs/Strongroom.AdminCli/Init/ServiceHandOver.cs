@@ -1,7 +1,8 @@
 using System.Diagnostics;
+using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Sandbox;
 
 namespace Strongroom.AdminCli.Init;
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Client;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.ServerChanges;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 

@@ -3,8 +3,9 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Init;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.AdminCli.Machines;
 

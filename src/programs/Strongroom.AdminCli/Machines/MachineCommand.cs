@@ -1,4 +1,5 @@
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
 using Strongroom.Wire;
 

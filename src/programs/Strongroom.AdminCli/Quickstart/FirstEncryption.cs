@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Quickstart;

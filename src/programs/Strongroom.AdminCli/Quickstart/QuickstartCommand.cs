@@ -1,12 +1,14 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.ServerChanges;
+using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Supervision;
 using Strongroom.WebConsole;
 
@@ -170,7 +172,7 @@ internal static class QuickstartCommand
 
         if (cluster.Etcd is { } members)
         {
-            var own = new OwnEtcd(layout, ClusterId.Parse(cluster.Cluster), members);
+            var own = new OwnEtcd(layout, cluster.Id, members);
             await Screen.StepAsync(
                 "starting etcd",
                 async () =>
@@ -218,7 +220,7 @@ internal static class QuickstartCommand
 
         Screen.Line();
         Screen.Heading("Next");
-        Screen.Command($". {ShellEnvironment.Quote(layout.EnvironmentFile)}");
+        Screen.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");
         Screen.Command("pkcs11-tool --module \"$STRONGROOM_PKCS11_MODULE\" --login --pin env:STRONGROOM_PIN --list-objects");
         Screen.Command(OwnCommand.In(layout, console is null ? "console enable" : "console"));
         Screen.Line();

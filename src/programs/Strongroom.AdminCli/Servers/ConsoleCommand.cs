@@ -15,7 +15,7 @@ internal static class ConsoleCommand
     {
         Description = "the IAM user who logs in",
         HelpName = "USER",
-        DefaultValueFactory = _ => EndpointSetup.Administrator,
+        DefaultValueFactory = _ => EndpointFiles.Administrator,
     };
     private static readonly Option<string?> Listen = new("--listen")
     {

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.ServerChanges;
 
 namespace Strongroom.AdminCli.Servers;
 
@@ -80,7 +81,7 @@ internal static class EndpointCommand
                 cancel
             );
         Screen.Line("Next:");
-        Screen.Command($". {Deployment.ShellEnvironment.Quote(layout.EnvironmentFile)}");
+        Screen.Command($". {Deployment.ShellWord.Quote(layout.EnvironmentFile)}");
         Screen.Command("aws sts get-caller-identity");
         return 0;
     }

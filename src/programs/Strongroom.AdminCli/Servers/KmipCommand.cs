@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.KmipServing;
 
 namespace Strongroom.AdminCli.Servers;

@@ -1,5 +1,6 @@
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers;
 
 namespace Strongroom.AdminCli.Servers;
 

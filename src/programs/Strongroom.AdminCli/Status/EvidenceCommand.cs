@@ -82,7 +82,7 @@ internal static class EvidenceCommand
 
         Screen.Done($"wrote the evidence of {report.Cluster} from {report.Period} to {folder}");
         Screen.Line($"Read {Path.Combine(folder, "evidence.html")}. To verify the folder offline:");
-        Screen.Command($"bash {ShellEnvironment.Quote(Path.Combine(folder, "verify.sh"))}");
+        Screen.Command($"bash {ShellWord.Quote(Path.Combine(folder, "verify.sh"))}");
         return report.Gaps.Count == 0 ? 0 : Incomplete;
     }
 }

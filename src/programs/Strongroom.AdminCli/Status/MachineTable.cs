@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Diagnosis;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Status;
 

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Status;

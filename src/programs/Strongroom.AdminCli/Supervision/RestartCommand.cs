@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Status;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Provisioning;
 
 namespace Strongroom.AdminCli.Supervision;
 

@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.AdminCli.Supervision;
 

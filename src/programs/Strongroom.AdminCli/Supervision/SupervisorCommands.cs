@@ -5,6 +5,9 @@ using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.WebConsole;
@@ -128,7 +131,7 @@ internal static class SupervisorCommands
         var only = parsed.GetValue(Hsm);
         var deployment = DeploymentFile.Read(layout);
         var logs = deployment
-            .Hsms.Select(hsm => (Name: hsm.Hsm, Path: layout.HsmLog(HsmId.Parse(hsm.Hsm))))
+            .Hsms.Select(hsm => (Name: hsm.Hsm, Path: layout.HsmLog(hsm.Id)))
             .Concat(OwnEtcd.Of(layout, deployment).SelectMany(etcd => etcd.Members.Select(member => (member.Name, Path: etcd.LogFile(member)))))
             .Concat(Deployment.Machines.MachineList.Find(layout) is { } machines ? [(Name: MemberProgram.Name, Path: machines.Files.Log)] : [])
             .Append((Name: "servers", Path: layout.ServersLog))

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.AdminCli.Supervision;
 

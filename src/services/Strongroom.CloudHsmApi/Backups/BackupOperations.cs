@@ -1,7 +1,7 @@
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
-using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Offsite;
 
 namespace Strongroom.CloudHsmApi.Backups;
 

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Strongroom.Client;
-using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
@@ -11,7 +13,7 @@ using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Pool;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Status;
 using Strongroom.Wire;
 

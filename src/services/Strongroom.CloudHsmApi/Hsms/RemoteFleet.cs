@@ -2,7 +2,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Pool;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Provisioning;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Hsms;

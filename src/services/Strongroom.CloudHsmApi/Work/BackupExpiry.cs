@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Stores;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Work;

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
-using Strongroom.Deployment.Api.Backups;
+using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Files;
 using Strongroom.Wire;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.ServiceHost.ConsoleApis;

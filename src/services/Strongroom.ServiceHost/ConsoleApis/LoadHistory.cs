@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 using Strongroom.Files;
 using Strongroom.Metrics;

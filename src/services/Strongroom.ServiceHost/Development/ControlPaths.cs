@@ -101,7 +101,7 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
     // Creates the user if it is missing, and replaces its policies by the body. A repeated request returns the same access key.
     private async Task PutUserAsync(HttpContext http, string name)
     {
-        if (name.Equals(EndpointSetup.Administrator, StringComparison.OrdinalIgnoreCase))
+        if (name.Equals(EndpointFiles.Administrator, StringComparison.OrdinalIgnoreCase))
         {
             throw new RefusalException("Unknown access keys use the user admin, so it keeps its policy. Choose another name.");
         }

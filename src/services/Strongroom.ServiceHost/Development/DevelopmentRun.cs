@@ -4,6 +4,8 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
 using Strongroom.Kms;

@@ -25,7 +25,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         using var socket = Listen(address, ports);
         var bound = (IPEndPoint)socket.LocalEndPoint!;
         var local = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, bound.Port) : bound;
-        var unknown = new UnknownCallers(EndpointSetup.Administrator, DevelopmentRecord.Read(folder.Layout).Region);
+        var unknown = new UnknownCallers(EndpointFiles.Administrator, DevelopmentRecord.Read(folder.Layout).Region);
         var relay = new HsmRelay(folder.Layout, () => _period.Started.Task);
         await using var web = WebServer.Create(bound, null, AnswerAsync, loggers, socket, relay.AcceptAsync);
         await web.StartAsync(stop);

@@ -1,9 +1,9 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
-using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Status;
 using Strongroom.Kms.Stores;
 
 namespace Strongroom.ServiceHost.KmsHosting;

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.ServerChanges;
 using Strongroom.Kms;
 using Strongroom.Kms.Stores;
 using Strongroom.Store.Etcd;

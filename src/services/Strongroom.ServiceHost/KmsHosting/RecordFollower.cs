@@ -4,6 +4,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers;
 using Strongroom.Files;
 using Strongroom.Kms.Machines;
 

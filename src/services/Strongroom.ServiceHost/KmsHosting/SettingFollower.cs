@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Settings;
 using Strongroom.Files;
 using Strongroom.Kms;
 using Strongroom.WebConsole;

@@ -3,9 +3,9 @@ using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Status;
 using Strongroom.Metrics;
 
 namespace Strongroom.ServiceHost.Monitoring;

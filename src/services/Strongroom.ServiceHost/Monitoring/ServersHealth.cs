@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 using Strongroom.Kmip;
 using Strongroom.Kms;
 using Strongroom.Vault;

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;

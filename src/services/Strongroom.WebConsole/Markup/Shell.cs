@@ -8,5 +8,5 @@ internal static class Shell
     public static string Word(string text) =>
         text.Length > 0 && text.All(letter => char.IsAsciiLetterOrDigit(letter) || "-_/.:@=,+".Contains(letter, StringComparison.Ordinal))
             ? text
-            : ShellEnvironment.Quote(text);
+            : ShellWord.Quote(text);
 }

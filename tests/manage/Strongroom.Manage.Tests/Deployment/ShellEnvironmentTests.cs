@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Clients;
 
 namespace Strongroom.Manage.Tests.Deployment;
 
@@ -13,9 +14,7 @@ public sealed class ShellEnvironmentTests
     [InlineData("ünïcode\nand a line")]
     public void A_quoted_word_reaches_the_shell_unchanged(string text)
     {
-        using var shell = Process.Start(
-            new ProcessStartInfo("/bin/sh", ["-c", $"printf %s {ShellEnvironment.Quote(text)}"]) { RedirectStandardOutput = true }
-        )!;
+        using var shell = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", $"printf %s {ShellWord.Quote(text)}"]) { RedirectStandardOutput = true })!;
 
         Assert.Equal(text, shell.StandardOutput.ReadToEnd());
     }

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.ServiceHost.KmsHosting;
 
 namespace Strongroom.AdminCli.Tests.Servers;

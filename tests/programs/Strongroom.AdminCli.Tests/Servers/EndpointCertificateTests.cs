@@ -7,6 +7,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.ServiceHost;
 
 namespace Strongroom.AdminCli.Tests.Servers;

@@ -1,7 +1,8 @@
 using System.Net;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.KmipServing;
+using Strongroom.Deployment.Servers;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 

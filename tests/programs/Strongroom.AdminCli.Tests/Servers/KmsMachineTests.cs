@@ -3,6 +3,8 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.ServerChanges;
+using Strongroom.Deployment.Servers;
 using Strongroom.Vault;
 
 namespace Strongroom.AdminCli.Tests.Servers;

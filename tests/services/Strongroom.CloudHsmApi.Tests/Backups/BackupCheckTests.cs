@@ -1,7 +1,9 @@
-using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Diagnosis;
 using Strongroom.Deployment.Status;
 using Strongroom.ServiceHost.Monitoring;
-using Kind = Strongroom.Deployment.Status.BackupProblemKind;
+using Kind = Strongroom.Deployment.Backups.Checks.BackupProblemKind;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Restore;
+using Strongroom.Deployment.Backups.Restore;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

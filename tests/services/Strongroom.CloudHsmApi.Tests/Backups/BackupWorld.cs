@@ -2,12 +2,14 @@ using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Settings;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
@@ -64,7 +66,7 @@ internal sealed class BackupWorld : IDisposable
     public Task SetStoreAsync(string name) => SetStoreAsync(new RegionRecord(RegionRecord.CurrentFormat, Folder(name)));
 
     public Task SetStoreAsync(RegionRecord store, string region = Region, string key = "region.key") =>
-        new RegionFiles(Layout).WriteAsync(region, store, PathOf(key), TestContext.Current.CancellationToken);
+        new RegionStoreChange(Layout).RunAsync(region, store, PathOf(key), TestContext.Current.CancellationToken);
 
     public RegionRecord InS3(Uri url)
     {

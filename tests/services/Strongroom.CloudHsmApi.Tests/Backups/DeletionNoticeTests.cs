@@ -1,6 +1,7 @@
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -1,7 +1,7 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Stores;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Stores;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -1,7 +1,8 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -1,5 +1,6 @@
-using Strongroom.Deployment.Api.Backups;
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Offsite;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
@@ -11,6 +12,8 @@ public sealed class RootKeyCopiesTests : IDisposable
     private readonly BackupWorld _world = new();
 
     private RootKeyCopies Copies => new(_world.Layout);
+
+    private RegionFiles Regions => new(_world.Layout);
 
     [Fact]
     public void DeleteUnusedKeys_keeps_the_key_of_a_manual_backup()
@@ -32,11 +35,11 @@ public sealed class RootKeyCopiesTests : IDisposable
     public async Task FindRegionsWith_names_only_stores_with_backups_of_the_HSM()
     {
         _world.Make();
-        Assert.Empty(Copies.FindRegionsWith(Maker));
+        Assert.Empty(Regions.FindRegionsWith(Maker));
 
         await _world.SetStoreAsync("store");
-        Assert.Equal(BackupWorld.Region, Assert.Single(Copies.FindRegionsWith(Maker)));
-        Assert.Empty(Copies.FindRegionsWith(Other));
+        Assert.Equal(BackupWorld.Region, Assert.Single(Regions.FindRegionsWith(Maker)));
+        Assert.Empty(Regions.FindRegionsWith(Other));
     }
 
     public void Dispose() => _world.Dispose();

@@ -1,4 +1,5 @@
-using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;

@@ -1,7 +1,7 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Restore;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

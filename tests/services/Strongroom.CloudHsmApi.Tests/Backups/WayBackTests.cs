@@ -1,12 +1,13 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
-using Strongroom.Deployment.Backups;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Regions;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Restore;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Servers;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

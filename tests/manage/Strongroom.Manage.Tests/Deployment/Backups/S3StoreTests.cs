@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
-using Strongroom.Deployment.Regions;
-using Strongroom.Deployment.Stores;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Stores;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 

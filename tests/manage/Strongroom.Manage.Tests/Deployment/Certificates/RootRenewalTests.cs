@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers;
 
 namespace Strongroom.Manage.Tests.Deployment.Certificates;
 

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Provisioning;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

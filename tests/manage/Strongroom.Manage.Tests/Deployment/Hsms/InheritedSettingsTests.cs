@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

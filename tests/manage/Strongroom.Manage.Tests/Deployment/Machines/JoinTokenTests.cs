@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;

@@ -1,6 +1,6 @@
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Api.Records;
+using Strongroom.Deployment.Backups.Records;
 
 namespace Strongroom.Manage.Tests.Deployment.Sharing;
 

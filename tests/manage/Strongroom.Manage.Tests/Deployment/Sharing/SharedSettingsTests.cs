@@ -2,9 +2,10 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Regions;
+using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Sharing;
 using Strongroom.Files;
 using Strongroom.WebConsole;
@@ -289,7 +290,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     }
 
     private static Task SetStoreAsync(SharingMachine machine, string name) =>
-        new RegionFiles(machine.Layout).WriteAsync(
+        new RegionStoreChange(machine.Layout).RunAsync(
             Region,
             new(1, Directory.CreateDirectory(machine[name]).FullName),
             machine[name + ".key"],

@@ -2,8 +2,9 @@ using System.Runtime.CompilerServices;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Sharing;
-using Strongroom.Deployment.Status;
 using Strongroom.Files;
 using Strongroom.WebConsole;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Diagnosis;
 
 namespace Strongroom.Manage.Tests.Deployment.Status;
 

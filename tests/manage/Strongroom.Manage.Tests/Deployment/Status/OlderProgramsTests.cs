@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.Manage.Tests.Deployment.Status;

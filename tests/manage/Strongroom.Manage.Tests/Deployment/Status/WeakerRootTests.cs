@@ -1,4 +1,6 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Diagnosis;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
 using Strongroom.Deployment.Status;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Sandbox;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

@@ -1,0 +1,272 @@
+using System.Globalization;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+
+namespace Strongroom.Deployment.Backups.Checks;
+
+/// <summary>
+/// The only place that decides whether a cluster's backups are in order. A backup counts when it is whole in the store, if the deployment has one, and
+/// contains the cluster's KMS, if there is one. This class reads only files in DIR, so a store that hangs does not delay it.
+/// </summary>
+public sealed class BackupCheck
+{
+    // Backups are due every 24 hours. The other 6 hours allow for a backup that had to wait for its HSM.
+    private static readonly TimeSpan MaxAge = TimeSpan.FromHours(30);
+
+    // The time that the servers get to make and store a backup, before a delay is a fault.
+    private static readonly TimeSpan Grace = TimeSpan.FromHours(1);
+
+    private readonly Layout _layout;
+    private readonly DeployedCluster _cluster;
+    private readonly DateTimeOffset _now;
+    private readonly ulong _epoch;
+    private readonly ApiRecord _record;
+    private readonly RegionFiles _regions;
+    private readonly string _region;
+    private readonly string? _target;
+    private readonly string? _store;
+    private readonly bool _hasKms;
+
+    // The cluster's own backups that can be restored, oldest first.
+    private readonly BackupEntry[] _own;
+
+    private BackupCheck(Layout layout, DeployedCluster cluster, DateTimeOffset now, ulong epoch)
+    {
+        _epoch = epoch;
+        (_layout, _cluster, _now, _record, _regions) = (layout, cluster, now, ApiFile.ReadFrom(layout), new RegionFiles(layout));
+        _region = _regions.RegionOf(cluster);
+        _target = _regions.TargetOf(_region);
+        _store = _regions.ReadTarget(_region)?.Store;
+        _own = _record.Find(cluster.Cluster) is { Deleted: null } entry
+            ?
+            [
+                .. _record
+                    .BackupsOf(entry)
+                    .Where(backup => backup is { State: BackupState.Ready, IsDeleted: false } && BackupHistory.IsSinceCreation(entry, backup)),
+            ]
+            : [];
+
+        // On a machine without a KMS server, the last automatic backup has found out whether the cluster has a KMS.
+        _hasKms =
+            new KmsFiles(layout).Read()?.Cluster == cluster.Cluster
+            || _own.LastOrDefault(backup => !backup.IsFound) is { HasKms: true } or { KmsFault: not null };
+    }
+
+    /// <summary>Checks the backups of each cluster of a deployment.</summary>
+    /// <param name="hsms">The HSMs of this machine, if their state is known.</param>
+    public static BackupStatus[] Run(Layout layout, DateTimeOffset now, HsmStatus[]? hsms = null) =>
+        [
+            .. from cluster in DeploymentFile.Read(layout).Clusters
+            let epoch = hsms?.Where(hsm => hsm.Cluster == cluster.Cluster && hsm.IsServing).Max(hsm => (ulong?)hsm.Epoch)
+            select Run(layout, cluster, now, epoch ?? ulong.MaxValue),
+        ];
+
+    private static BackupStatus Run(Layout layout, DeployedCluster cluster, DateTimeOffset now, ulong epoch)
+    {
+        try
+        {
+            return new BackupCheck(layout, cluster, now, epoch).Run();
+        }
+        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            var problem = new BackupProblem(BackupProblemKind.Unreadable, $"the backups of {cluster.Cluster} can't be checked: {broken.Message}", true);
+            return new BackupStatus(cluster.Cluster, "", null, null, [problem]);
+        }
+    }
+
+    private BackupStatus Run()
+    {
+        var manual = ReadManual();
+        var last = new[]
+        {
+            _own.LastOrDefault(Counts)?.Created,
+            _store is null ? manual.Where(file => IsComplete(file.Backup.HasKms)).Max(file => file.Backup.Made) : null,
+        }.Max();
+        BackupProblem[] problems =
+        [
+            .. StoreProblems(),
+            .. ScheduledDeletions(),
+            .. Outranking(),
+            .. KmsProblem(last, manual.Select(file => file.Backup).MaxBy(backup => backup.Made)) is { } kms ? [kms] : Array.Empty<BackupProblem>(),
+        ];
+        if (_now - (last ?? _cluster.Created) > MaxAge && !problems.Any(problem => problem.IsFault))
+        {
+            var text = last is null
+                ? "has no complete backup here"
+                : string.Create(CultureInfo.InvariantCulture, $"was last backed up on {last.Value.UtcDateTime:yyyy-MM-dd}");
+            problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", HadTime(DateTimeOffset.MinValue))];
+        }
+
+        var newest =
+            _own.LastOrDefault(Counts) is { } automatic && automatic.Created == last ? automatic.Position
+            : manual.FirstOrDefault(file => file.Backup.Made == last).File is { } path ? BackupPosition.Find(_layout, path)
+            : null;
+        var foreign = _record.Backups.Where(backup =>
+            backup is { IsForeign: true, State: BackupState.Ready, IsDeleted: false, Origin: null } && backup.Content == _cluster.Cluster && Counts(backup)
+        );
+        return new BackupStatus(_cluster.Cluster, _region, _store, last, problems)
+        {
+            Position = newest,
+            LastOfAnyMachine = _store is null ? null : foreign.Select(backup => (DateTimeOffset?)backup.Created).Append(last).Max(),
+        };
+    }
+
+    private IEnumerable<BackupProblem> StoreProblems()
+    {
+        var used = _record.Backups.Where(backup => backup.Content == _cluster.Cluster && !backup.IsForeign).Select(_regions.StoreOf).Append(_target);
+        var faults = (_record.StoreFaults ?? []).IntersectBy(used, fault => fault.Region).ToArray();
+        foreach (var fault in faults)
+        {
+            yield return new(
+                BackupProblemKind.NotStored,
+                $"backups of {_cluster.Cluster} do not reach the store {_regions.Read(fault.Region)?.Store}: {fault.Cause}",
+                true
+            );
+        }
+
+        if (_store is null || faults.Any(fault => fault.Region == _target))
+        {
+            yield break;
+        }
+
+        if (_own.FirstOrDefault(backup => _regions.IsWaiting(backup) && HadTime(backup.Restored ?? backup.Created)) is { } late)
+        {
+            yield return new(BackupProblemKind.NotStored, $"{late.Backup} of {_cluster.Cluster} has not reached the store {_store} for over an hour", true);
+        }
+
+        if (_own.Any(backup => backup.IsMissing) && new FormerStores(_layout, _target!).Pending is [var former, ..])
+        {
+            yield return new(
+                BackupProblemKind.Missing,
+                $"backups of {_cluster.Cluster} are not copied from the former store {RegionFiles.ReadFile(former)?.Store} yet. `strongroom logs` says why",
+                true
+            );
+        }
+        else if (_own.LastOrDefault() is { IsMissing: true } newest)
+        {
+            yield return new(BackupProblemKind.Missing, $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the store {_store}", true);
+        }
+        else if (_own.Count(backup => backup.IsMissing) is > 0 and var missing)
+        {
+            yield return new(BackupProblemKind.Missing, $"the store {_store} no longer has {missing} of the older backups of {_cluster.Cluster}", false);
+        }
+
+        if (_own.LastOrDefault(backup => !_regions.IsWaiting(backup)) is { Damage: { } damage, IsMissing: false } damaged)
+        {
+            yield return new(
+                BackupProblemKind.Damaged,
+                $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the store {_store}: {damage}",
+                true
+            );
+        }
+        else if (_own.Where(backup => backup is { Damage: not null, IsMissing: false }).ToArray() is [.., var last] older)
+        {
+            yield return new(
+                BackupProblemKind.Damaged,
+                $"the store {_store} has damaged {older.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}",
+                false
+            );
+        }
+    }
+
+    // The record lists backups in the order in which this machine learned of them, and an automatic one before it begins. So no clock is needed here.
+    private IEnumerable<BackupProblem> Outranking()
+    {
+        var stored = Array.FindAll(_record.Backups, backup =>
+            backup is { Position: not null, Origin: null, IsDeleted: false, IsMissing: false, Damage: null }
+            && backup.Content == _cluster.Cluster
+            && _regions.StoreOf(backup) == _target
+        );
+        if (_store is not null && stored.MaxBy(Rank) is { } highest && highest.Position!.Epoch > _epoch)
+        {
+            yield return new(
+                BackupProblemKind.Outranked,
+                $"a restore of {_cluster.Cluster} would choose {highest.Backup} of epoch {highest.Position.Epoch}, which is from a copy of the cluster. The cluster itself has epoch {_epoch}",
+                true
+            );
+            yield break;
+        }
+
+        var last = Array.FindLastIndex(stored, backup => backup is { IsForeign: false, IsFound: false });
+        if (_store is null || last < 1)
+        {
+            yield break;
+        }
+
+        var (earlier, newest) = (stored[..last].MaxBy(Rank)!, stored[last..].Where(backup => !backup.IsForeign).Max(Rank));
+        if (Rank(earlier).CompareTo(newest) > 0)
+        {
+            yield return new(
+                BackupProblemKind.Outranked,
+                $"a restore of {_cluster.Cluster} would choose {earlier.Backup} of epoch {earlier.Position!.Epoch}, although it is older than the newest backup",
+                true
+            );
+        }
+
+        static (ulong, ulong) Rank(BackupEntry backup) => (backup.Position!.Epoch, backup.Position.Sequence);
+    }
+
+    // Backups that simply expire are not worth a warning.
+    private IEnumerable<BackupProblem> ScheduledDeletions()
+    {
+        var retention = TimeSpan.FromDays(_record.Find(_cluster.Cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
+        var early = _record
+            .Backups.Where(backup =>
+                backup is { State: BackupState.PendingDeletion, IsDeleted: false, IsExtra: false, DeletionCause: not DeletionCause.Expired }
+                && backup.Content == _cluster.Cluster
+                && (backup.NeverExpires || _now - backup.Created < retention)
+            )
+            .ToArray();
+        if (early.MinBy(backup => backup.Deletion) is { Deletion: { } date } first)
+        {
+            yield return new(
+                BackupProblemKind.Scheduled,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"the deletion of {early.Length} of the backups of {_cluster.Cluster} is scheduled before their retention time is over, first of {first.Backup} on {date.UtcDateTime:yyyy-MM-dd}"
+                ),
+                false
+            );
+        }
+    }
+
+    private BackupProblem? KmsProblem(DateTimeOffset? last, BackupFile? manual)
+    {
+        var kms = new KmsInBackups(_layout);
+        if (kms.WaitingCluster == _cluster.Cluster)
+        {
+            return new(BackupProblemKind.KmsNotRestored, $"{_cluster.Cluster} is restored without its KMS, which waits in {kms.Arrival}", true);
+        }
+
+        var text = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
+        return !_hasKms ? null
+            : _own.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause }
+                ? new(BackupProblemKind.WithoutKms, $"{text}. The attempt to include it ended with: {cause}", true)
+            : manual is { HasKms: false } && !(last?.ToUnixTimeSeconds() > manual.Made?.ToUnixTimeSeconds()) ? new(BackupProblemKind.WithoutKms, text, false)
+            : null;
+    }
+
+    private bool Counts(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.IsWaiting(backup);
+
+    // Records of earlier releases do not say whether a backup has the KMS.
+    private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
+
+    // The servers start to work on a backup when they are started, or when the deployment gets a store or a KMS. A missing file has a date in 1601.
+    private bool HadTime(DateTimeOffset since) =>
+        _now - since > Grace
+        && new[] { _layout.ServersSocket, _regions.RecordFile(_target ?? _region), Path.Combine(new KmsFiles(_layout).Folder, "kms.json") }.All(file =>
+            (_now - File.GetLastWriteTimeUtc(file)).Duration() > Grace
+        );
+
+    private (string File, BackupFile Backup)[] ReadManual() =>
+        [
+            .. from file in Directory.Exists(_layout.Backups) ? Directory.GetFiles(_layout.Backups, "*.backup") : []
+            let backup = BackupFile.ReadOrNull(file)
+            where backup?.Cluster == _cluster.Cluster
+            select (file, backup),
+        ];
+}

@@ -1,0 +1,86 @@
+using System.Globalization;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Backups.Checks;
+
+/// <summary>Adds the next step to each result of <see cref="BackupCheck"/>.</summary>
+public static class BackupFindings
+{
+    public static IEnumerable<DoctorFinding> Of(string directory, IEnumerable<BackupStatus> backups) =>
+        backups.SelectMany(status =>
+            status is { Problems: [], Last: { } last }
+                ?
+                [
+                    new DoctorFinding(
+                        string.Create(
+                            CultureInfo.InvariantCulture,
+                            $"{status.Cluster} was backed up on {last.UtcDateTime:yyyy-MM-dd}, {(status.Store is null ? "on this machine only" : $"to {status.Store}")}"
+                        )
+                    ),
+                ]
+                : status.Problems.Select(problem => new DoctorFinding(problem.Text, Remedy(new Layout(directory), status, problem.Kind), problem.IsFault)
+                {
+                    Summary = Summary(status.Cluster, problem.Kind),
+                })
+        );
+
+    /// <summary>Reports a warning for each problem.</summary>
+    public static void Warn(string directory, IEnumerable<BackupStatus> backups, IProgress<ProgressReport> progress)
+    {
+        foreach (var finding in Of(directory, backups).Where(finding => finding.Remedy is not null))
+        {
+            progress.Warning($"{finding.Text.TrimEnd('.')}.\n{finding.Remedy}");
+        }
+    }
+
+    /// <summary>Reports a warning for each fault of a cluster's backups, including a KMS that was not restored.</summary>
+    public static void WarnOfFaults(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time) =>
+        Warn(layout.Root, BackupCheck.Run(layout, time.GetUtcNow()).Where(status => status.IsFailing && status.Cluster == cluster.Cluster), progress);
+
+    /// <summary>Says how to use a restored KMS that found another endpoint or KMS in its place.</summary>
+    public static string ToUseKms(Layout layout)
+    {
+        var use = Directory.Exists(new KmsFiles(layout).Folder)
+            ? "A deployment can have only one KMS. To use the backup's, run `strongroom restore` with another --dir."
+            : $"To use it, let the backup's endpoint replace this one. Users and access keys of this endpoint then stop working:\n{OwnCommand.In(layout, "restore", "--replace-endpoint")}";
+        return $"{use}\nTo do without it: rm -r {ShellWord.Quote(new KmsInBackups(layout).Arrival)}";
+    }
+
+    /// <summary>Says what to do if backups do not reach a store.</summary>
+    /// <param name="retry">The command that tries again.</param>
+    public static string ToReachStore(string retry) =>
+        $"Repair the store, or choose another with `strongroom region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
+
+    private static string Summary(string cluster, BackupProblemKind kind) =>
+        kind switch
+        {
+            BackupProblemKind.Unreadable => $"The state of the backups of {cluster} can't be read.",
+            BackupProblemKind.Overdue => $"{cluster} has no recent backup.",
+            BackupProblemKind.NotStored => $"The backups of {cluster} do not reach their store.",
+            BackupProblemKind.Missing => $"Backups of {cluster} have disappeared from their store.",
+            BackupProblemKind.Damaged => $"Backups of {cluster} are damaged in their store.",
+            BackupProblemKind.Outranked => $"A restore of {cluster} would not choose its newest backup.",
+            BackupProblemKind.Scheduled => $"Backups of {cluster} will be deleted early.",
+            BackupProblemKind.KmsNotRestored => $"The restored KMS of {cluster} is not in use yet.",
+            _ => $"The newest backup of {cluster} lacks the KMS.",
+        };
+
+    private static string Remedy(Layout layout, BackupStatus status, BackupProblemKind kind)
+    {
+        var backup = OwnCommand.In(layout, "backup", "--cluster", status.Cluster, "--region", status.Region);
+        return kind switch
+        {
+            BackupProblemKind.Unreadable => "Put back a good copy of the file.",
+            BackupProblemKind.NotStored => ToReachStore(backup),
+            BackupProblemKind.Missing => $"Check that the store is mounted, and that nothing else deletes its files. To make a new backup:\n{backup}",
+            BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{backup}",
+            BackupProblemKind.Outranked =>
+                $"Stop any trial that writes to the store. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{backup}",
+            BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
+            BackupProblemKind.KmsNotRestored => ToUseKms(layout),
+            _ => $"This command makes a complete backup, or says what is wrong:\n{backup}",
+        };
+    }
+}

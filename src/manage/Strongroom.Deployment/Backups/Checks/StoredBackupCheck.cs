@@ -1,0 +1,61 @@
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Backups.Checks;
+
+/// <summary>Reads the newest backups from their stores now, for <c>strongroom doctor</c>.</summary>
+internal static class StoredBackupCheck
+{
+    public static async Task<DoctorFinding[]> RunAsync(Layout layout, CancellationToken cancel)
+    {
+        var (regions, findings) = (new RegionFiles(layout), new List<DoctorFinding>());
+        try
+        {
+            // The status already names the damage that the servers have found.
+            foreach (var backup in ReadBack.Newest(ApiFile.ReadFrom(layout), regions).Where(backup => backup.Damage is null))
+            {
+                findings.Add(await CheckAsync(layout, regions, backup, cancel));
+            }
+        }
+        catch (DeploymentException)
+        {
+            // The status names the file that can't be read.
+        }
+
+        return [.. findings];
+    }
+
+    private static async Task<DoctorFinding> CheckAsync(Layout layout, RegionFiles regions, BackupEntry backup, CancellationToken cancel)
+    {
+        var name = regions.StoreOf(backup)!;
+        var (settings, again) = (regions.Read(name)!, OwnCommand.In(layout, "backup", "--cluster", backup.Content, "--region", backup.Region));
+        try
+        {
+            using var store = RegionFiles.Open(settings);
+            var damage = await ReadBack.FindDamageAsync(store, backup, regions.ReadKey(name), cancel);
+            if (damage is not null)
+            {
+                regions.CheckSoon(name);
+            }
+
+            return damage is not null
+                    ? new(
+                        $"{backup.Backup} of {backup.Content} is damaged in {settings.Store}: {damage}",
+                        $"Find out what has changed the file. To make a new backup:\n{again}",
+                        IsFault: true
+                    )
+                : backup.Sha256 is null
+                    ? new($"{backup.Backup} of {backup.Content} is from an earlier release, and has no hash to compare", $"Make a new backup:\n{again}")
+                : new($"{backup.Backup} of {backup.Content} was read back from {settings.Store}, and is whole");
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or FormatException)
+        {
+            return new(
+                $"{backup.Backup} of {backup.Content} can't be read from {settings.Store}: {failed.Message}",
+                BackupFindings.ToReachStore(again),
+                IsFault: true
+            );
+        }
+    }
+}

@@ -1,0 +1,74 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Backups.Creation;
+
+/// <summary>Lets an HSM write the backup of a cluster.</summary>
+internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
+{
+    /// <param name="cluster">An initialized cluster.</param>
+    /// <param name="file">The absolute path of the backup's file.</param>
+    /// <param name="withKms">Whether to include the KMS whose keys the cluster makes, if the deployment has one.</param>
+    /// <param name="report">Receives the progress regularly: how many records are copied, and how many keys the cluster has.</param>
+    public async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
+    {
+        var hsm = await clusters.ServingHsmAsync(cluster, except: null, cancel);
+        await using var control = new ControlClient(clusters.ControlSocket(hsm));
+        var backup = WriteBackupAsync(control, cluster, file, withKms, cancel);
+        while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)) != backup)
+        {
+            try
+            {
+                var counters = (await clusters.DescribeHsmAsync(hsm, cancel)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value);
+                report(
+                    $"backing up: {counters.GetValueOrDefault("strongroom_copied_records")} records; the cluster has {counters.GetValueOrDefault("strongroom_keys")} keys"
+                );
+            }
+            catch (HsmUnreachableException)
+            {
+                // A busy HSM may not report its progress in time. If the HSM has ended, the backup fails too.
+            }
+        }
+
+        return await backup;
+    }
+
+    private Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel) =>
+        new KmsInBackups(layout).WriteAsync(cluster, withKms, file, parts => RequestBackupAsync(control, cluster, file, parts, cancel), cancel);
+
+    private static async Task<BackupDescription> RequestBackupAsync(
+        ControlClient control,
+        DeployedCluster cluster,
+        string file,
+        (string Store, WireBackupFile[] Files)? parts,
+        CancellationToken cancel
+    )
+    {
+        if (parts is var (store, files))
+        {
+            var both = await control.BackupAsync(file, store, files, cancel);
+            return new BackupDescription(cluster.Cluster, file, both.Bytes, both.Records, both.Epoch, both.Sequence, store.Length == 0 ? null : both.KmsRecords)
+            {
+                KmsSequence = store.Length == 0 ? null : await FindKmsSequenceAsync(control, file, cancel),
+            };
+        }
+
+        var made = await control.BackupAsync(file, cancel);
+        return new BackupDescription(cluster.Cluster, file, made.Bytes, made.Records, made.Epoch, made.Sequence);
+    }
+
+    private static async Task<ulong?> FindKmsSequenceAsync(ControlClient control, string file, CancellationToken cancel)
+    {
+        try
+        {
+            return (await control.InspectBackupAsync(file, cancel)).KmsSequence;
+        }
+        catch (HsmRefusedException)
+        {
+            return null; // The HSM runs release 0.1, or has got another root of trust just now. The backup is good anyway.
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
+
+namespace Strongroom.Deployment.Backups.Creation;
+
+/// <summary>The files of the backups that the CloudHSM API lists. Each operation can be repeated after an interruption.</summary>
+public interface IBackupFiles
+{
+    /// <summary>Writes a backup to the file of its record, and keeps a copy of the root key that opens it.</summary>
+    Task<WrittenBackup> BackupAsync(ClusterEntry cluster, BackupEntry backup, CancellationToken cancel);
+
+    /// <summary>Whether the deployment has a KMS that makes its keys in this cluster.</summary>
+    bool HasKms(string cluster);
+
+    /// <summary>Returns public values that identify the roots of trust of HSMs. Each change of a root of trust brings a new value.</summary>
+    string[] RootVersions(IEnumerable<string> hsms);
+
+    /// <summary>The folder or bucket that gets a region's new backups; empty if they stay in DIR.</summary>
+    string TargetOf(string region);
+
+    /// <summary>Whether a backup's file is in DIR, although the deployment has a store.</summary>
+    bool IsWaiting(BackupEntry backup);
+
+    /// <summary>The one of <see cref="StoredRegions"/> whose store has a backup, or will get it. Null if the backup stays in DIR.</summary>
+    string? StoreOf(BackupEntry backup);
+
+    /// <summary>Counts the keys that were created or changed after a backup, as far as the HSMs and the KMS answer.</summary>
+    Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel);
+
+    /// <summary>Writes or reads the notice of a stored backup's deletion now. See <see cref="DeletionNotices"/>.</summary>
+    Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel);
+
+    /// <summary>When a command last set the store of one of <see cref="StoredRegions"/>.</summary>
+    DateTime StoreSet(string region);
+
+    /// <summary>Finds backups that commands have written to the regions' folders, and keeps copies of the root keys that open them.</summary>
+    /// <param name="known">Ids of backups that are already known.</param>
+    IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known);
+
+    /// <summary>Copies a backup to the file of another backup record.</summary>
+    Task<WrittenBackup> CopyBackupAsync(BackupEntry source, BackupEntry copy, CancellationToken cancel);
+
+    /// <summary>Deletes the backup's file, in DIR and in the region's store.</summary>
+    Task DeleteBackupAsync(BackupEntry backup, CancellationToken cancel);
+
+    /// <summary>Deletes copies of root keys whose HSMs no longer exist and that open no backup.</summary>
+    /// <param name="kept">All backups that exist.</param>
+    void DeleteUnusedKeys(IEnumerable<BackupEntry> kept);
+
+    /// <summary>The regions whose backups are in a store outside DIR.</summary>
+    IReadOnlyList<string> StoredRegions { get; }
+
+    /// <summary>Moves backups to a region's store, checks them, and finds out what other deployments have changed there.</summary>
+    /// <param name="region">One of <see cref="StoredRegions"/>.</param>
+    Task<RegionSnapshot> StoreAsync(string region, ApiFile records, DateTimeOffset now, CancellationToken cancel);
+
+    /// <inheritdoc cref="LostBackups.DeleteDueAsync"/>
+    Task<IReadOnlyList<string>> DeleteLostAsync(string region, ApiRecord record, PassedTime passed, CancellationToken cancel);
+}

@@ -1,0 +1,220 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+
+namespace Strongroom.Deployment.Backups.Creation;
+
+/// <summary>
+/// Writes backups, and keeps the root keys that open them. Each region is a folder in DIR. It can also have a store outside DIR, which other deployments may
+/// share.
+/// </summary>
+public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
+{
+    private const string Ending = RegionUpload.Ending;
+    private const string LostKms =
+        "this deployment does not have the KMS's records. If the KMS is no longer needed, withdraw its servers: strongroom kms withdraw";
+
+    private readonly RootKeyCopies _rootKeys = new(layout);
+    private readonly RegionFiles _regions = new(layout);
+    private readonly ClusterControl _clusters = new(layout);
+
+    public async Task<WrittenBackup> BackupAsync(ClusterEntry cluster, BackupEntry backup, CancellationToken cancel)
+    {
+        var deployed = cluster.DeployedIn(layout);
+        _rootKeys.Keep(_clusters.Hsms(deployed));
+        var file = BackupFileOf(backup);
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
+        var hasKms = HasKms(cluster.Cluster) || await new KmsInBackups(layout).FindStoreAsync(deployed, cancel) is not null;
+        var fault = !hasKms && await new ManualBackups(layout).LacksKmsAsync(deployed, cancel) ? LostKms : null;
+        try
+        {
+            return await WriteAsync(hasKms) with { KmsFault = fault };
+        }
+        catch (Exception refused) when (hasKms && refused is HsmRefusedException or DeploymentException && !cancel.IsCancellationRequested)
+        {
+            // A damaged KMS must not prevent a backup of the cluster.
+            return await WriteAsync(withKms: false) with { KmsFault = (refused as HsmRefusedException)?.Cause ?? refused.Message };
+        }
+
+        async Task<WrittenBackup> WriteAsync(bool withKms)
+        {
+            var made = await new ClusterBackup(layout, _clusters).WriteAsync(deployed, file, withKms, report: null, cancel);
+            return Written(file) with { Position = made.ToPosition(), HasKms = made.KmsRecords is not null };
+        }
+    }
+
+    public bool HasKms(string cluster)
+    {
+        try
+        {
+            return DeploymentFile.Read(layout).Clusters.Any(known => known.Cluster == cluster) && new KmsFiles(layout).Read()?.Cluster == cluster;
+        }
+        catch (DeploymentException)
+        {
+            return true; // The attempt to back it up reports the error.
+        }
+    }
+
+    public string[] RootVersions(IEnumerable<string> hsms) => [.. hsms.Select(hsm => RootsOfTrust.VersionOf(layout.Hsm(HsmId.Parse(hsm)))).OfType<string>()];
+
+    public string TargetOf(string region) => _regions.ReadTarget(region)?.Store ?? "";
+
+    public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known)
+    {
+        if (!Directory.Exists(layout.Regions))
+        {
+            return [];
+        }
+
+        FoundBackup[] found =
+        [
+            .. from region in Directory.EnumerateDirectories(layout.Regions).Select(folder => Path.GetFileName(folder))
+            where Directory.Exists(layout.RegionBackups(region))
+            from file in new DirectoryInfo(layout.RegionBackups(region)).EnumerateFiles("backup-*" + Ending)
+            let id = file.Name[..^Ending.Length]
+            where !known.Contains(id) && ResourceName.IsOf(id, "backup-")
+            let backup = BackupFile.ReadOrNull(file.FullName)
+            where backup is not null
+            select new FoundBackup(id, region, backup, file.Length, backup.Made ?? file.LastWriteTimeUtc)
+            {
+                Position = BackupPosition.Find(layout, file.FullName),
+            },
+        ];
+        _rootKeys.Keep(DeploymentFile.Read(layout).Hsms.Where(hsm => found.Any(backup => backup.File.Hsm == hsm.Hsm)));
+        return found;
+    }
+
+    public async Task<WrittenBackup> CopyBackupAsync(BackupEntry source, BackupEntry copy, CancellationToken cancel)
+    {
+        var file = BackupFileOf(copy);
+        var draft = file + ".copying";
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
+        return await UseAsync(
+            source,
+            async from =>
+            {
+                await DurableCopy.WriteAsync(from, draft, cancel);
+                DurableFile.Rename(draft, file);
+                return Written(file);
+            },
+            cancel
+        );
+    }
+
+    public async Task DeleteBackupAsync(BackupEntry backup, CancellationToken cancel)
+    {
+        if (Directory.Exists(layout.RegionBackups(backup.Region)))
+        {
+            File.Delete(BackupFileOf(backup));
+            File.Delete(BackupFileOf(backup) + ".copying");
+        }
+
+        using var store = _regions.OpenStoreOf(backup);
+        await (store is null ? Task.CompletedTask : RegionUpload.DeleteAsync(store, backup.Backup, cancel, RegionUpload.NoticeOf(backup)));
+    }
+
+    // Checks the existing backup files too, not only the API's records, because backups without their key would be lost. A file that can't be read may need any
+    // of the keys, so then no key is deleted.
+    public void DeleteUnusedKeys(IEnumerable<BackupEntry> kept)
+    {
+        if (!Directory.Exists(layout.BackupKeys) || !Directory.Exists(layout.Regions))
+        {
+            return;
+        }
+
+        var backups = new[] { layout.Regions, layout.Backups }
+            .Where(Directory.Exists)
+            .SelectMany(folder => Directory.GetFiles(folder, "*" + Ending, SearchOption.AllDirectories))
+            .Select(BackupFile.ReadOrNull)
+            .ToArray();
+        if (backups.Contains(null))
+        {
+            return;
+        }
+
+        var used = backups
+            .Select(backup => backup!.Hsm)
+            .Concat(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm))
+            .Concat(kept.Select(backup => backup.Hsm).OfType<string>())
+            .Select(_rootKeys.FileOf)
+            .ToHashSet();
+        foreach (var key in Directory.GetFiles(layout.BackupKeys).Where(key => !used.Contains(key)))
+        {
+            PrivateFile.Shred(key);
+        }
+    }
+
+    public IReadOnlyList<string> StoredRegions => _regions.Stored;
+
+    public bool IsWaiting(BackupEntry backup) => _regions.IsWaiting(backup);
+
+    public DateTime StoreSet(string region) => File.GetLastWriteTimeUtc(_regions.RecordFile(region));
+
+    public string? StoreOf(BackupEntry backup) => _regions.StoreOf(backup);
+
+    // Without its positions, a backup may lack any key.
+    public Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel) =>
+        backup is { Position: null } or { HasKms: true, Position.KmsSequence: null }
+            ? Task.FromResult(1ul)
+            : NewKeys.CountAsync(layout, backup.Content, backup.Position, cancel);
+
+    public async Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel)
+    {
+        if (Array.Find(records.Current.Backups, entry => entry.Backup == backup) is { } seen && !File.Exists(BackupFileOf(seen)))
+        {
+            using var store = _regions.OpenStoreOf(seen);
+            await (store is null ? Task.CompletedTask : DeletionNotices.UpdateAsync(records, store, await store.ListByNameAsync(cancel), seen, now, cancel));
+        }
+    }
+
+    public async Task<RegionSnapshot> StoreAsync(string region, ApiFile records, DateTimeOffset now, CancellationToken cancel)
+    {
+        if (_regions.Read(region) is not { } settings)
+        {
+            return RegionSnapshot.Nothing;
+        }
+
+        using var store = RegionFiles.Open(settings);
+        return await new StoreRound(layout, records, region, store, now).RunAsync(settings, cancel);
+    }
+
+    public Task<IReadOnlyList<string>> DeleteLostAsync(string region, ApiRecord record, PassedTime passed, CancellationToken cancel) =>
+        new LostBackups(layout, region).DeleteDueAsync(record, passed, cancel);
+
+    /// <summary>Calls the function with the path of the backup's file. A file in a store is downloaded first, and deleted afterwards.</summary>
+    public async Task<T> UseAsync<T>(BackupEntry backup, Func<string, Task<T>> use, CancellationToken cancel)
+    {
+        var file = BackupFileOf(backup);
+        using var store = File.Exists(file) ? null : _regions.OpenStoreOf(backup);
+        if (store is null)
+        {
+            return await use(file);
+        }
+
+        var fetched = file + ".fetched";
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
+        try
+        {
+            var hash = await store.DownloadAsync(backup.Backup + Ending, null, fetched, cancel);
+            return hash == (backup.Sha256 ?? hash) ? await use(fetched) : throw new DeploymentException($"{backup.Backup} is damaged in its store.");
+        }
+        finally
+        {
+            File.Delete(fetched);
+        }
+    }
+
+    private static WrittenBackup Written(string file)
+    {
+        var header = BackupFile.Read(file);
+        return new(header.Hsm, new FileInfo(file).Length) { HasKms = header.HasKms };
+    }
+
+    private string BackupFileOf(BackupEntry backup) => _regions.FileOf(backup);
+}

@@ -1,0 +1,193 @@
+using System.Globalization;
+using Strongroom.Aws.Signatures;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Settings;
+
+namespace Strongroom.Deployment.Backups.Creation;
+
+/// <summary>Makes the backups that commands ask for.</summary>
+public sealed class ManualBackups(Layout layout)
+{
+    // The servers look for new files every 5 s. A large file needs minutes to reach S3.
+    private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(1),
+        StoredWithin = TimeSpan.FromMinutes(15);
+
+    private readonly ClusterControl _clusters = new(layout) { Liveness = new(TimeProvider.System) };
+
+    /// <summary>Makes a backup. Refuses one that would lack the cluster's KMS, unless the options allow that.</summary>
+    /// <param name="progress">Null for no reports.</param>
+    /// <returns>The backup, and the id of the HSM that made it. The id is null for a region's backup.</returns>
+    public async Task<(BackupDescription Backup, string? Hsm)> MakeAsync(
+        DeployedCluster cluster,
+        BackupOptions options,
+        IProgress<ProgressReport>? progress,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        if (options is { File: not null, Region: not null })
+        {
+            throw new RefusalException("Choose either a file or a region for the backup, not both.", "Leave out --out or --region.");
+        }
+
+        if (options.Region is not null && !RegionName.IsValid(options.Region))
+        {
+            throw new RefusalException($"'{options.Region}' is not a region as AWS names them, e.g. xx-west-1.");
+        }
+
+        if (!options.WithoutKms && await LacksKmsAsync(cluster, cancel))
+        {
+            var restore = new KmsInBackups(layout).WaitingCluster == cluster.Cluster ? BackupFindings.ToUseKms(layout) + "\n" : "";
+            throw new RefusalException(
+                $"{cluster.Cluster} makes the keys of a KMS that {layout.Root} does not have, so the backup would be without it.",
+                $"{restore}To leave the KMS out, repeat the command with --without-kms."
+            );
+        }
+
+        return await (progress?.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe()) ?? RunAsync(null));
+
+        async Task<(BackupDescription Backup, string? Hsm)> RunAsync(Action<string>? report) =>
+            options.Region is { } region
+                ? (await StoreAsync(cluster, region, !options.WithoutKms, report, time, cancel), null)
+                : await SaveAsync(cluster, options, report, time, cancel);
+    }
+
+    /// <summary>Writes a backup to a file. The parameters are those of <see cref="ClusterBackup.WriteAsync"/>.</summary>
+    private async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
+    {
+        var made = await new ClusterBackup(layout, _clusters).WriteAsync(cluster, file, withKms, report, cancel);
+        made.ToPosition().Record(layout, file);
+        return made;
+    }
+
+    private async Task<(BackupDescription Backup, string? Hsm)> SaveAsync(
+        DeployedCluster cluster,
+        BackupOptions options,
+        Action<string>? report,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
+        Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+        var file = options.File?.Path;
+        var suffix = file is null ? "" : $"-{Guid.NewGuid():N}";
+        var name = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{time.GetUtcNow():yyyyMMdd'T'HHmmss'Z'}{suffix}.backup");
+        var written = Path.Combine(layout.Backups, name);
+        try
+        {
+            var made = await WriteAsync(cluster, written, !options.WithoutKms, report, cancel);
+            var maker = BackupFile.Read(written).Hsm;
+            await (options.File is { } target ? target.Copy(written, target.Path, cancel) : Task.CompletedTask);
+            return (made with { File = file ?? written }, maker);
+        }
+        finally
+        {
+            if (file is not null)
+            {
+                File.Delete(written);
+            }
+        }
+    }
+
+    /// <summary>Writes a backup with the KMS for the cluster's own region, and reports it as a step.</summary>
+    public Task StoreAsync(DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel) =>
+        progress.StepAsync(
+            time,
+            "backing up",
+            () => StoreAsync(cluster, new RegionFiles(layout).RegionOf(cluster), withKms: true, progress.Working, time, cancel),
+            backup => backup.Describe()
+        );
+
+    /// <summary>After a change that a restore must not undo. A failure is only a warning, because the change itself is done.</summary>
+    internal async Task TryStoreAsync(DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel)
+    {
+        try
+        {
+            await StoreAsync(cluster, progress, time, cancel);
+        }
+        catch (Exception failed) when (failed is RefusalException or DeploymentException or HsmRefusedException or IOException)
+        {
+            progress.Warning($"No backup has this change yet, so a restore would undo it: {failed.Message}");
+        }
+    }
+
+    /// <summary>
+    /// Writes a backup for a region, and waits until it is in the region's store, if there is one. The servers move it there as they move automatic backups, so
+    /// this also shows that automatic backups arrive.
+    /// </summary>
+    /// <returns>The backup, with its final location.</returns>
+    /// <exception cref="RefusalException">The backup is only in DIR. The servers keep trying.</exception>
+    public async Task<BackupDescription> StoreAsync(
+        DeployedCluster cluster,
+        string region,
+        bool withKms,
+        Action<string>? report,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        new SharedSettings(layout).InheritStores();
+
+        // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
+        var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
+        var draft = file + ".made";
+        var made = await WriteAsync(cluster, draft, withKms, report, cancel);
+        DurableFile.Rename(draft, file);
+        if (new RegionFiles(layout).ReadTarget(region) is not { } store)
+        {
+            return made with { File = file };
+        }
+
+        report?.Invoke($"moving the backup to {store.Store}");
+        return await AwaitArrivalAsync(file, time, cancel) is { } cause
+            ? throw new RefusalException(
+                $"The backup has not reached {store.Store}, and is only in {file}: {cause}",
+                BackupFindings.ToReachStore(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region))
+            )
+            : made with
+            {
+                File = $"{store.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
+            };
+    }
+
+    /// <summary>Whether a KMS server is enrolled in the cluster, but the KMS's records are missing, as after a restore without them.</summary>
+    internal async Task<bool> LacksKmsAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        if (await new KmsInBackups(layout).FindStoreAsync(cluster, cancel) is not null)
+        {
+            return false;
+        }
+
+        var described = await _clusters.DescribeHsmAsync(await _clusters.ServingHsmAsync(cluster, null, cancel), cancel);
+        return described.Counters.Any(counter => counter is { Name: "strongroom_kms_servers", Value: > 0 });
+    }
+
+    // The servers delete the file when it has arrived. Returns why it has not; null if it has.
+    private async Task<string?> AwaitArrivalAsync(string file, TimeProvider time, CancellationToken cancel)
+    {
+        var (id, found, stored) = (Path.GetFileNameWithoutExtension(file), new PollTimer(FoundWithin, time), new PollTimer(StoredWithin, time));
+        for (; File.Exists(file); await stored.PauseAsync(cancel))
+        {
+            var record = ApiFile.ReadFrom(layout);
+            var cause =
+                record.StoreFaults?.FirstOrDefault(fault => fault.Waiting.Contains(id)) is { } fault ? fault.Cause
+                : found.IsOver && record.Backups.All(backup => backup.Backup != id) ? "the deployment's servers, which move it, do not run."
+                : stored.IsOver ? $"the store has not taken it within {StoredWithin.TotalMinutes} minutes."
+                : null;
+            if (cause is not null)
+            {
+                return cause;
+            }
+        }
+
+        return null;
+    }
+}

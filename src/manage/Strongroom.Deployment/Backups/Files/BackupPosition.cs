@@ -1,0 +1,33 @@
+using System.Globalization;
+
+namespace Strongroom.Deployment.Backups.Files;
+
+/// <summary>
+/// The newest commit in a backup. The backup's file has it only in encrypted form. So DIR/backup-positions records it for each backup that a command makes, in
+/// case somebody copies the file into a region's folder later.
+/// </summary>
+/// <param name="KmsSequence">Null without the KMS, and for backups of release 0.1.</param>
+public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSequence = null)
+{
+    /// <summary>Orders the states of one cluster from the oldest to the newest.</summary>
+    public static (ulong, ulong, ulong) Order(BackupPosition? position) => (position?.Epoch ?? 0, position?.Sequence ?? 0, position?.KmsSequence ?? 0);
+
+    /// <returns>Null if no command of this deployment has made the backup.</returns>
+    public static BackupPosition? Find(Layout layout, string backup) =>
+        FileFor(layout, backup) is var file
+        && File.Exists(file)
+        && File.ReadAllText(file).Trim().Split(' ') is [var first, var second, .. var third]
+        && ulong.TryParse(first, CultureInfo.InvariantCulture, out var epoch)
+        && ulong.TryParse(second, CultureInfo.InvariantCulture, out var sequence)
+            ? new(epoch, sequence, ulong.TryParse(third.FirstOrDefault(), CultureInfo.InvariantCulture, out var ofKms) ? ofKms : null)
+            : null;
+
+    public void Record(Layout layout, string backup)
+    {
+        var file = FileFor(layout, backup);
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
+        PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence} {KmsSequence}\n"));
+    }
+
+    private static string FileFor(Layout layout, string backup) => Path.Combine(layout.Root, "backup-positions", BackupFingerprint.Of(backup));
+}

@@ -1,0 +1,43 @@
+namespace Strongroom.Deployment.Backups.Files;
+
+/// <summary>
+/// DIR/backup-keys: copies of the root keys that open the backups of the CloudHSM API. They are kept after the HSMs were deleted. An HSM with a passphrase has
+/// no such key.
+/// </summary>
+public sealed class RootKeyCopies(Layout layout)
+{
+    /// <summary>The path of the copy for an HSM.</summary>
+    public string FileOf(string hsm) => layout.RootKeyCopy(hsm);
+
+    /// <summary>
+    /// Copies the keys of HSMs that may write a backup. This must be done before they write it, because they may be deleted at any time after that.
+    /// </summary>
+    public void Keep(IEnumerable<HsmRecord> hsms)
+    {
+        foreach (var hsm in hsms.Select(hsm => hsm.Id).Where(hsm => File.Exists(layout.RootKey(hsm)) && !File.Exists(FileOf(hsm.Value))))
+        {
+            Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
+            DurableFile.Replace(FileOf(hsm.Value), File.ReadAllBytes(layout.RootKey(hsm)), PrivateFile.OwnerOnly);
+        }
+    }
+
+    /// <summary>
+    /// Copies the keys of HSMs that are to be deleted, if a region has backups of them. This is needed for backups that a person or a command of an earlier
+    /// release has copied there.
+    /// </summary>
+    public void KeepUsed(IEnumerable<HsmRecord> hsms) => KeepUsedIn(layout.Regions, hsms);
+
+    /// <summary>Copies the keys of the HSMs that have made the backups in a folder.</summary>
+    internal void KeepUsedIn(string folder, IEnumerable<HsmRecord> hsms)
+    {
+        if (Directory.Exists(folder))
+        {
+            var makers = Directory
+                .GetFiles(folder, "*.backup", SearchOption.AllDirectories)
+                .Select(BackupFile.ReadOrNull)
+                .Select(backup => backup?.Hsm)
+                .ToHashSet();
+            Keep(hsms.Where(hsm => makers.Contains(hsm.Hsm)));
+        }
+    }
+}

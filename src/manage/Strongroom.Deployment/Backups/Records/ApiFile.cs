@@ -1,0 +1,174 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Strongroom.Deployment.Sharing;
+
+namespace Strongroom.Deployment.Backups.Records;
+
+/// <summary>
+/// cloudhsm-api.json. Each change replaces the whole file, and is durable before the API answers. So after a crash, the next process knows everything that the
+/// API has promised. Only one process at a time can have the file open.
+/// </summary>
+public sealed class ApiFile : IDisposable
+{
+    private const long MaxFileLength = 64 << 20;
+
+    private readonly Layout _layout;
+    private readonly ConcurrentDictionary<string, ClusterRecords> _shared = new(StringComparer.Ordinal);
+    private readonly FileStream _held;
+
+    // Held during a change, so that changes happen one after the other. Readers need no lock: they read the current record, which is replaced as a whole.
+    private readonly Lock _changing = new();
+    private volatile ApiRecord _current;
+
+    private ApiFile(Layout layout, FileStream held, ApiRecord current) => (_layout, _held, _current) = (layout, held, current);
+
+    public ApiRecord Current => _current;
+
+    /// <exception cref="DeploymentException">Another process has the file open, or it can't be read.</exception>
+    public static ApiFile Open(Layout layout)
+    {
+        Directory.CreateDirectory(layout.Root);
+        var held = Hold(layout);
+        try
+        {
+            return new ApiFile(layout, held, Read(layout.ApiFile));
+        }
+        catch
+        {
+            held.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Replaces the record by the result of <paramref name="change"/>, which can refuse the change by throwing. If it returns the same record, nothing is
+    /// written.
+    /// </summary>
+    /// <returns>The new record.</returns>
+    public ApiRecord Change(Func<ApiRecord, ApiRecord> change)
+    {
+        lock (_changing)
+        {
+            var changed = change(_current);
+            if (!ReferenceEquals(changed, _current))
+            {
+                PrivateFile.Write(_layout.ApiFile, JsonSerializer.Serialize(changed, ApiJson.Default.ApiRecord) + "\n");
+                _current = changed;
+            }
+
+            return changed;
+        }
+    }
+
+    /// <summary>Changes one backup, if it still exists. Nothing is written if the result is equal.</summary>
+    public void ChangeBackup(string id, Func<BackupEntry, BackupEntry> change) => Change(record => record.WithBackup(id, change));
+
+    /// <summary>Like <see cref="Change"/>, but begins with the current <see cref="SharedChoices"/> of a cluster and its backups, and commits them for all machines.</summary>
+    /// <param name="change">May run several times.</param>
+    /// <exception cref="DeploymentException">The change was not committed, or it is not known whether it was.</exception>
+    public ApiRecord ChangeSettings(string cluster, Func<ApiRecord, ApiRecord> change) =>
+        Change(record =>
+        {
+            if (record.Find(cluster) is not { Deleted: null })
+            {
+                return change(record);
+            }
+
+            var store = StoreOf(cluster);
+            if (store.Read() is null)
+            {
+                var here = change(record);
+                store.RequireAlone();
+                return SharedChoices.MarkChanged(record, here, cluster, isFinal: !store.HasOtherMachines);
+            }
+
+            var changed = record;
+            store.Change(shared =>
+            {
+                (var before, shared) = SharedChoices.Share(SharedChoices.Follow(record, cluster, shared), cluster, shared);
+                (changed, shared) = SharedChoices.Share(SharedChoices.MarkChanged(before, change(before), cluster, isFinal: true), cluster, shared);
+                return shared;
+            });
+            return changed;
+        });
+
+    /// <summary>Like <see cref="ChangeSettings"/>, for the cluster of a backup.</summary>
+    public ApiRecord ChangeSettingsOfBackup(string backup, Func<ApiRecord, ApiRecord> change) =>
+        ChangeSettings(Array.Find(_current.Backups, entry => entry.Backup == backup)?.Content ?? "", change);
+
+    /// <summary>Copies the choices that callers have made at other machines, or that a restore has brought.</summary>
+    /// <returns>The clusters with choices that only this machine has. <see cref="ChangeSettings"/> commits them.</returns>
+    public string[] FollowSettings()
+    {
+        var unshared = new List<string>();
+        foreach (var cluster in _current.Clusters.Where(entry => entry.Deleted is null).Select(entry => entry.Cluster))
+        {
+            if (StoreOf(cluster).Read() is not var (shared, _))
+            {
+                continue;
+            }
+
+            if (_current is var seen && !ReferenceEquals(SharedChoices.Follow(seen, cluster, shared), seen))
+            {
+                Change(record => SharedChoices.Follow(record, cluster, shared));
+            }
+
+            unshared.AddRange(SharedChoices.HasUnshared(_current, cluster, shared) ? [cluster] : []);
+        }
+
+        return [.. unshared];
+    }
+
+    public void Dispose() => _held.Dispose();
+
+    private ClusterRecords StoreOf(string cluster) => _shared.GetOrAdd(cluster, id => new(_layout, id));
+
+    private static FileStream Hold(Layout layout)
+    {
+        try
+        {
+            return new FileStream(layout.ApiFile + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException error)
+        {
+            throw new DeploymentException(
+                $"{layout.ApiFile} could not be locked; another process may serve the CloudHSM API of {layout.Root}: {error.Message}",
+                inner: error
+            );
+        }
+    }
+
+    /// <summary>Reads the current record without opening the file for changes. Another process may have it open.</summary>
+    public static ApiRecord ReadFrom(Layout layout) => Read(layout.ApiFile);
+
+    private static ApiRecord Read(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return ApiRecord.Empty;
+        }
+
+        if (new FileInfo(path).Length > MaxFileLength)
+        {
+            throw new DeploymentException($"{path} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
+        }
+
+        try
+        {
+            var record = SavedJson.Read(path, ApiJson.Default.ApiRecord);
+            return record switch
+            {
+                { Clusters: not null, Backups: not null, Format: ApiRecord.CurrentFormat } => record,
+                { Format: > ApiRecord.CurrentFormat } => throw new DeploymentException(
+                    $"{path} has format {record.Format}; this version knows {ApiRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new DeploymentException($"{path} is incomplete."),
+            };
+        }
+        catch (JsonException error)
+        {
+            throw new DeploymentException($"{path} can't be read: {error.Message}", inner: error);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>A cluster's newest backup, read from where it would be after the loss of this machine.</summary>
+internal sealed class NewestBackup(Layout layout, BackupEntry entry)
+{
+    public const string RootKeyName = "root.key";
+
+    // The servers look for new files every 5 s.
+    private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(20);
+    private readonly RegionFiles _regions = new(layout);
+
+    public BackupEntry Entry => entry;
+
+    /// <summary>Whether the fetched file differs from the one that was uploaded.</summary>
+    public bool HasOtherHash { get; private set; }
+
+    /// <summary>Null if the region's backups stay in DIR.</summary>
+    public RegionRecord? Store => _regions.StoreOf(entry) is { } name ? _regions.Read(name) : null;
+
+    /// <summary>Waits briefly for a backup that has just been made.</summary>
+    /// <exception cref="RefusalException">There is none, or the newest one is not in the region's store.</exception>
+    public static async Task<NewestBackup> FindAsync(Layout layout, DeployedCluster cluster, TimeProvider time, CancellationToken cancel)
+    {
+        var regions = new RegionFiles(layout);
+        var region = regions.RegionOf(cluster);
+        var (folder, backUp) = (layout.RegionBackups(region), OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region));
+        for (var poll = new PollTimer(ListedWithin, time); ; await poll.PauseAsync(cancel))
+        {
+            var made = IdsIn(folder, cluster);
+            var record = ApiFile.ReadFrom(layout);
+            var newest = record.Find(cluster.Cluster) is { Deleted: null } known
+                ? record
+                    .BackupsOf(known)
+                    .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false } && BackupHistory.IsSinceCreation(known, backup))
+                : null;
+            var isWaiting = newest is not null && regions.IsWaiting(newest);
+            var unlisted = made.Except(record.Backups.Select(backup => backup.Backup)).FirstOrDefault();
+            if ((!isWaiting && unlisted is null) || poll.IsOver)
+            {
+                return unlisted is not null
+                        ? throw new RefusalException(
+                            $"{unlisted} may be the newest backup, but the servers have not listed it. They may be down.",
+                            OwnCommand.In(layout, "status")
+                        )
+                    : newest is null ? throw new RefusalException($"{cluster.Cluster} has no backup in {region} that this machine has made.", backUp)
+                    : isWaiting ? throw new RefusalException($"{newest.Backup} has not reached the store of {region}.", OwnCommand.In(layout, "status"))
+                    : new(layout, newest);
+            }
+        }
+    }
+
+    /// <summary>Copies the backup into a folder.</summary>
+    /// <returns>The copy, and the file with its root key. The latter is null if a passphrase or shares open the backup.</returns>
+    public async Task<(string File, string? RootKey)> FetchAsync(string folder, CancellationToken cancel)
+    {
+        var name = entry.Backup + RegionUpload.Ending;
+        var (file, keyFile) = (Path.Combine(folder, name), Path.Combine(folder, RootKeyName));
+        var place = Store ?? new RegionRecord(RegionRecord.CurrentFormat, layout.RegionBackups(entry.Region));
+        try
+        {
+            using var store = RegionFiles.Open(place);
+            var hash = await store.DownloadAsync(name, null, file, cancel);
+            HasOtherHash = hash != (entry.Sha256 ?? hash);
+            if (BackupFile.Read(file) is not { RootOfTrust: RootsOfTrust.InFile, Hsm: var maker })
+            {
+                return (file, null);
+            }
+
+            if (Store is null)
+            {
+                return (file, new RootKeyCopies(layout).FileOf(maker));
+            }
+
+            var card = StoredBackupCard.Parse(await store.ReadSmallAsync(entry.Backup + StoredBackupCard.Ending, null, cancel), entry.Backup);
+            var key = card.OpenRootKey(_regions.ReadKey(_regions.StoreOf(entry)!)) ?? throw new IOException("the store does not have its root key");
+            DurableFile.Replace(keyFile, key, PrivateFile.OwnerOnly);
+            CryptographicOperations.ZeroMemory(key);
+            return (file, keyFile);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException($"Cannot fetch {entry.Backup} from {place.Store}: {failed.Message}", "Repair the store, and make a new backup.", failed);
+        }
+    }
+
+    private static string[] IdsIn(string folder, DeployedCluster cluster) =>
+        [
+            .. from file in Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + RegionUpload.Ending) : []
+            let id = Path.GetFileNameWithoutExtension(file)
+            where ResourceName.IsOf(id, "backup-") && BackupFile.ReadOrNull(file)?.Cluster == cluster.Cluster
+            select id,
+        ];
+}

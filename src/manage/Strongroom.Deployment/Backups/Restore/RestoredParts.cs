@@ -1,0 +1,205 @@
+using System.Net;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Sandbox;
+using Strongroom.Deployment.Supervision;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>Puts the KMS and the settings of a restored cluster into use, and collects what is missing. Each step can be repeated.</summary>
+internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly KmsInBackups _kms = new(layout);
+    private readonly StoresInBackups _stores = new(layout, cluster);
+
+    public List<RefusalException> Missing { get; } = [];
+
+    /// <summary>Whether the KMS came without a server, so that admins must enrol the new one.</summary>
+    public bool NeedsEnrolment { get; private set; }
+
+    /// <summary>Installs the KMS that the HSM has restored.</summary>
+    /// <param name="address">The endpoint's address, if it can't keep the one in the backup. Null: that of the replaced endpoint, or a loopback address.</param>
+    /// <param name="replacesEndpoint">Whether the backup's endpoint may replace the deployment's.</param>
+    public async Task InstallKmsAsync(IPAddress? address, bool replacesEndpoint, CancellationToken cancel)
+    {
+        if (_kms.WaitingCluster is { } other && other != cluster.Cluster)
+        {
+            Missing.Add(
+                new($"The backup's KMS was not restored, because the KMS of {other} waits in {_kms.Arrival}.", "Restore the backup into another --dir.")
+            );
+            return;
+        }
+
+        _stores.TakeFrom(_kms.Arrival);
+        var replaced = replacesEndpoint || _kms.ReplacesKms ? new EndpointFiles(layout).Read() : null;
+        foreach (var place in _kms.MovedRecords)
+        {
+            progress.Done($"moved the KMS's records that were in etcd to {place}");
+        }
+
+        if (_kms.ReplacesKms)
+        {
+            SetAside("KMS and endpoint");
+
+            // The running KMS has the old records in memory, and would write them into the restored files. It may also have created its folders again.
+            await new SupervisorControl(layout, time).RestartAsync(ServersProgram.Name, cancel);
+            _kms.SetAside(time);
+        }
+        else if (replacesEndpoint)
+        {
+            SetAside("endpoint");
+        }
+
+        try
+        {
+            NeedsEnrolment = _kms.LacksServer;
+            if (_kms.Install(cluster, address ?? (replaced is null ? null : IPAddress.Parse(replaced.Address)), time) is var (endpoint, isWhereItWas))
+            {
+                await new SupervisorControl(layout, time).StartAsync(cancel);
+                var addressNote = isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}";
+                progress.Done($"AWS's clients will reach its KMS at {endpoint.Url}{addressNote}");
+            }
+            else if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster)
+            {
+                Missing.Add(new("The backup's KMS is missing, because the cluster was first restored without it.", "Restore the backup into another --dir."));
+            }
+        }
+        catch (DeploymentException refusal) when (refusal.Problem == Problem.KmsInTheWay)
+        {
+            Missing.Add(new(refusal.Message, BackupFindings.ToUseKms(layout)));
+        }
+    }
+
+    // This machine may have the folder or the credentials at another path than the lost one. Credentials that still work stay, because those of a recovery may
+    // allow more.
+    private async Task UseSourceIfNeededAsync(RegionFiles regions, RegionRecord source, string? key, CancellationToken cancel)
+    {
+        var region = regions.RegionOf(cluster);
+        try
+        {
+            if (regions.ReadTarget(region) is { } restored)
+            {
+                (region, key) = (regions.TargetOf(region)!, Convert.ToHexStringLower(regions.ReadKey(regions.TargetOf(region)!)));
+                source =
+                    source.Store == restored.Store && source.S3Encryption is null
+                        ? source with
+                        {
+                            S3Encryption = restored.S3Encryption,
+                            S3KmsKey = restored.S3KmsKey,
+                        }
+                        : source;
+                await RegionFiles.TryAsync(restored, cancel);
+                return;
+            }
+        }
+        catch (DeploymentException unusable)
+        {
+            progress.Warning(
+                $"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}\n"
+                    + "If these credentials can delete, choose others with `strongroom region store`."
+            );
+        }
+
+        if (key is not null)
+        {
+            regions.Replace(region, source, key);
+        }
+    }
+
+    // A restore chooses by epoch. So the restored cluster needs a higher epoch than any earlier history of it has reached, such as that of a trial.
+    private async Task OutrankStoredBackupsAsync(RegionRecord store, CancellationToken cancel)
+    {
+        const ulong MaxEpoch = 1_000_000;
+        var last = (await ListedBackup.ListAsync(store, cancel))
+            .Where(backup => backup.Entry is { Position.Epoch: <= MaxEpoch } entry && entry.Content == cluster.Cluster)
+            .Max(backup => backup.Entry!.Position?.Epoch);
+        var clusters = new ClusterControl(layout);
+        foreach (var hsm in last is null ? [] : clusters.Hsms(cluster))
+        {
+            await using var control = new ControlClient(clusters.ControlSocket(hsm));
+            await control.SkipEpochsAsync(last!.Value, cancel);
+        }
+    }
+
+    private void SetAside(string what)
+    {
+        if (_kms.SetAside(time) is { } aside)
+        {
+            progress.Done($"moved this deployment's {what}, with its users and access keys, to {aside}");
+        }
+    }
+
+    /// <summary>Records that the backup lacks the KMS that its cluster had.</summary>
+    public void NoteBackupWithoutKms() =>
+        Missing.Add(
+            new(
+                "The backup was made without the cluster's KMS, so no KMS key is restored.",
+                "If you need them, restore a backup whose first line begins with `strongroom-backup 3` into another --dir. Otherwise, accept this one."
+            )
+        );
+
+    /// <summary>Says where the cluster's backups go. Call this after <see cref="InstallKmsAsync"/>, because the endpoint determines the region.</summary>
+    /// <param name="takesStores">Whether to use the stores and the audit settings that the backup names.</param>
+    /// <param name="source">See <see cref="RestoreOptions.Source"/>.</param>
+    public async Task InstallStoresAsync(bool takesStores, CancellationToken cancel, (RegionRecord Store, string? Key)? source = null)
+    {
+        if (takesStores)
+        {
+            if (new SettingsInBackups(layout, cluster).Install())
+            {
+                progress.Done("restored the settings for the audit log and for wrong passphrases");
+                progress.Line("An HSM that already serves uses them after `strongroom hsm restart`.");
+            }
+
+            _stores.Install();
+        }
+        else
+        {
+            _stores.Discard();
+        }
+
+        var regions = new RegionFiles(layout);
+        if (takesStores && source is var (from, key))
+        {
+            await UseSourceIfNeededAsync(regions, from, key, cancel);
+        }
+
+        if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } store)
+        {
+            progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom region store` sends them elsewhere.");
+            return;
+        }
+
+        var unused = $"The backups of {cluster.Cluster} go to {store.Store}, but don't arrive there yet.";
+        try
+        {
+            await OutrankStoredBackupsAsync(store, cancel);
+            ServiceFolders.Require(layout, store);
+            progress.Done($"its daily backups go to {store.Store}");
+            if (takesStores && source?.Store.Store is { } fetched && fetched != store.Store)
+            {
+                progress.Warning(
+                    $"That was the store when the backup was made. If {fetched} has replaced it, choose that again with `strongroom region store`."
+                );
+            }
+
+            if (takesStores && source is null)
+            {
+                progress.Line("If this is only a trial, stop here, and restore into another --dir with --without-region-store.");
+            }
+        }
+        catch (Exception refusal) when (refusal is DeploymentException or RefusalException)
+        {
+            var remedy = (refusal as RefusalException)?.Remedy ?? "Make the store available on this machine, or choose another with `strongroom region store`.";
+            Missing.Add(new($"{unused} {refusal.Message}", remedy));
+        }
+    }
+}

@@ -1,0 +1,191 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.ServerChanges;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>Lets admins accept a cluster's store that its HSMs refuse to serve, and the older records of its KMS.</summary>
+/// <param name="askAdmins">Returns the admins' credentials. It is called for each decision, and never if there is nothing to accept.</param>
+public sealed partial class StoreAcceptance(
+    Layout layout,
+    DeployedCluster cluster,
+    Func<WireAdminWord[]> askAdmins,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
+    private readonly ClusterControl _clusters = new(layout);
+
+    /// <summary>Succeeds only if the HSMs and the KMS serve afterwards.</summary>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        var isDecided = await AcceptAtHsmsAsync(cancel);
+        if (new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
+        {
+            new BegunRestore(layout, cluster.Cluster).End();
+        }
+
+        // This also starts the KMS again. It is done even if there was nothing to accept, because an earlier run may have been interrupted here.
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+
+        // An HSM that served during the acceptance fails at the new epoch, and gets its key when the supervisor has restarted it.
+        var hsms = await LookAsync(hsm => IsStarting(hsm) || (isDecided && hsm is { State: HsmRunState.Failed, IsSupervised: true }), cancel);
+        var failed = Array.FindAll(hsms, hsm => !Serves(hsm));
+        foreach (var hsm in failed)
+        {
+            progress.Warning($"{hsm.Hsm} is {hsm.State.ToText()}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}");
+        }
+
+        if (failed.Length < hsms.Length && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && new EndpointFiles(layout).Exist)
+        {
+            await RequireClientCertificateAsync(hsms, cancel);
+
+            // A signature for the cluster's store is wrong for the KMS's statement, and would count like a wrong password.
+            await KmsReturn.AwaitAsync(
+                layout,
+                statement =>
+                    _clusters.ApproveRepairAsync(
+                        cluster,
+                        statement,
+                        [.. askAdmins().Select(credential => isDecided ? credential with { Signature = null } : credential)],
+                        cancel
+                    ),
+                progress,
+                time,
+                cancel
+            );
+            if (isDecided)
+            {
+                progress.Note("KMS servers that were withdrawn after this store was copied are enrolled again. `strongroom kms servers` lists all.");
+            }
+        }
+
+        if (failed is [var first, ..])
+        {
+            throw new RefusalException($"{first.Hsm} does not serve.", NextCommand.For(layout.Root, first) is { Length: > 0 } next ? next : null);
+        }
+    }
+
+    // The KMS presents the certificate that the clients' file names. After a restore, that file must exist before a person can set the certificate.
+    private async Task RequireClientCertificateAsync(HsmStatus[] hsms, CancellationToken cancel)
+    {
+        await ClientFiles.WriteMissingAsync(layout, cluster, cancel);
+        if (
+            hsms.Any(hsm => HsmMetrics.TrustAnchors(hsm.Counters).Any())
+            && await MtlsProbe.FindRefusalAsync(await _clusters.ClientOptionsAsync(cluster, cancel), cancel) is { } cause
+        )
+        {
+            throw new RefusalException(
+                $"The KMS does not serve: {cause} Give this machine a certificate, and repeat the command:",
+                $". {ShellWord.Quote(layout.EnvironmentFile)}\nconfigure-cli --client-cert-hsm-tls-file client.crt --client-key-hsm-tls-file client.key\n{OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster)}"
+            )
+            {
+                Problem = Problem.ClientCertificateNeeded,
+            };
+        }
+    }
+
+    // Returns whether the admins have accepted a store. The HSM that has seen the most decides first, because it knows the newest members and
+    // the epoch numbers that are already used. The others then continue by themselves within seconds.
+    private async Task<bool> AcceptAtHsmsAsync(CancellationToken cancel)
+    {
+        var found = await LookAsync(IsStarting, cancel);
+        foreach (var hsm in found.Where(Serves))
+        {
+            progress.Line($"{hsm.Hsm}: there is nothing to accept.");
+        }
+
+        var isDecided = false;
+        foreach (var id in found.Where(IsUnaccepted).OrderByDescending(AnchorOf).Select(hsm => hsm.Hsm))
+        {
+            var now = await LookAsync(one => isDecided && one.Hsm == id && IsUnaccepted(one), cancel);
+            var hsm = now.First(one => one.Hsm == id);
+            if (IsUnaccepted(hsm))
+            {
+                progress.Line($"{id}: {hsm.Cause}");
+                await AcceptAtAsync(id, cancel);
+                isDecided = true;
+            }
+            else if (Serves(hsm))
+            {
+                progress.Line($"{id}: follows this decision.");
+            }
+        }
+
+        return isDecided;
+    }
+
+    private async Task AcceptAtAsync(string id, CancellationToken cancel)
+    {
+        var credentials = askAdmins();
+
+        // The KMS opens its records as soon as an HSM serves, so it must be told first.
+        KmsReturn.Announce(layout, cluster);
+        var hsm = _clusters.Hsms(cluster).First(one => one.Hsm == id);
+        try
+        {
+            var accepted = await _clusters.AcceptStoreAsync(hsm, credentials, cancel);
+            progress.Done($"accepted as it was at epoch {accepted.Epoch}, sequence {accepted.Sequence}; epoch {accepted.NewEpoch} has begun, and {id} serves");
+        }
+        catch (HsmRefusedException)
+        {
+            if ((HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State is not (HsmState.Active or HsmState.Initialized))
+            {
+                throw;
+            }
+
+            progress.Line($"{id}: was accepted meanwhile, by another command.");
+        }
+    }
+
+    // Returns the cluster's HSMs of this machine. Waits for some time while one of them is about to change its state.
+    private async Task<HsmStatus[]> LookAsync(Predicate<HsmStatus> isChanging, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(FollowsWithin, time); ; await poll.PauseAsync(cancel))
+        {
+            var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
+            var hsms = Array.FindAll(status.Hsms, hsm => hsm.Cluster == cluster.Cluster);
+            if (!Array.Exists(hsms, isChanging) || poll.IsOver)
+            {
+                return hsms;
+            }
+        }
+    }
+
+    private static bool Serves(HsmStatus hsm) => hsm.IsServing || hsm.State == HsmRunState.Initialized;
+
+    private static bool IsUnaccepted(HsmStatus hsm) => hsm.State == HsmRunState.Unaccepted;
+
+    private static bool IsStarting(HsmStatus hsm) =>
+        hsm.State switch
+        {
+            HsmRunState.Down => hsm.IsSupervised,
+            HsmRunState.Starting => true,
+            HsmRunState.Sealed => hsm.RootOfTrust == HsmStatus.KeyInFile, // it waits for its store
+            HsmRunState.Active => !hsm.IsServing,
+            _ => false,
+        };
+
+    // HSMs of release 0.1 report their anchor only in the text.
+    private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) =>
+        hsm.Counters.TryGetValue("strongroom_anchor_epoch", out var epoch) ? (epoch, hsm.Counters.GetValueOrDefault("strongroom_anchor_sequence"))
+        : AnchorText().Match(hsm.Cause) is { Success: true, Groups: var groups }
+            ? (ulong.Parse(groups[1].Value, CultureInfo.InvariantCulture), ulong.Parse(groups[2].Value, CultureInfo.InvariantCulture))
+        : default;
+
+    [GeneratedRegex(@"anchor is at epoch (\d{1,19}), sequence (\d{1,19})")]
+    private static partial Regex AnchorText();
+}

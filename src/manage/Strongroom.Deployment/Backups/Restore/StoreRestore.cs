@@ -1,0 +1,329 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>
+/// Chooses and fetches the newest whole backup of a store. The cards only give the order. The HSM compares each card with the opened backup before it
+/// restores anything, so a card can't claim too much. It can claim too little: the store's dates reveal that.
+/// </summary>
+/// <param name="keyFile">The file with the region key. Null if none was given.</param>
+public sealed class StoreRestore(
+    Layout layout,
+    RegionRecord settings,
+    string? keyFile,
+    RestoreOptions options,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    private const string RootKeyName = "root.key";
+
+    private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
+
+    // Several machines upload at the same time, and a change of the store copies in any order.
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
+
+    private readonly string _folder = FolderIn(layout);
+
+    // Lets only one thread shred the root key.
+    private readonly Lock _shredding = new();
+
+    /// <summary>Restores a backup's file with these options, and returns the parts that are missing.</summary>
+    public delegate Task<IReadOnlyList<RefusalException>> Restore(string path, BackupFile backup, RestoreOptions options);
+
+    /// <summary>The cluster to restore. Null: the only one in the store.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>The id of the backup to restore. Null: the newest that is whole.</summary>
+    public string? Backup { get; init; }
+
+    /// <summary>Whether a backup that reached the store later was not chosen, only because of its card. A person should check that before admins accept the cluster.</summary>
+    public bool IsDoubtful { get; private set; }
+
+    // Lists the backups that an HSM has found unusable. A pipe has the secret of only one backup, so the next run must begin with the next backup.
+    private string SkippedFile => Path.Combine(_folder, "skipped");
+
+    /// <summary>Returns the plaintext root key that a killed restore has left behind; null if there is none.</summary>
+    public static string? FindLeftRootKey(Layout layout) => Path.Combine(FolderIn(layout), RootKeyName) is var file && File.Exists(file) ? file : null;
+
+    /// <param name="restore">Null to show only the plan.</param>
+    public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
+    {
+        // A signal can end the process while it waits for a person.
+        var handlers = Array.ConvertAll(restore is null ? [] : Signals, signal => PosixSignalRegistration.Create(signal, _ => ShredRootKey()));
+        try
+        {
+            return await TryEachAsync(restore, cancel);
+        }
+        finally
+        {
+            if (restore is not null)
+            {
+                DeleteDownloads();
+            }
+
+            Array.ForEach(handlers, handler => handler.Dispose());
+        }
+    }
+
+    private static string FolderIn(Layout layout) => Path.Combine(layout.Root, "restore-download");
+
+    private async Task<IReadOnlyList<RefusalException>> TryEachAsync(Restore? restore, CancellationToken cancel)
+    {
+        var key = keyFile is null ? null : RegionFiles.ReadKeyFile(keyFile);
+        var listed = await ListedBackup.ListAsync(settings, cancel);
+        var candidates = Choose(listed);
+        var needsKms = Backup is null && !options.WithoutKms && candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
+        var skipped = File.Exists(SkippedFile) && Backup is null ? await File.ReadAllLinesAsync(SkippedFile, cancel) : [];
+        foreach (var backup in candidates)
+        {
+            try
+            {
+                Require(backup, needsKms, skipped);
+                var later = candidates
+                    .SkipWhile(other => other != backup)
+                    .Where(other => other.Arrived - backup.Arrived > MaxDelay)
+                    .MaxBy(other => other.Arrived);
+                return await TryAsync(backup, later, key, restore, cancel);
+            }
+            catch (UnusableBackupException unusable)
+            {
+                progress.Warning($"Skipped {backup.Id}: {unusable.Message.TrimEnd('.')}.");
+            }
+        }
+
+        var sought = candidates is []
+            ? $"no backup{(Backup is null ? "" : $" {Backup}")}{(Cluster is null ? "" : $" of {Cluster}")}"
+            : "no such backup that is whole";
+        throw new RefusalException($"{settings.Store} has {sought}.", "`strongroom backup list` shows its backups. It takes the same options for the store.");
+    }
+
+    private void Require(ListedBackup backup, bool needsKms, string[] skipped)
+    {
+        var cause =
+            backup.Fault is { } fault && !(Backup is not null && backup.Files is not []) ? fault
+            : skipped.Contains(backup.Id) ? "an earlier run has found that it is damaged, or older than its card says"
+            : needsKms && backup.Entry!.HasKms == false ? $"it lacks the KMS. To restore it anyway, add --backup {backup.Id}"
+            : null;
+        if (cause is not null)
+        {
+            throw new UnusableBackupException(cause);
+        }
+    }
+
+    // Backups without a card come first, because they may be the newest. They are only named.
+    private ListedBackup[] Choose(ListedBackup[] all)
+    {
+        ListedBackup.RequireComplete(all.Any(backup => backup.Id == Backup) ? [.. all.Where(backup => backup.Id == Backup)] : all, settings.Store);
+        if (Backup is not null)
+        {
+            return [.. all.Where(backup => backup.Id == Backup && (Cluster is null || (backup.Entry?.Content ?? Cluster) == Cluster))];
+        }
+
+        string[] clusters = [.. all.Select(backup => backup.Entry?.Content).OfType<string>().Distinct()];
+        return Cluster is null && clusters.Length > 1
+            ? throw new RefusalException($"{settings.Store} has backups of several clusters: {string.Join(", ", clusters)}.", "Choose one with --cluster.")
+            : [.. all.Where(backup => backup.Entry is null), .. all.Where(backup => backup.Entry?.Content is { } cluster && cluster == (Cluster ?? cluster))];
+    }
+
+    private async Task<IReadOnlyList<RefusalException>> TryAsync(
+        ListedBackup backup,
+        ListedBackup? later,
+        string? key,
+        Restore? restore,
+        CancellationToken cancel
+    )
+    {
+        var path = Path.Combine(_folder, backup.Id + RegionUpload.Ending);
+        await FetchAsync(backup, restore is null ? null : path, cancel);
+        var rootKey = options.RootKey is null && backup.Card?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
+        ShowPlan(backup);
+        IsDoubtful = later is not null;
+        if (later is not null)
+        {
+            progress.Warning(
+                $"{later.Id} reached the store later, but its card says that it is older. A clock was wrong, a trial has written to the store, or a card was forged. "
+                    + $"Compare the two with `strongroom backup list`. To restore that backup, use an empty --dir, and add --backup {later.Id}."
+            );
+        }
+
+        if (restore is null)
+        {
+            CryptographicOperations.ZeroMemory(rootKey);
+            return [];
+        }
+
+        var file = BackupFile.ReadOrNull(path) ?? throw new UnusableBackupException("it is not a backup that this version can read");
+        if (backup.Entry is { } entry && (file.Cluster != entry.Content || file.Hsm != entry.Hsm || file.HasKms != (entry.HasKms ?? file.HasKms)))
+        {
+            throw new UnusableBackupException("its first line contradicts its card");
+        }
+
+        try
+        {
+            var given = options with
+            {
+                RootKey = options.RootKey ?? (file.RootOfTrust == RootsOfTrust.InFile ? WriteRootKey(backup, rootKey) : null),
+                AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
+                Source = (settings, key),
+            };
+            return await restore(path, file, given);
+        }
+        catch (UnusableBackupException)
+        {
+            await File.AppendAllLinesAsync(SkippedFile, [backup.Id], cancel);
+            File.Delete(path);
+            throw;
+        }
+    }
+
+    // A store that fails ends the command, because the backup may be whole.
+    private async Task FetchAsync(ListedBackup backup, string? path, CancellationToken cancel)
+    {
+        try
+        {
+            using var store = RegionFiles.Open(settings);
+            foreach (var version in backup.Files)
+            {
+                if (path is not null)
+                {
+                    Directory.CreateDirectory(layout.Root);
+                    Directory.CreateDirectory(_folder, PrivateFile.OwnerOnlyDirectory);
+                }
+
+                var hash = await (
+                    path is null
+                        ? store.HashAsync(version.Name, version.Version, Stream.Null, cancel)
+                        : store.DownloadAsync(version.Name, version.Version, path, cancel)
+                );
+                if (hash == (backup.Entry?.Sha256 ?? hash))
+                {
+                    return;
+                }
+            }
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException($"Cannot fetch {backup.Id} from {settings.Store}: {failed.Message}", "Correct that, and repeat the command.", failed);
+        }
+
+        if (path is not null)
+        {
+            File.Delete(path);
+        }
+
+        throw new UnusableBackupException("its content has changed");
+    }
+
+    private void ShowPlan(ListedBackup backup)
+    {
+        if (backup.Entry is not { } entry)
+        {
+            progress.Line($"The plan: restore {backup.Id}. It has no card, so only the restore itself can show that it is whole.");
+            return;
+        }
+
+        var age = time.GetUtcNow() - entry.Created;
+        var when =
+            age < TimeSpan.FromMinutes(-1) ? "which is in the future, so a clock was wrong"
+            : age.TotalMinutes < 2 ? "just now"
+            : age.TotalHours < 2 ? $"{(int)age.TotalMinutes} minutes ago"
+            : age.TotalDays < 2 ? $"{(int)age.TotalHours} hours ago"
+            : $"{(int)age.TotalDays} days ago";
+        var state = entry.Position is { } at
+            ? $" It has epoch {at.Epoch}, sequence {at.Sequence}{(at.KmsSequence is { } ofKms ? $", and sequence {ofKms} of the KMS" : "")}."
+            : "";
+        progress.Line(
+            $"The plan: restore {entry.Content}{(entry.HasKms == true && !options.WithoutKms ? " and its KMS" : "")} from {backup.Id} into {layout.Root}."
+        );
+        progress.Line(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{entry.Hsm} made it on {entry.Created.UtcDateTime:yyyy-MM-dd 'at' HH:mm} UTC, {when}.{state} Later changes are lost."
+            )
+        );
+        progress.Line($"You need {backup.OpensWith}, the roots of the ceremony, and the admins' passwords of that time.");
+        if (backup.IsDeletionScheduled)
+        {
+            progress.Warning($"The deletion of {backup.Id} is scheduled. If nobody has asked for that, a machine may have been compromised.");
+        }
+
+        if (!options.WithoutRegionStore && !options.WithoutKms)
+        {
+            progress.Line("The restored cluster will write its backups to the store that it used at that time. For a trial, add --without-region-store.");
+        }
+    }
+
+    private string WriteRootKey(ListedBackup backup, byte[]? rootKey)
+    {
+        var file = Path.Combine(_folder, RootKeyName);
+        DurableFile.Replace(
+            file,
+            rootKey
+                ?? throw new RefusalException(
+                    $"The root of trust of {backup.Id} is a file.",
+                    backup.Card?.RootKey is null
+                        ? "Give a copy of its HSM's root.key with --root-key, or choose another backup with --backup."
+                        : "Give the region key with --key."
+                ),
+            PrivateFile.OwnerOnly
+        );
+        CryptographicOperations.ZeroMemory(rootKey);
+        return file;
+    }
+
+    private byte[]? OpenRootKey(ListedBackup backup, string key)
+    {
+        try
+        {
+            return backup.Card!.OpenRootKey(Convert.FromHexString(key));
+        }
+        catch (IOException) when (backup.Card!.RegionKeyId == StoredBackupCard.IdOf(Convert.FromHexString(key)))
+        {
+            throw new UnusableBackupException("its card was changed");
+        }
+        catch (IOException failed)
+        {
+            throw new RefusalException(
+                $"{keyFile} does not open {backup.Id}: {failed.Message}.",
+                "Give the key of this backup with --key, or choose another backup with --backup.",
+                failed
+            );
+        }
+    }
+
+    private void ShredRootKey()
+    {
+        lock (_shredding)
+        {
+            if (FindLeftRootKey(layout) is { } rootKey)
+            {
+                PrivateFile.Shred(rootKey);
+            }
+        }
+    }
+
+    // The root key is in plaintext, so it must not stay after a failure. The next run fetches everything again, and needs only the skipped list.
+    private void DeleteDownloads()
+    {
+        if (!Directory.Exists(_folder))
+        {
+            return;
+        }
+
+        ShredRootKey();
+
+        Array.ForEach([.. Directory.GetFiles(_folder).Except([SkippedFile])], File.Delete);
+        if (!File.Exists(SkippedFile))
+        {
+            Directory.Delete(_folder);
+        }
+    }
+}

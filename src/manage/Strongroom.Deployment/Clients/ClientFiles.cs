@@ -1,0 +1,81 @@
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+
+namespace Strongroom.Deployment.Clients;
+
+/// <summary>DIR/client and DIR/env. With them, the applications and shells of this machine find one cluster of DIR.</summary>
+public static class ClientFiles
+{
+    /// <summary>The label of the cluster's PKCS#11 token, which is the same as in CloudHSM.</summary>
+    public const string TokenLabel = "hsm1";
+
+    /// <summary>Writes these files, and replaces existing ones.</summary>
+    /// <param name="cluster">An initialized cluster.</param>
+    /// <param name="pin"><c>user:password</c> for DIR/env. If null, the user of the file must set it.</param>
+    public static async Task WriteAsync(Layout layout, DeployedCluster cluster, string? pin, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        using var certificate = X509Certificate2.CreateFromPem((await clusters.GetCertificatesAsync(cluster, cancel)).ClusterCertificate);
+        var trust = AuthorityFile(layout);
+        PrivateFile.Write(trust, await File.ReadAllTextAsync(clusters.TrustAnchorFile(cluster), cancel), PrivateFile.Everyone);
+        var hsms = clusters.Hsms(cluster).Select(hsm => new ClientConfiguration.Hsm(hsm.Address, HsmAddress.Port)).ToArray();
+        new ClientConfiguration(
+            [new ClientConfiguration.Cluster(cluster.Cluster, TokenLabel, trust, ClusterTrust.KeySha256(certificate), hsms)],
+            new ClientConfiguration.Logging(Path.Combine(layout.Client, "pkcs11.log"), "info")
+        ).Write(layout);
+        ShellEnvironment.Write(layout, TokenLabel, pin);
+    }
+
+    /// <summary>Writes these files if there are none. Files of another cluster are kept.</summary>
+    /// <returns>Whether the files are for this cluster.</returns>
+    public static async Task<bool> WriteMissingAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
+    {
+        if (!File.Exists(ClientConfiguration.PathIn(layout)))
+        {
+            await WriteAsync(layout, cluster, pin: null, cancel);
+        }
+
+        return IsOf(layout, cluster);
+    }
+
+    /// <summary>Updates the addresses of the cluster's HSMs in DIR/client, if its files are for this cluster.</summary>
+    public static void FollowHsms(Layout layout, DeployedCluster cluster)
+    {
+        if (IsOf(layout, cluster))
+        {
+            ClientConfiguration.SetHsms(
+                layout,
+                cluster.Cluster,
+                [.. new ClusterControl(layout).Hsms(cluster).Select(hsm => new ClientConfiguration.Hsm(hsm.Address, HsmAddress.Port))]
+            );
+        }
+    }
+
+    /// <summary>Replaces the customer's CA in DIR/client, if its files are for this cluster.</summary>
+    public static void FollowAuthority(Layout layout, DeployedCluster cluster, string trustAnchor)
+    {
+        if (IsOf(layout, cluster))
+        {
+            PrivateFile.Write(AuthorityFile(layout), trustAnchor, PrivateFile.Everyone);
+        }
+    }
+
+    /// <summary>Deletes these files if they are for this cluster, which no longer exists.</summary>
+    public static void Remove(Layout layout, DeployedCluster cluster)
+    {
+        if (IsOf(layout, cluster))
+        {
+            File.Delete(ClientConfiguration.PathIn(layout));
+            File.Delete(layout.EnvironmentFile);
+            EndpointEnvironment.Write(layout);
+            ApplicationEnvironment.Write(layout);
+        }
+    }
+
+    private static string AuthorityFile(Layout layout) => Path.Combine(layout.Client, "customerCA.crt");
+
+    private static bool IsOf(Layout layout, DeployedCluster cluster) =>
+        File.Exists(ClientConfiguration.PathIn(layout))
+        && File.ReadAllText(ClientConfiguration.PathIn(layout)).Contains($"\"{cluster.Cluster}\"", StringComparison.Ordinal);
+}

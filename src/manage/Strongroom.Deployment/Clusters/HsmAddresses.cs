@@ -1,0 +1,110 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+using Strongroom.Client;
+using Strongroom.Deployment.Hsms;
+
+namespace Strongroom.Deployment.Clusters;
+
+/// <summary>
+/// Updates strongroom.json and DIR/client when an HSM serves at another address than before. The HSM reads its address from hsm.json, which <c>hsm
+/// set-address</c> and administrators change.
+/// </summary>
+public sealed class HsmAddresses(Layout layout)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    /// <summary>Changes the address of an HSM. The HSM uses the new address after its next start.</summary>
+    /// <param name="hsm">An HSM of this machine.</param>
+    /// <param name="address">An address of this machine.</param>
+    /// <exception cref="DeploymentException">The HSM can't serve at this address.</exception>
+    public void Set(HsmRecord hsm, IPAddress address)
+    {
+        ArgumentNullException.ThrowIfNull(hsm);
+        var id = hsm.Id;
+
+        // If the HSM already serves at this address, it uses the ports itself. So they are not checked then.
+        if (HsmSettings.ReadAddress(layout, id) != address.ToString())
+        {
+            if (hsm.Address != address.ToString())
+            {
+                HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(other => other.Address).ToHashSet());
+            }
+
+            HsmSettings.WriteAddress(layout, id, address);
+        }
+    }
+
+    /// <summary>Records the addresses at which HSMs serve now. Clients of this machine that start after this use the new addresses.</summary>
+    /// <param name="serving">The addresses by HSM id. HSMs that strongroom.json does not list are ignored.</param>
+    /// <returns>The HSMs whose address has changed.</returns>
+    public string[] Follow(IReadOnlyDictionary<string, string> serving)
+    {
+        var moved = DeploymentFile.Read(layout).Hsms.Where(HasMoved).ToArray();
+        if (moved.Length == 0)
+        {
+            return [];
+        }
+
+        // strongroom.json is changed last, so that an interrupted change is repeated.
+        foreach (var cluster in moved.GroupBy(hsm => hsm.Cluster))
+        {
+            ClientConfiguration.MoveHsms(layout, cluster.Key, cluster.ToDictionary(hsm => hsm.Address, hsm => serving[hsm.Hsm]));
+        }
+
+        DeploymentFile.Change(layout, record =>
+            record with
+            {
+                Hsms = [.. record.Hsms.Select(hsm => HasMoved(hsm) ? hsm with { Address = serving[hsm.Hsm] } : hsm)],
+            }
+        );
+        return [.. moved.Select(hsm => hsm.Hsm)];
+
+        bool HasMoved(HsmRecord hsm) => serving.TryGetValue(hsm.Hsm, out var address) && address != hsm.Address;
+    }
+
+    /// <summary>Follows the addresses of all HSMs until it is stopped. This is needed because an HSM can also restart without a command.</summary>
+    public Task RunAsync(ILogger log, CancellationToken stop) =>
+        Background.RepeatAsync(
+            Interval,
+            TimeProvider.System,
+            cancel => FollowAllAsync(log, cancel),
+            error => error is DeploymentException or IOException or UnauthorizedAccessException,
+            log.AddressesNotFollowed,
+            stop
+        );
+
+    private async Task FollowAllAsync(ILogger log, CancellationToken stop)
+    {
+        var serving = new Dictionary<string, string>();
+        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => HsmSettings.ReadAddress(layout, hsm.Id) is { } set && set != hsm.Address))
+        {
+            if (await AskAsync(hsm, stop) is { } address)
+            {
+                serving[hsm.Hsm] = address;
+            }
+        }
+
+        foreach (var hsm in Follow(serving))
+        {
+            log.HsmMoved(hsm, serving[hsm]);
+        }
+    }
+
+    /// <summary>The IP address in the end point that an HSM reports. Null if there is none.</summary>
+    internal static string? Parse(string endPoint) => IPEndPoint.TryParse(endPoint, out var parsed) ? parsed.Address.ToString() : null;
+
+    private async Task<string?> AskAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            return Parse((await new ClusterControl(layout).DescribeHsmAsync(hsm, deadline.Token)).Address);
+        }
+        catch (Exception silent) when (silent is HsmUnreachableException || (silent is OperationCanceledException && !cancel.IsCancellationRequested))
+        {
+            return null;
+        }
+    }
+}

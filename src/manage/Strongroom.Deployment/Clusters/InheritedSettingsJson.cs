@@ -1,0 +1,13 @@
+using System.Text.Json.Serialization;
+
+namespace Strongroom.Deployment.Clusters;
+
+/// <summary>Reads and writes the settings in a backup.</summary>
+[JsonSourceGenerationOptions(
+    WriteIndented = true,
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(InheritedSettings))]
+internal sealed partial class InheritedSettingsJson : JsonSerializerContext;

@@ -1,0 +1,88 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+
+namespace Strongroom.Deployment;
+
+/// <summary>The address at which an HSM on this machine serves. The CloudHSM API shows it as EniIp.</summary>
+public static class HsmAddress
+{
+    public const int Port = 2223;
+    public const int MetricsPort = 9223;
+    private const int Tries = 64;
+
+    // 224.0.0.0/4 is multicast (RFC 5771). 240.0.0.0/4 is reserved, and contains the broadcast address.
+    private const int FirstMulticast = 224;
+
+    /// <summary>Throws if a new HSM can't serve at an address.</summary>
+    /// <param name="address">An address of this machine.</param>
+    /// <param name="taken">The addresses of the deployment's other HSMs, including HSMs that don't run now.</param>
+    public static void Check(IPAddress address, IReadOnlySet<string> taken)
+    {
+        if (
+            address.Equals(IPAddress.Any)
+            || address.Equals(IPAddress.IPv6Any)
+            || address.IsIPv6Multicast
+            || (address.AddressFamily == AddressFamily.InterNetwork && address.GetAddressBytes()[0] >= FirstMulticast)
+        )
+        {
+            throw new DeploymentException($"{address} is not a unicast address.", Problem.AddressUnusable);
+        }
+
+        if (taken.Contains(address.ToString()))
+        {
+            throw new DeploymentException($"{address} is the address of another HSM.", Problem.AddressUnusable);
+        }
+
+        foreach (var port in (int[])[Port, MetricsPort])
+        {
+            if (TryBind(address, port) is { } error)
+            {
+                throw new DeploymentException($"An HSM can't serve on {address}, port {port}: {error.Message}", Problem.AddressUnusable, inner: error);
+            }
+        }
+    }
+
+    /// <summary>Chooses an address from 127.16.0.0 to 127.250.255.255 that is not in <paramref name="taken"/> and whose two ports are free now.</summary>
+    public static IPAddress Choose(IReadOnlySet<string> taken) => Choose(taken, Port, MetricsPort);
+
+    /// <summary>The same for another service, which has other ports.</summary>
+    internal static IPAddress Choose(IReadOnlySet<string> taken, params int[] ports)
+    {
+        for (var i = 0; i < Tries; i++)
+        {
+            var address = new IPAddress([
+                127,
+                (byte)RandomNumberGenerator.GetInt32(16, 251),
+                (byte)RandomNumberGenerator.GetInt32(256),
+                (byte)RandomNumberGenerator.GetInt32(1, 255),
+            ]);
+            if (!taken.Contains(address.ToString()) && ports.All(port => TryBind(address, port) is null))
+            {
+                return address;
+            }
+        }
+
+        throw new DeploymentException(
+            $"No loopback address has its ports {string.Join(" and ", ports)} free: {Tries} were tried in 127.16.0.0 to 127.250.255.255.",
+            Problem.PortsTaken,
+            $"{ports[0]}"
+        );
+    }
+
+    /// <summary>Checks whether a server could listen there now.</summary>
+    /// <returns>Why it can't; null if it can.</returns>
+    public static SocketException? TryBind(IPAddress address, int port)
+    {
+        using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(new IPEndPoint(address, port));
+            return null;
+        }
+        catch (SocketException error)
+        {
+            return error;
+        }
+    }
+}

@@ -1,0 +1,226 @@
+using System.Diagnostics;
+using System.Net;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.MachineChanges;
+
+/// <summary>
+/// Continues a cluster on one machine after most machines are lost. The records move into a new etcd with a new identity, and the HSM treats them as a
+/// restored backup. So the lost machines reach neither the store nor later keys. An interrupted recovery can be repeated.
+/// </summary>
+/// <param name="askAdmins">Returns the admins' credentials.</param>
+public sealed class MachineRecovery(
+    Layout layout,
+    IHsmCommands commands,
+    Func<WireAdminWord[]> askAdmins,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    private const string Command = ManagedMember.Recovery;
+
+    // Lost machines that return can begin epochs of their own. Clients that have seen a higher one refuse them.
+    private const ulong SkippedEpochs = 100;
+
+    private readonly ClusterControl _clusters = new(layout);
+    private readonly NewEtcd _etcd = new(layout, time);
+
+    /// <param name="lost">The names of all other machines. A person confirms with them that these machines are off.</param>
+    public async Task RunAsync(IReadOnlyCollection<string> lost, CancellationToken cancel)
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        var list = MachineList.Find(layout) is { Member.Transfer: Command } begun ? begun : MachineList.Require(layout);
+        var cluster = list.Cluster;
+        if (!list.Member.IsRecovering)
+        {
+            await CheckAsync(list, lost, cancel);
+            await ReportLossAsync(list, cancel);
+            askAdmins(); // Only an HSM with a store can check them, but a missing password must stop the command now.
+        }
+
+        if (!list.Member.IsRecovering || list.Member.Transfer is not null)
+        {
+            cluster = await _etcd.PauseAsync(cluster, list.Member with { Transfer = Command, IsRecovering = true }, cancel);
+            cluster = await progress.StepAsync(
+                time,
+                "rebuilding the store",
+                () => RebuildAsync(cluster, cancel),
+                _ => "the records are in a new etcd, which trusts only this machine"
+            );
+        }
+
+        await AcceptAsync(cluster, cancel);
+        list = new(layout, cluster);
+        await new KmsKeyChange(layout, cluster, progress, time).RunAsync(list.ReadFormer(), askAdmins(), cancel);
+        new OwnMember(layout, list, time).DeleteData(except: list.Member.Store);
+        DeploymentFile.Change(layout, cluster, known => known with { Member = known.Member! with { IsRecovering = false } });
+        await new ManualBackups(layout).TryStoreAsync(cluster, progress, time, cancel);
+        progress.Done($"{cluster.Cluster} serves on {list.Member.Name}, which is its only machine now");
+        progress.Line(
+            $"Leave only {list.Member.Address} in the load balancer, and run `strongroom connect FILE --address {list.Member.Address}` on each client. Restart programs that stay connected elsewhere."
+        );
+        progress.Line("Erase the lost machines before they start again. Then add new ones:");
+        progress.Command(OwnCommand.In(layout, "machine invite"));
+    }
+
+    private static string RestoreProgram() =>
+        EtcdVersion.FindProgram("etcdutl")
+        ?? EtcdVersion.FindProgram("etcdctl")
+        ?? throw new RefusalException("The recovery needs etcdutl or etcdctl.", "As root: apt-get install etcd-client");
+
+    private static string DatabaseOf(MachineList list) => Path.Combine(list.Files.DataOf(list.Member.Store), "member", "snap", "db");
+
+    private static async Task CheckAsync(MachineList list, IReadOnlyCollection<string> lost, CancellationToken cancel)
+    {
+        RestoreProgram();
+        var others = Array.FindAll(list.Known, machine => machine.Name != list.Member.Name && machine.Stage != MachineStage.Leaving);
+        using var etcd = MemberView.Connect(list.Files);
+        var view = await MemberView.ReadAsync(etcd, list.Known, cancel);
+        if (view.Voter is not null || others is [])
+        {
+            throw new RefusalException(
+                $"{(others is [] ? "This is the only machine" : "etcd still has a majority")}, so there is nothing to recover.",
+                "To give up a machine, use `strongroom machine remove`. If this machine's data is lost, restore a backup."
+            );
+        }
+
+        foreach (var other in others)
+        {
+            if (view.Answers.ContainsKey(other.Name) || await MachinePort.FindStateAsync(other, cancel) is not null)
+            {
+                throw new RefusalException($"{other.Name} still answers.", "Only one machine can continue the cluster. Turn the others off.");
+            }
+        }
+
+        if (!File.Exists(DatabaseOf(list)))
+        {
+            throw new RefusalException($"This machine has no copy of the store: {DatabaseOf(list)} is missing.", "Use another machine, or restore a backup.");
+        }
+
+        var names = others.Select(other => other.Name).ToArray();
+        if (!lost.ToHashSet().SetEquals(names))
+        {
+            throw new RefusalException(
+                $"Machines that are only cut off would continue as a second cluster, and its writes would be lost. Make sure that {string.Join(" and ", names)} can't start again.",
+                $"Then confirm that with: {string.Join(' ', names.Select(name => $"--off {name}"))}"
+            );
+        }
+    }
+
+    private async Task ReportLossAsync(MachineList list, CancellationToken cancel)
+    {
+        var seen = (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.FirstOrDefault(hsm =>
+            hsm.Cluster == list.Cluster.Cluster && hsm.Sequence > 0
+        );
+        progress.Warning(
+            "Writes that only the other machines have stored are lost: all since this machine last reached them."
+                + (seen is null ? "" : $" Its HSM has seen sequence {seen.Sequence}; compare that with the accepted one below.")
+                + " Check keys that were created since then, and repeat deletions of users and access keys. If `strongroom backup list` shows a higher sequence than the accepted one, restore that backup instead, with --backup ID."
+        );
+    }
+
+    // Without a majority, a member that has restarted serves no reads. So its database is opened as a snapshot.
+    private async Task<DeployedCluster> RebuildAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var (list, store) = (new MachineList(layout, cluster), new ClusterStore(layout, cluster));
+        var (own, reader, folder) = (
+            new OwnMember(layout, list, time),
+            list.Member with
+            {
+                Store = ResourceName.Draw(),
+            },
+            Path.Combine(list.Files.Folder, "recovered")
+        );
+        var (records, ofKms) = (Path.Combine(folder, "store.db"), Path.Combine(folder, "kms.db"));
+        own.DeleteData(except: list.Member.Store);
+        Directory.CreateDirectory(folder).Delete(recursive: true);
+        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
+        list.Files.CreateIdentity(reader.Name, IPAddress.Parse(reader.Address));
+        await RestoreSnapshotAsync(list, reader, cancel);
+        await own.RunAloneAsync(reader, () => CopyAsync(list.LocationWith([]), records, store.OfKms(list.LocationWith([])), ofKms), cancel);
+        if (!File.Exists(records))
+        {
+            throw new RefusalException($"This machine's copy of the store has no records of {cluster.Cluster}.", "Restore a backup into another --dir.");
+        }
+
+        MarkHsm(cluster);
+        cluster = await _etcd.FillAsync(cluster, location => CopyAsync(records, location, ofKms, store.OfKms(location)), cancel);
+        Directory.Delete(folder, recursive: true);
+        return cluster;
+
+        async Task CopyAsync(string from, string to, string kmsFrom, string kmsTo)
+        {
+            await NewEtcd.CopyAsync(from, to, cancel);
+            await NewEtcd.CopyAsync(kmsFrom, kmsTo, cancel);
+        }
+    }
+
+    private static async Task RestoreSnapshotAsync(MachineList list, ManagedMember reader, CancellationToken cancel)
+    {
+        var start = new ProcessStartInfo(
+            RestoreProgram(),
+            [
+                "snapshot",
+                "restore",
+                DatabaseOf(list),
+                "--skip-hash-check",
+                $"--data-dir={list.Files.DataOf(reader.Store)}",
+                $"--name={reader.Name}",
+                $"--initial-cluster={OwnMember.PeersOf(reader)}",
+                $"--initial-cluster-token={reader.Store}",
+                $"--initial-advertise-peer-urls={MemberProgram.PeerUrl(reader.Address)}",
+            ]
+        )
+        {
+            RedirectStandardError = true,
+        };
+        start.Environment.Clear();
+        using var process = Process.Start(start)!;
+        var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
+        if (process.ExitCode != 0)
+        {
+            throw new RefusalException(
+                $"{DatabaseOf(list)} can't be read: {errors.Trim().Split('\n')[^1]}",
+                "Correct that, and repeat the command. Or restore a backup into another --dir."
+            );
+        }
+    }
+
+    // As after a restore, only one HSM continues.
+    private void MarkHsm(DeployedCluster cluster)
+    {
+        var hsms = _clusters.Hsms(cluster);
+        PrivateFile.Write(Path.Combine(layout.Hsm(hsms[0].Id), HsmPlace.RecoveryFileName), "");
+        DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Except(hsms[1..])] });
+        foreach (var other in hsms[1..])
+        {
+            progress.Warning($"{other.Hsm} is not a part of the recovered cluster. Delete {layout.Hsm(other.Id)} afterwards, and use `strongroom hsm add`.");
+        }
+    }
+
+    private async Task AcceptAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var hsm = _clusters.Hsms(cluster)[0];
+        await new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, "and repeat this command", cancel, PipedSecret.Unseals);
+        await using (var control = new ControlClient(_clusters.ControlSocket(hsm)))
+        {
+            var epoch = (await control.DescribeAsync(cancel)).Counters.FirstOrDefault(counter => counter.Name == "strongroom_anchor_epoch").Value;
+            await control.SkipEpochsAsync(epoch + SkippedEpochs, cancel);
+        }
+
+        await new StoreAcceptance(layout, cluster, askAdmins, progress, time).RunAsync(cancel);
+        ClientFiles.FollowHsms(layout, cluster);
+    }
+}

@@ -1,0 +1,17 @@
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>The state of a program as the supervisor sees it, or of a part of <c>strongroom serve</c> as that process sees it.</summary>
+/// <param name="Name">The HSM's id, the name of a member of etcd, <see cref="ServersProgram.Name"/>, or the name of a part of the servers, such as
+/// <see cref="EndpointName"/>.</param>
+/// <param name="Pid">The process id while it runs, otherwise 0. Always 0 for a part of a process.</param>
+/// <param name="Cause">How it last ended, with the last line that it wrote. Empty if it has never ended.</param>
+public sealed record ChildReport(string Name, ChildState State, int Pid, int Starts, string Cause)
+{
+    public const string EndpointName = "endpoint";
+    public const string KmsName = "kms";
+
+    public const string KmipName = "KMIP clients";
+
+    /// <summary>The version of the process that has sent this report. Null if that version is 0.1.0.</summary>
+    public string? SenderVersion { get; init; }
+}

@@ -1,0 +1,56 @@
+using System.Runtime.InteropServices;
+
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>
+/// Starts an HSM process with an environment that contains only the variables set here. Other variables, such as DOTNET_*, LD_* or OPENSSL_CONF, could load
+/// code into the process, or open its diagnostic port to every program of the same user.
+/// </summary>
+internal static class HsmLauncher
+{
+    /// <summary>The folders in which programs are searched.</summary>
+    public const string ProgramPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    public static ChildProgram Program(Layout layout, HsmId hsm, bool endsWithParent = false) =>
+        new(
+            hsm.Value,
+            InstalledPrograms.Hsm,
+            ["run", "--state", layout.Hsm(hsm), .. endsWithParent ? ["--exit-with-parent"] : Array.Empty<string>()],
+            CleanEnvironment(),
+            layout.HsmLog(hsm)
+        )
+        {
+            EndsWithParent = endsWithParent,
+            Socket = layout.ControlSocket(hsm),
+        };
+
+    public static IReadOnlyDictionary<string, string> CleanEnvironment()
+    {
+        var clean = new Dictionary<string, string>
+        {
+            ["PATH"] = ProgramPath,
+            ["HOME"] = "/nonexistent",
+            ["LANG"] = "C",
+            ["GLIBC_TUNABLES"] = "glibc.malloc.tcache_count=0",
+            ["DOTNET_EnableDiagnostics"] = "0",
+            ["DOTNET_gcServer"] = "0",
+            ["DOTNET_TieredPGO"] = "1",
+        };
+        if (ForeignRuntime() is { } runtime)
+        {
+            clean["DOTNET_ROOT"] = runtime;
+        }
+
+        return clean;
+    }
+
+    // The .NET host searches only the registered folders. If the runtime is in another folder, for example in a home directory, DOTNET_ROOT must name it.
+    private static string? ForeignRuntime()
+    {
+        var root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
+        string[] registered = File.Exists("/etc/dotnet/install_location")
+            ? [File.ReadAllText("/etc/dotnet/install_location").Trim(), "/usr/share/dotnet"]
+            : ["/usr/share/dotnet", "/usr/lib/dotnet"];
+        return registered.Any(place => Path.TrimEndingDirectorySeparator(place) == root) ? null : root;
+    }
+}

@@ -1,0 +1,174 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>A running process, which any other process may have started. The handle (pidfd_open(2)) never refers to a later process with the same id.</summary>
+internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
+{
+    private const int Terminate = 15;
+    private const int Kill = 9;
+    private const int NoSuchProcess = 3;
+    private const short Readable = 1; // POLLIN: the process has ended
+    private const int SocketLevel = 1;
+    private const int PeerCredentials = 17;
+
+    // The C library has functions for these system calls only since version 2.36.
+    private const nint PidfdSendSignal = 424;
+    private const nint PidfdOpen = 434;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+
+    private ProcessHandle(int id, nint descriptor)
+        : base(ownsHandle: true)
+    {
+        Id = id;
+        SetHandle(descriptor);
+    }
+
+    /// <summary>The process id.</summary>
+    public int Id { get; }
+
+    public bool HasEnded
+    {
+        get
+        {
+            var asked = new Poll { Descriptor = (int)handle, Events = Readable };
+            return poll(ref asked, 1, 0) > 0;
+        }
+    }
+
+    /// <summary>Opens the process with this id. Null if there is none.</summary>
+    public static ProcessHandle? Open(int pid)
+    {
+        var descriptor = pid > 0 ? syscall(PidfdOpen, pid, 0, 0, 0) : -1;
+        return descriptor < 0 ? null : new ProcessHandle(pid, descriptor);
+    }
+
+    /// <summary>The process that listens on a Unix socket; null if none does.</summary>
+    public static ProcessHandle? Listening(string socket)
+    {
+        using var connection = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        Span<byte> credentials = stackalloc byte[12]; // struct ucred: pid, uid, gid
+        try
+        {
+            connection.Connect(new UnixDomainSocketEndPoint(socket));
+            connection.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
+            var process = Open(MemoryMarshal.Read<int>(credentials));
+
+            // If the process had ended before it was opened here, the kernel would have closed the connection.
+            if (process is not null && connection.Poll(0, SelectMode.SelectRead))
+            {
+                process.Dispose();
+                return null;
+            }
+
+            return process;
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Finds a process by its command line. Null if there is none. In a systemd sandbox, the command lines of HSMs are hidden. Use <see cref="Listening"/> for
+    /// them.
+    /// </summary>
+    /// <param name="program">The file name of the program.</param>
+    /// <param name="arguments">Arguments that directly follow each other in the command line.</param>
+    public static ProcessHandle? Running(string program, IEnumerable<string> arguments)
+    {
+        var wanted = '\0' + string.Concat(arguments.Select(argument => argument + '\0'));
+        foreach (var folder in Directory.EnumerateDirectories("/proc"))
+        {
+            if (
+                int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var pid)
+                && pid != Environment.ProcessId
+                && Is()
+                && Open(pid) is { } process
+            )
+            {
+                // Read the command line again. Now that the process is open, another process can't get its id any more.
+                if (Is())
+                {
+                    return process;
+                }
+
+                process.Dispose();
+            }
+
+            bool Is() =>
+                ReadCommandLine(folder) is var line
+                && line.Contains(wanted, StringComparison.Ordinal)
+                && Path.GetFileName(line[..line.IndexOf('\0', StringComparison.Ordinal)]) == program;
+        }
+
+        return null;
+    }
+
+    /// <summary>Sends SIGTERM.</summary>
+    public void AskToEnd() => Send(Terminate);
+
+    /// <summary>Sends SIGKILL.</summary>
+    public void End() => Send(Kill);
+
+    /// <summary>Waits until the process has ended.</summary>
+    /// <returns>False if <paramref name="cancel"/> was cancelled before the process ended.</returns>
+    public async Task<bool> WaitAsync(TimeProvider time, CancellationToken cancel)
+    {
+        while (!HasEnded)
+        {
+            if (cancel.IsCancellationRequested)
+            {
+                return false;
+            }
+
+            await Task.Delay(Interval, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return true;
+    }
+
+    protected override bool ReleaseHandle() => close((int)handle) == 0;
+
+    private void Send(int signal)
+    {
+        if (syscall(PidfdSendSignal, handle, signal, 0, 0) != 0 && Marshal.GetLastPInvokeError() is var error and not NoSuchProcess)
+        {
+            throw new Win32Exception(error);
+        }
+    }
+
+    private static string ReadCommandLine(string folder)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(folder, "cmdline"));
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial nint syscall(nint number, nint a, nint b, nint c, nint d);
+
+    [LibraryImport("libc")]
+    private static partial int poll(ref Poll descriptors, nuint count, int milliseconds);
+
+    [LibraryImport("libc")]
+    private static partial int close(int descriptor);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private struct Poll
+    {
+        public int Descriptor;
+        public short Events;
+        public short Returned;
+    }
+}

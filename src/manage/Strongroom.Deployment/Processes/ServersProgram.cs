@@ -1,0 +1,21 @@
+using System.Diagnostics;
+
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>Describes the start of <c>strongroom serve</c>. This process contains all servers for AWS, Vault and KMIP clients.</summary>
+internal static class ServersProgram
+{
+    public const string Name = "servers";
+
+    // Only the supervisor communicates with systemd.
+    private static readonly string[] NotPassedOn = ["NOTIFY_SOCKET", "CREDENTIALS_DIRECTORY"];
+
+    public static ChildProgram Program(Layout layout) =>
+        new(Name, InstalledPrograms.Strongroom, ["serve", "--dir", layout.Root], Environment(), layout.ServersLog) { IsReplaceable = true };
+
+    // The environment that every child process would inherit. Only the servers read it, for example for the proxy settings of an HTTP client.
+    private static Dictionary<string, string> Environment() =>
+        new ProcessStartInfo()
+            .Environment.Where(variable => !NotPassedOn.Contains(variable.Key))
+            .ToDictionary(variable => variable.Key, variable => variable.Value ?? "");
+}

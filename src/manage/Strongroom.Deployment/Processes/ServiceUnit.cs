@@ -1,0 +1,105 @@
+using System.Runtime.InteropServices;
+
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>
+/// The systemd service that runs a DIR. The packages contain the services <c>strongroom</c> for /var/lib/strongroom, and <c>strongroom@NAME</c> for
+/// /var/lib/strongroom-NAME.
+/// </summary>
+public static partial class ServiceUnit
+{
+    private const string Home = "/var/lib/strongroom";
+    private const string Ending = ".service";
+    private const int Read = 4;
+    private const int Write = 2;
+    private const int Enter = 1;
+
+    private static readonly string[] UnitFolders = ["/etc/systemd/system", "/lib/systemd/system", "/usr/lib/systemd/system"];
+
+    /// <summary>The service that can run DIR, even if it is not enabled; null if there is none, or if systemd does not run.</summary>
+    public static string? Installed(Layout layout)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        var unit = (layout.Root == Home ? "strongroom" : "strongroom@") + Ending;
+        return Directory.Exists("/run/systemd/system") && UnitFolders.Any(folder => File.Exists(Path.Combine(folder, unit))) ? NameFor(layout.Root) : null;
+    }
+
+    /// <summary>The service that starts DIR when the machine starts; null if there is none.</summary>
+    public static string? Enabled(Layout layout)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        const string Links = "/etc/systemd/system";
+        return
+            NameFor(layout.Root) is { } name
+            && Directory.Exists("/run/systemd/system")
+            && Directory.Exists(Links)
+            && Directory.EnumerateDirectories(Links, "*.wants").Any(wants => File.Exists(Path.Combine(wants, name + Ending)))
+            ? name
+            : null;
+    }
+
+    /// <summary>The service whose supervisor runs DIR now; null if a command started the supervisor, or if none runs.</summary>
+    public static string? Running(Layout layout)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        return supervisor is null ? null : Of(supervisor.Id);
+    }
+
+    /// <summary>The process id of the supervisor that a service runs for DIR; null if there is none.</summary>
+    public static int? RunningPid(Layout layout)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        return supervisor is not null && Of(supervisor.Id) is not null ? supervisor.Id : null;
+    }
+
+    /// <summary>The service whose main process has this id. Null if the process is not the main process of a service.</summary>
+    public static string? Of(int pid)
+    {
+        try
+        {
+            // See systemd.exec(5). Other processes may inherit this variable, but they have another id.
+            return File.ReadAllText($"/proc/{pid}/environ").Split('\0').Contains($"SYSTEMD_EXEC_PID={pid}") ? UnitOf($"{pid}") : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether the command that runs now belongs to a service, for example as its <c>ExecStop</c>.</summary>
+    public static bool IsOurs(string service) => UnitOf("self") == service;
+
+    /// <summary>Whether the supervisor of DIR can read and write in a folder. Services often can't, because of settings such as ProtectSystem.</summary>
+    /// <returns>Also true if no supervisor runs.</returns>
+    public static bool CanWrite(Layout layout, string folder) => Can(layout, folder, Read | Write | Enter);
+
+    /// <summary>Whether the supervisor of DIR can read a file. Also true if no supervisor runs.</summary>
+    public static bool CanRead(Layout layout, string file) => Can(layout, file, Read);
+
+    internal static string? NameFor(string directory) =>
+        directory == Home ? "strongroom"
+        : directory.StartsWith(Home + "-", StringComparison.Ordinal) && directory[(Home.Length + 1)..] is { Length: > 0 } name && !name.Contains('/')
+            ? "strongroom@" + name
+        : null;
+
+    private static bool Can(Layout layout, string path, int what)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+
+        // This path shows the files as the supervisor sees them (proc(5)).
+        return supervisor is null || access($"/proc/{supervisor.Id}/root{path}", what) == 0;
+    }
+
+    // The last part of a control group's path is the unit's name.
+    private static string? UnitOf(string process) =>
+        File.ReadLines($"/proc/{process}/cgroup")
+            .Select(Path.GetFileName)
+            .FirstOrDefault(name => name!.EndsWith(Ending, StringComparison.Ordinal))
+            ?[..^Ending.Length];
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int access(string path, int mode);
+}

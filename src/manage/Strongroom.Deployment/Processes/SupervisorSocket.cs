@@ -1,0 +1,61 @@
+using System.Net.Sockets;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>
+/// supervisor.sock, and servers.sock of <c>strongroom serve</c>. Each connection carries one request. Only the user who runs Strongroom can connect.
+/// </summary>
+public sealed class SupervisorSocket(string path, Func<SupervisorVerb, CancellationToken, Task<ChildReport[]>> answer, ILogger log) : IDisposable
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+
+    // No other process serves this path: there is only one supervisor, and it starts only one process for the servers.
+    private readonly UnixSocketServer _server = new(path, backlog: 16);
+
+    public Task ServeAsync(CancellationToken stop) => _server.ServeAsync(AnswerAsync, maxConnections: 1, error => log.RequestFailed(error.Message), stop);
+
+    /// <summary>Sends a request to the supervisor of a DIR. Null if none answers.</summary>
+    public static Task<ChildReport[]?> AskAsync(Layout layout, SupervisorVerb verb, CancellationToken cancel) =>
+        AskAsync(layout.SupervisorSocket, verb, cancel);
+
+    /// <summary>Sends a request to the process that listens on a socket. Null if none answers.</summary>
+    public static async Task<ChildReport[]?> AskAsync(string path, SupervisorVerb verb, CancellationToken cancel)
+    {
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(AnswerWithin);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token);
+            await socket.SendAsync(new[] { (byte)verb }, deadline.Token);
+            using var stream = new NetworkStream(socket);
+            return await JsonSerializer.DeserializeAsync(stream, ChildJson.Default.ChildReportArray, deadline.Token);
+        }
+        catch (Exception error)
+            when (error is SocketException or IOException or JsonException || (error is OperationCanceledException && !cancel.IsCancellationRequested))
+        {
+            return null;
+        }
+    }
+
+    public void Dispose() => _server.Dispose();
+
+    private async Task AnswerAsync(Socket connection, CancellationToken stop)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        deadline.CancelAfter(AnswerWithin);
+        var verb = new byte[1];
+        if (await connection.ReceiveAsync(verb, deadline.Token) == 1)
+        {
+            var reports = Array.ConvertAll(await answer((SupervisorVerb)verb[0], deadline.Token), report =>
+                report with
+                {
+                    SenderVersion = InstalledPrograms.Version,
+                }
+            );
+            await connection.SendAsync(JsonSerializer.SerializeToUtf8Bytes(reports, ChildJson.Default.ChildReportArray), deadline.Token);
+        }
+    }
+}

@@ -1,4 +1,0 @@
-namespace Strongroom.Deployment.Restore;
-
-/// <summary>A backup from a store is damaged, or is not what its card says. Nothing of it was restored, so another one can be tried.</summary>
-internal sealed class UnusableBackupException(string cause) : Exception(cause);

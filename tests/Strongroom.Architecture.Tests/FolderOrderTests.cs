@@ -1,0 +1,140 @@
+using System.Text.RegularExpressions;
+
+namespace Strongroom.Architecture.Tests;
+
+/// <summary>The folders of the two largest projects build on each other in one direction.</summary>
+public sealed partial class FolderOrderTests
+{
+    private const string Module = "hsm/Strongroom.Hsm",
+        Deployment = "manage/Strongroom.Deployment";
+
+    // Each folder uses only those before it. Add a new folder to its list. "." stands for the files outside the folders.
+    private static readonly Dictionary<string, string[]> Orders = new()
+    {
+        // The files outside the folders assemble the module, and only Requests uses them.
+        [Module] =
+        [
+            "Identifiers",
+            "Time",
+            "Outcomes",
+            "Membership",
+            "Kms",
+            "Users",
+            "Objects",
+            "Cluster",
+            "Keys",
+            "Mechanisms",
+            "Sessions",
+            "Audit",
+            "Quorum",
+            "Policy",
+            "Operations",
+            "Mtls",
+            "KeyTokens",
+            "KeyPartners",
+            "Rotation",
+            "Lookup",
+            "Lifecycle",
+            "Authentication",
+            "Requests",
+            ".",
+        ],
+        [Deployment] =
+        [
+            ".",
+            "Reporting",
+            "Development",
+            "Processes",
+            "Ceremony",
+            "Etcd",
+            "Supervision",
+            "Hsms",
+            "Clusters",
+            "Users",
+            "Sharing",
+            "Endpoint",
+            "Clients",
+            "Servers",
+            "Kms",
+            "Certificates",
+            "KmipServing",
+            "KeyRules",
+            "Usage",
+            "Backups/Files",
+            "Backups/Records",
+            "Backups/Stores",
+            "Backups/Offsite",
+            "Backups/Parts",
+            "Settings",
+            "Backups/Checks",
+            "Backups/Creation",
+            "Sandbox",
+            "Machines",
+            "Status",
+            "ServerChanges",
+            "Trail",
+            "Joining",
+            "Pool",
+            "Provisioning",
+            "Apps",
+            "Backups/Restore",
+            "MachineChanges",
+            "Approvals",
+            "Diagnosis",
+            "Init",
+            "Apply",
+        ],
+    };
+
+    [Theory]
+    [InlineData(Module)]
+    [InlineData(Deployment)]
+    public void Every_folder_is_listed_in_the_dependency_order(string project) =>
+        Assert.Equal(Orders[project].Order(StringComparer.Ordinal), FilesOf(project).Select(file => file.Folder).Distinct().Order(StringComparer.Ordinal));
+
+    [Theory]
+    [InlineData(Module)]
+    [InlineData(Deployment)]
+    public void No_folder_uses_a_type_of_a_later_folder(string project)
+    {
+        var files = FilesOf(project)
+            .Select(file => (file.Path, file.Folder, Place: Array.IndexOf(Orders[project], file.Folder), Code: Code(file.Path)))
+            .ToArray();
+        var places = files
+            .SelectMany(file => Declared().Matches(file.Code).Select(type => (Name: type.Groups[1].Value, file.Place)))
+            .Distinct()
+            .ToLookup(type => type.Name, type => type.Place);
+        Assert.True(places.Count > 300, "the types of the project were not found");
+        Assert.Empty(
+            from file in files
+            from name in Used().Matches(file.Code).Select(type => type.Value).Distinct()
+            where places.Contains(name) && places[name].Min() > file.Place && (project, file.Folder) != (Module, "Requests")
+            select $"{Path.GetFileName(file.Path)} uses {name}"
+        );
+    }
+
+    private static IEnumerable<(string Path, string Folder)> FilesOf(string project) =>
+        from root in new[] { Path.Combine(Repository.Folder, "src", project) }
+        from path in Directory.EnumerateFiles(root, "*.cs", SearchOption.AllDirectories)
+        let folder = Path.GetRelativePath(root, Path.GetDirectoryName(path)!)
+        select (path, project == Module ? folder.Split('/')[0] : folder);
+
+    // Removes comments and strings, because their words are not type names.
+    private static string Code(string path) => Comment().Replace(Text().Replace(File.ReadAllText(path), "\"\""), "");
+
+    [GeneratedRegex(
+        @"^(?:(?:public|internal|sealed|static|abstract|partial|readonly|ref) )*(?:record struct|record|class|struct|enum|interface) (\w+)",
+        RegexOptions.Multiline
+    )]
+    private static partial Regex Declared();
+
+    // Matches a name where a type is allowed. A member of the same name comes after a dot or "string", or before "=", "," or a brace.
+    [GeneratedRegex(@"(?<![.\w]|string )[A-Z]\w+(?=[.<>?)\[(]| \w)")]
+    private static partial Regex Used();
+
+    [GeneratedRegex(@"//.*")]
+    private static partial Regex Comment();
+
+    [GeneratedRegex(@"""(?:[^""\\\n]|\\.)*""")]
+    private static partial Regex Text();
+}
