@@ -89,13 +89,14 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     /// <param name="account">The account that owns clusters created by commands, 12 digits.</param>
     /// <param name="log">Receives what is done in the background.</param>
     /// <exception cref="DeploymentException">Another process has the API open, or its records can't be read.</exception>
-    public static CloudHsmService Open(Layout layout, string account, string region, TimeProvider time, ILogger log)
+    public static CloudHsmService Open(Layout layout, string account, string region, Func<string, bool> isAccount, TimeProvider time, ILogger log)
     {
         layout.Create();
         InstalledPrograms.Link(layout); // DIR/env adds them to PATH
         var records = ApiFile.Open(layout);
         try
         {
+            records.IsAccount = isAccount;
             Ownership.Take(records, layout, account, region);
             return Open(records, layout, account, region, time, log);
         }

@@ -88,13 +88,25 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
 
     public void Dispose() => _reloaded.Dispose();
 
+    private bool IsAccount(string account)
+    {
+        try
+        {
+            return _files.Identities.Read().Record.Accounts.Contains(account);
+        }
+        catch (IdentityException)
+        {
+            return false; // The API asks again in its next round.
+        }
+    }
+
     // Returns when the endpoint or its first account has changed.
     private async Task ServeAsync(EndpointRecord endpoint, int starts, CancellationToken stop)
     {
         var identities = _files.Identities;
         var owner = identities.Read().Record.Accounts[0];
         var certificate = endpoint.PlainHttp ? null : new ServedCertificate(_files.Certificate, _files.Key, _log);
-        using var clusters = CloudHsmService.Open(layout, owner, endpoint.Region, time, loggers.CreateLogger("cloudhsm"));
+        using var clusters = CloudHsmService.Open(layout, owner, endpoint.Region, IsAccount, time, loggers.CreateLogger("cloudhsm"));
         await WorkAsync(
             clusters,
             async () =>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Sharing;
 
 namespace Strongroom.Deployment.Backups.Records;
@@ -23,6 +24,9 @@ public sealed class ApiFile : IDisposable
     private ApiFile(Layout layout, FileStream held, ApiRecord current) => (_layout, _held, _current) = (layout, held, current);
 
     public ApiRecord Current => _current;
+
+    /// <summary>Whether the deployment has an account. The default knows none, so no cluster changes its owner.</summary>
+    public Func<string, bool> IsAccount { get; set; } = _ => false;
 
     /// <exception cref="DeploymentException">Another process has the file open, or it can't be read.</exception>
     public static ApiFile Open(Layout layout)
@@ -87,7 +91,7 @@ public sealed class ApiFile : IDisposable
             {
                 (var before, shared) = SharedChoices.Share(SharedChoices.Follow(record, cluster, shared), cluster, shared);
                 (changed, shared) = SharedChoices.Share(SharedChoices.MarkChanged(before, change(before), cluster, isFinal: true), cluster, shared);
-                return shared;
+                return WithOwner(changed, cluster, shared);
             });
             return changed;
         });
@@ -108,18 +112,24 @@ public sealed class ApiFile : IDisposable
                 continue;
             }
 
-            if (_current is var seen && !ReferenceEquals(SharedChoices.Follow(seen, cluster, shared), seen))
+            ApiRecord Follow(ApiRecord record) => SharedOwner.Follow(SharedChoices.Follow(record, cluster, shared), cluster, shared, IsAccount);
+            if (_current is var seen && !ReferenceEquals(Follow(seen), seen))
             {
-                Change(record => SharedChoices.Follow(record, cluster, shared));
+                Change(Follow);
             }
 
-            unshared.AddRange(SharedChoices.HasUnshared(_current, cluster, shared) ? [cluster] : []);
+            unshared.AddRange(
+                SharedChoices.HasUnshared(_current, cluster, shared) || !ReferenceEquals(WithOwner(_current, cluster, shared), shared) ? [cluster] : []
+            );
         }
 
         return [.. unshared];
     }
 
     public void Dispose() => _held.Dispose();
+
+    private RecordSet WithOwner(ApiRecord record, string cluster, RecordSet shared) =>
+        SharedOwner.Share(record.Find(cluster), shared) is var owned && !ReferenceEquals(owned, shared) && StoreOf(cluster).HasOtherMachines ? owned : shared;
 
     private ClusterRecords StoreOf(string cluster) => _shared.GetOrAdd(cluster, id => new(_layout, id));
 

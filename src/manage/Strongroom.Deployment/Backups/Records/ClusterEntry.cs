@@ -48,6 +48,9 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
     /// <summary>Whether a command created the cluster, not this API.</summary>
     public bool IsAdopted { get; init; }
 
+    /// <summary>Whether the API of another machine has created the cluster for its account.</summary>
+    public bool HasSharedOwner { get; init; }
+
     /// <summary>Whether DeleteCluster was called. The cluster's files may still exist.</summary>
     public bool IsDeleting { get; init; }
 

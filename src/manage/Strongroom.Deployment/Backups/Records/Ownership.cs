@@ -65,7 +65,7 @@ public static class Ownership
                 : record
         );
 
-        bool IsFree(ClusterEntry cluster) => cluster.Account == Nobody || (cluster.IsAdopted && cluster.Account != account);
+        bool IsFree(ClusterEntry cluster) => cluster.Account == Nobody || (cluster is { IsAdopted: true, HasSharedOwner: false } && cluster.Account != account);
     }
 
     // A restored KMS has replaced the endpoint and its accounts. Their clusters and backups stay in their regions.

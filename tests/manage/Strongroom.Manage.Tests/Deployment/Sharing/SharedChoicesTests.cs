@@ -94,6 +94,21 @@ public sealed class SharedChoicesTests(TestHsm hsm) : TwoMachines(hsm)
         Assert.Equal("subnet-chosen", Assert.Single(second.Current.Clusters[0].Subnets).Subnet);
     }
 
+    [Theory]
+    [InlineData(true, "000000000002", "xx-west-2")]
+    [InlineData(false, "000000000001", Region)]
+    public void Cluster_belongs_to_its_creator_on_all_machines_that_know_the_account(bool isKnown, string account, string region)
+    {
+        using var first = Open(A, Adopted with { IsAdopted = false, Account = "000000000002", Region = "xx-west-2" });
+        using var second = Open(B, Adopted, Backup);
+        second.IsAccount = _ => isKnown;
+
+        Settle(first, second);
+        Ownership.Take(second, B.Layout, Adopted.Account, Region);
+
+        Assert.Equal((account, region, account), (second.Current.Clusters[0].Account, second.Current.Clusters[0].Region, second.Current.Backups[0].Account));
+    }
+
     [Fact]
     public void Backup_that_another_server_keeps_for_ever_is_not_deleted_by_its_owner()
     {
