@@ -11,6 +11,8 @@ join c
 [ "$(on c iam account list | wc -l)" -eq 1 ]
 for machine in b c; do serve_proxy $machine; done
 for machine in a b c; do eventually has_every_feature $machine; done
+on a doctor >said || true
+if grep "backups don't contain" said; then false; fi
 
 echo "== a stopped machine changes nothing, and a cold start of all three loses nothing"
 on b stop

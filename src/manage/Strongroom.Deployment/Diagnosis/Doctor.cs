@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Development;
@@ -37,6 +38,7 @@ public static class Doctor
                     .. await StoredBackupCheck.RunAsync(layout, cancel),
                     .. await MachineFindings.OfEtcdVersionAsync(status, cancel),
                     .. OfBackupTest(layout),
+                    .. ServerPart.FindOmitted(layout),
                     .. Clock(layout),
                     .. ServiceFolders.Check(layout),
                 ],

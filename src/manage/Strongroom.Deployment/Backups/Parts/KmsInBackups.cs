@@ -21,8 +21,7 @@ public sealed class KmsInBackups(Layout layout)
 {
     private const int MaxCopyLength = 2 << 20;
 
-    // In the order in which they are restored. The endpoint is last, because it is served as soon as it exists.
-    private static readonly string[] Folders = ["kms", "vault", "kmip", "xks", "endpoint"];
+    private static readonly string[] Folders = [.. ServerPart.All.Select(part => part.Folder)];
 
     private readonly KmsFiles _kms = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);
@@ -253,11 +252,9 @@ public sealed class KmsInBackups(Layout layout)
         [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
 
     private IEnumerable<WireBackupFile> FindServerFiles() =>
-        Folders
-            .Select(folder => Path.Combine(layout.Root, folder))
-            .Where(Directory.Exists)
-            .SelectMany(Directory.EnumerateFiles)
-            .Where(IsKept)
+        ServerPart
+            .All.SelectMany(part => part.KeptIn(layout))
+            .Where(file => !IsNeedlessCopy(file))
             .Prepend(new SetAsideRecords(_kms.Folder, null).PendingFile)
             .Prepend(_kms.Anchor)
             .Prepend(_endpoint.Authority)
@@ -290,9 +287,6 @@ public sealed class KmsInBackups(Layout layout)
             // Damaged users may be the reason for the restore.
         }
     }
-
-    // Locks and temporary files are not kept, because they are created again. The same applies to the files that the endpoint writes for shells.
-    private bool IsKept(string file) => Path.GetExtension(file) is ".json" or ".sealed" or ".key" or ".crt" or ".pem" && !IsNeedlessCopy(file);
 
     // A backup has no room for a large copy, and that of a withdrawn server is outdated. The restored KMS writes the copy again from its records.
     private bool IsNeedlessCopy(string file)
