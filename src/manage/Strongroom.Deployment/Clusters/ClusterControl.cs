@@ -12,6 +12,8 @@ namespace Strongroom.Deployment.Clusters;
 /// </summary>
 public sealed class ClusterControl(Layout layout)
 {
+    private static readonly TimeSpan OwnHsmWithin = TimeSpan.FromSeconds(3);
+
     /// <summary>If set, queries for an HSM's state wait for a busy HSM. Otherwise an HSM counts as unreachable when it misses one query.</summary>
     internal HsmLiveness? Liveness { get; init; }
 
@@ -231,13 +233,26 @@ public sealed class ClusterControl(Layout layout)
     private async Task<(GetCertificatesReply Certificates, IPEndPoint[] Hsms)> FindAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var here = Hsms(cluster);
+        IPEndPoint[] own = [.. here.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))];
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
-            return (await GetCertificatesAsync(cluster, cancel), [.. here.Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))]);
+            // An HSM that hangs must not hold up callers that other machines can serve.
+            var asked = GetCertificatesAsync(cluster, deadline.Token);
+            if (await Task.WhenAny(asked, Task.Delay(OwnHsmWithin, deadline.Token)) != asked && KnownCluster.Find(layout, here) is { } others)
+            {
+                return (others.Certificates, [.. others.EndPoints.Union(own)]);
+            }
+
+            return (await asked, own);
         }
         catch (Exception away) when (away is HsmRefusedException or HsmUnreachableException && KnownCluster.Find(layout, here) is { } known)
         {
             return (known.Certificates, [.. known.EndPoints]);
+        }
+        finally
+        {
+            await deadline.CancelAsync();
         }
     }
 
