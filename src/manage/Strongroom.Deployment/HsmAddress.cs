@@ -43,6 +43,19 @@ public static class HsmAddress
         }
     }
 
+    /// <summary>Refuses an address that the other machines of a cluster and their clients could not use.</summary>
+    /// <param name="address">Null stands for a loopback address.</param>
+    public static void RequireReachable(DeployedCluster cluster, IPAddress? address)
+    {
+        if (cluster.Member is { } machine && !IPAddress.IsLoopback(IPAddress.Parse(machine.Address)) && (address is null || IPAddress.IsLoopback(address)))
+        {
+            throw new DeploymentException(
+                $"The other machines of {cluster.Cluster} can't reach an HSM on a loopback address. Give it an address of this machine that no other HSM has.",
+                Problem.AddressUnusable
+            );
+        }
+    }
+
     /// <summary>Chooses an address from 127.16.0.0 to 127.250.255.255 that is not in <paramref name="taken"/> and whose two ports are free now.</summary>
     public static IPAddress Choose(IReadOnlySet<string> taken) => Choose(taken, Port, MetricsPort);
 

@@ -57,6 +57,11 @@ refused 'port 2380' join b
 on b nft flush ruleset
 [ ! -e b/strongroom/strongroom.json ]
 boot d
+join d >said 2>&1 &
+eventually code_in said
+page bob approve --key-passphrase-file /media/vault/bob.password --reject "$(code_in said)"
+if wait $!; then false; fi
+grep 'was rejected' said
 refused 'waits for 2 admins' join d --no-wait
 sr alice ceremony create --out other-roots --no-passphrase
 sr alice approve --key alice.key --key-passphrase-file /media/vault/alice.password --ceremony other-roots --request "$(code_in refusal)"
@@ -88,6 +93,10 @@ shares | sr b unseal
 approved page c join
 eventually shows c 'survives the loss of any one machine'
 load once
+
+step "an HSM stays at its machine's address"
+refused 'loopback address' sr a hsm add --ceremony /media/vault/roots "${roots[@]}"
+refused "which can't change" sr a hsm set-address --address 10.0.0.99
 
 step credentials are replaced with an overlap
 twice page a 'app rotate' --as-password-file /media/vault/alice.password

@@ -43,7 +43,7 @@ public sealed class ProductionSetup(
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        if (answers.Machine is not null && (answers.Hsms![0] == InitAnswers.Local || answers.Kms == InitAnswers.Local))
+        if (answers.Machine is not null && (answers.Hsms!.Contains(InitAnswers.Local) || answers.Kms == InitAnswers.Local))
         {
             throw new RefusalException(
                 $"Other machines can't reach an address that is '{InitAnswers.Local}'.",

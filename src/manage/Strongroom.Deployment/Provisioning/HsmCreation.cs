@@ -16,6 +16,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
         DevelopmentMode.RequireSame(layout, cluster.Cluster);
         var (hsm, id) = (wanted.Id ?? HsmId.New(), cluster.Id);
         var taken = DeploymentFile.Read(layout).Hsms.Select(known => known.Address).ToHashSet();
+        HsmAddress.RequireReachable(cluster, wanted.Address);
         if (wanted.Address is not null)
         {
             HsmAddress.Check(wanted.Address, taken);

@@ -38,6 +38,15 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
         var hsm = Find(clusters.Hsms(cluster), cluster, hsmId, OwnCommand.In(layout, "hsm list", "--cluster", cluster.Cluster));
+        HsmAddress.RequireReachable(cluster, address);
+        if (cluster.Member is { } machine && hsm.Address == machine.Address && hsm.Address != address.ToString())
+        {
+            throw new RefusalException(
+                $"{hsm.Hsm} serves at the address of the machine {machine.Name}, which can't change.",
+                "Remove the machine, and let it join again with the new address."
+            );
+        }
+
         var addresses = new HsmAddresses(layout);
         var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
         var seen = status.Hsms.Single(one => one.Hsm == hsm.Hsm);
