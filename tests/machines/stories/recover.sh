@@ -63,8 +63,15 @@ sr c machine invite | keep_token
 approved sr d join "${ip[c]}" --zone a --token "$(cat token)"
 
 step a learner recovers
+sr c backup --region xx-central-1
+eventually sh -c 'test -e d/strongroom/clusters/*/machine/last-contact'
 power_off c
-shares | sr d machine recover --off c --as alice --as bob "${passwords[@]}"
+eventually refused 'most members of etcd' sr d status
+power_off d
+touch -d '1 hour ago' d/strongroom/clusters/*/machine/last-contact
+start_again d
+refused 'may have keys that d lacks' sr d machine recover --off c --as alice --as bob "${passwords[@]}"
+shares | sr d machine recover --off c --ignore-newer-backup --as alice --as bob "${passwords[@]}"
 sr client connect web.bundle --address "${ip[d]}"
 lists_key after
 eventually shows d 'KMS: 2 keys'

@@ -11,7 +11,6 @@ using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.MachineChanges;
@@ -37,6 +36,9 @@ public sealed class MachineRecovery(
     private readonly ClusterControl _clusters = new(layout);
     private readonly NewEtcd _etcd = new(layout, time);
 
+    /// <summary>Whether to continue although a backup is newer than this machine's copy of the store.</summary>
+    public bool IgnoresNewerBackup { get; init; }
+
     /// <param name="lost">The names of all other machines. A person confirms with them that these machines are off.</param>
     public async Task RunAsync(IReadOnlyCollection<string> lost, CancellationToken cancel)
     {
@@ -46,7 +48,7 @@ public sealed class MachineRecovery(
         if (!list.Member.IsRecovering)
         {
             await CheckAsync(list, lost, cancel);
-            await ReportLossAsync(list, cancel);
+            await new RecoveryLoss(layout, list, progress).CheckAsync(IgnoresNewerBackup, cancel);
             askAdmins(); // Only an HSM with a store can check them, but a missing password must stop the command now.
         }
 
@@ -85,6 +87,14 @@ public sealed class MachineRecovery(
     private static async Task CheckAsync(MachineList list, IReadOnlyCollection<string> lost, CancellationToken cancel)
     {
         RestoreProgram();
+        if (HsmAddress.TryBind(IPAddress.Parse(list.Member.Address), 0) is not null)
+        {
+            throw new RefusalException(
+                $"This machine no longer has its address {list.Member.Address}. Nothing was changed.",
+                "Give it that address again, and repeat the command. Or restore a backup into another --dir, with --address."
+            );
+        }
+
         var others = Array.FindAll(list.Known, machine => machine.Name != list.Member.Name && machine.Stage != MachineStage.Leaving);
         using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, list.Known, cancel);
@@ -117,18 +127,6 @@ public sealed class MachineRecovery(
                 $"Then confirm that with: {string.Join(' ', names.Select(name => $"--off {name}"))}"
             );
         }
-    }
-
-    private async Task ReportLossAsync(MachineList list, CancellationToken cancel)
-    {
-        var seen = (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.FirstOrDefault(hsm =>
-            hsm.Cluster == list.Cluster.Cluster && hsm.Sequence > 0
-        );
-        progress.Warning(
-            "Writes that only the other machines have stored are lost: all since this machine last reached them."
-                + (seen is null ? "" : $" Its HSM has seen sequence {seen.Sequence}; compare that with the accepted one below.")
-                + " Check keys that were created since then, and repeat deletions of users and access keys. If `strongroom backup list` shows a higher sequence than the accepted one, restore that backup instead, with --backup ID."
-        );
     }
 
     // Without a majority, a member that has restarted serves no reads. So its database is opened as a snapshot.

@@ -15,6 +15,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
     private const long MinSavedBytes = 100 << 20;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1),
+        ContactEvery = TimeSpan.FromSeconds(5),
         CheckEvery = TimeSpan.FromSeconds(15),
         MaxSilentJoin = TimeSpan.FromMinutes(3);
 
@@ -23,7 +24,8 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
     // Only the loop uses the following fields.
     private (MachineList List, EtcdAdministrator Etcd)? _open;
     private (string Certificate, long Since)? _silentJoin;
-    private long _checked;
+    private long _checked,
+        _contacted;
     private bool _isSettled;
     private string? _failure;
 
@@ -84,6 +86,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
         }
 
         var (list, etcd) = _open!.Value;
+        await NoteContactAsync(list, etcd, cancel);
         if (list.TryRead() is not { } machines)
         {
             return;
@@ -112,6 +115,19 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
         if (list.TryRead() is { } now && now.SequenceEqual(machines))
         {
             _isSettled = await new Round(this, list, etcd, view, own, machines).RunAsync(cancel);
+        }
+    }
+
+    // This also works while the HSM is sealed. A recovery's own etcd does not count.
+    private async Task NoteContactAsync(MachineList list, EtcdAdministrator etcd, CancellationToken cancel)
+    {
+        if (Time.GetElapsedTime(_contacted) >= ContactEvery && list.Member is { Peers: not null, IsRecovering: false })
+        {
+            _contacted = Time.GetTimestamp();
+            if (await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is { Leader: not 0 })
+            {
+                list.Files.NoteContact();
+            }
         }
     }
 

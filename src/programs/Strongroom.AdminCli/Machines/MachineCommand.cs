@@ -20,6 +20,11 @@ internal static class MachineCommand
         HelpName = "MACHINE",
     };
 
+    private static readonly Option<bool> IgnoreBackup = new("--ignore-newer-backup")
+    {
+        Description = "continue although another machine has made a backup after this one last reached it",
+    };
+
     public static Command Create()
     {
         var remove = CommandLineOptions.Command(
@@ -49,7 +54,7 @@ internal static class MachineCommand
                     "Continue the cluster with only this machine, after most machines are lost. Their last writes may be lost. Needs admins, as `store accept` does. After an interruption, repeat the command.",
                     "strongroom machine recover --off a --off b --as alice --as bob",
                     RecoverAsync,
-                    [CommandLineOptions.Directory, Off, .. AdminCredentialsInput.Options]
+                    [CommandLineOptions.Directory, Off, IgnoreBackup, .. AdminCredentialsInput.Options]
                 ),
             },
             "strongroom machine invite"
@@ -85,10 +90,10 @@ internal static class MachineCommand
         var credentials = new List<WireAdminWord>();
         try
         {
-            await new MachineRecovery(parsed.Layout(), new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System).RunAsync(
-                parsed.GetValue(Off) ?? [],
-                cancel
-            );
+            await new MachineRecovery(parsed.Layout(), new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System)
+            {
+                IgnoresNewerBackup = parsed.GetValue(IgnoreBackup),
+            }.RunAsync(parsed.GetValue(Off) ?? [], cancel);
             return 0;
         }
         finally
