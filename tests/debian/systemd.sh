@@ -149,6 +149,37 @@ END_OF_FILE
     refuses "do not reach the store" inside strongroom status --dir "$home" && inside $init </dev/null && until_true inside strongroom status --dir "$home"
 }
 
+machines() { # machines.md with the services m and n, whose etcd runs in their sandboxes
+    local name v=/media/m/secret waiting code first=(--dir /var/lib/strongroom-m) second=(--dir /var/lib/strongroom-n)
+    inside install -m 755 /dev/stdin /usr/bin/etcd <"$(command -v etcd)" && inside install -d -m 777 /mnt/offsite || return
+    for name in m n; do
+        inside useradd --system --user-group strongroom-$name && inside install -d -o strongroom-$name -g strongroom-$name /var/lib/strongroom-$name /media/$name || return
+    done
+    inside install -o strongroom-m -m 600 /dev/stdin $v <<<"$secret" || return
+    inside install -m 644 /dev/stdin /media/m/answers.json <<END_OF_FILE || return
+{ "organisation": "Example", "ceremony": "roots", "ceremony_passphrase_file": "secret", "ca": "ca", "mode": "NON_FIPS", "root_of_trust": "passphrase",
+  "hsm_passphrase_file": "secret", "hsms": ["127.0.0.11"], "admins": ["admin", "alice", "bob"], "admin_keys": "admins", "applications": [], "kms": "127.0.0.11",
+  "password_files": { "admin": "secret", "alice": "secret", "bob": "secret" }, "backups": "/mnt/offsite" }
+END_OF_FILE
+    inside strongroom init "${first[@]}" --store etcd --machine m --answers /media/m/answers.json </dev/null | tee "$scratch/invited" || return
+    inside strongroom join 127.0.0.11 "${second[@]}" --machine n --zone b --address 127.0.0.12 --token "$(grep -o 'SR1-.*' "$scratch/invited" | tail -n 1)" \
+        <<<"$secret" >"$scratch/joined" 2>&1 &
+    waiting=$!
+    until_true grep -qE '\(code |error' "$scratch/joined" && code=$(grep -oP -m 1 '(?<=\(code )[0-9-]+' "$scratch/joined") &&
+        inside strongroom approve --key /media/m/admins/alice.key --key-passphrase-file $v --ceremony /media/m/roots --ceremony-passphrase-file $v --request "$code" &&
+        inside strongroom approve --key /media/m/admins/bob.key --key-passphrase-file $v --request "$code" && wait $waiting
+    code=$?
+    cat "$scratch/joined"
+    [ $code = 0 ] && inside systemctl is-enabled strongroom@m strongroom@n && until_true inside strongroom status "${second[@]}" || return
+    reboot_it || return
+    for name in m n; do
+        until_true inside bash -c "strongroom unseal --dir /var/lib/strongroom-$name <$v" || return
+        inside bash -c "grep -l strongroom@$name.service /proc/\$(pgrep -u strongroom-$name -x etcd)/cgroup" || return
+    done
+    until_true says "Two machines don't survive the loss of m" inside strongroom status "${second[@]}" && until_true inside strongroom status "${first[@]}" &&
+        inside strongroom backup "${second[@]}" --region xx-central-1
+}
+
 ended() { none_runs /usr/lib/strongroom/ inside; }
 
 put "$made"
@@ -165,6 +196,8 @@ check "backups are written where the caller wants them" backups
 check "init hands the deployment to its service, and its backups arrive" init_hands_over
 inside systemctl disable --now strongroom@b || true
 inside strongroom stop --dir /var/lib/strongroom-b || true
+check "init and join hand their machines to services, which return after a reboot" machines
+inside systemctl disable --now strongroom@n strongroom@m || true
 check "commands leave starting to the service" by_hand
 check "the service takes over what was started by hand" taken_over
 check "upgrading.md: programs go on" upgrade

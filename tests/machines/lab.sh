@@ -11,6 +11,7 @@ lab=/srv/lab
 mkdir -p $lab/media/{vault,offsite}
 cd $lab || exit 1
 touch token
+[ -z "${STRONGROOM_ETCD:-}" ] || mount --bind "$STRONGROOM_ETCD" /usr/local/sbin # another version, which Strongroom finds first
 [ -e lan ] || { ip link add lan type bridge && ip link set lan up && : >lan; }
 trap 'echo "failed in line $LINENO of ${BASH_SOURCE[0]:-}: ${BASH_COMMAND:0:100}" >&2' ERR
 trap all_off EXIT

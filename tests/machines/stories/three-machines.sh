@@ -6,7 +6,7 @@
 # Lets every client finish some calls, and prints the longest ones for the benchmark.
 no_call_failed() { # EVENT
     : >>client/calls
-        local client before
+    local client before
     for client in pkcs11-new pkcs11 boto3.{0,1,2}; do
         before=$(grep -c "^$client " client/calls || true)
         eventually sh -c "[ \$(grep -c '^$client ' client/calls) -ge $((before + 4)) ]"
