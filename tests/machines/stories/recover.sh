@@ -43,7 +43,11 @@ new_signing_key after
 new_kms_key c after
 eventually sr c status
 
-step the lost machines return
+step the survivor restarts, and the lost machines return
+power_off c
+start_again c
+shares | sr c unseal
+eventually sr c ready
 start_again a
 start_again b
 for machine in a b; do

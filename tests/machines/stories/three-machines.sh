@@ -94,6 +94,11 @@ boot x y client
 rm client/haproxy.id
 shares | page x restore "${roots[@]}" "${passwords[@]}"
 page client 'connect web.bundle --address 10.0.0.21'
+power_off x
+boot x
+sr x up || true
+shares | sr x unseal
+eventually sr x ready
 sr x machine invite | keep_token
 for name in alice bob; do sr $name approve --key $name.key --address "${ip[x]}"; done
 approved sr y join "${ip[x]}" --zone b --token "$(cat token)"

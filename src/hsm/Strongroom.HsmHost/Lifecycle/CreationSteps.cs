@@ -134,7 +134,7 @@ internal sealed class CreationSteps(StateDirectory state, RunningHsm running, St
                 }
 
                 await cluster.Module.Audit.RecordAsync(AuditOperation.InitializeCluster, null);
-                running.Serve(cluster);
+                running.Serve(cluster, running.Root!);
             },
             cancel
         );

@@ -184,7 +184,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         _running.Root?.Dispose();
     }
 
-    private ServingHsm CreateServingHsm(OpenCluster cluster)
+    private ServingHsm CreateServingHsm(OpenCluster cluster, RootKey root)
     {
         var vouching = new Vouching(_running.Identity!, cluster.Identity, cluster.Module, _clock, _running.Service!.PresentCertificate);
         var heads = new HeadComparison(
@@ -192,7 +192,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             _running.Identity!,
             cluster.Identity,
             cluster.Module,
-            new KnownMembers(_state, _running.Root!).ReadLost(),
+            new KnownMembers(_state, root).ReadLost(),
             new StoreLocation(_state).Folder is null,
             _clock,
             _steps.Fail,

@@ -17,7 +17,7 @@ namespace Strongroom.HsmHost.Lifecycle;
 internal sealed class RunningHsm(
     StateDirectory state,
     StepRunner steps,
-    Func<OpenCluster, ServingHsm> createServingHsm,
+    Func<OpenCluster, RootKey, ServingHsm> createServingHsm,
     TimeProvider clock,
     ILoggerFactory loggers,
     ILogger logger
@@ -143,7 +143,7 @@ internal sealed class RunningHsm(
         _ = await PublishMemberKeyAsync();
         if (cluster.Identity.IsInitialized)
         {
-            Serve(cluster);
+            Serve(cluster, root);
         }
     }
 
@@ -166,7 +166,8 @@ internal sealed class RunningHsm(
         _cluster = cluster;
     }
 
-    public void Serve(OpenCluster cluster) => _service!.Listen(createServingHsm(cluster), state.Hsm.DataEndPoint, clock);
+    /// <param name="root">At the start, <see cref="Root"/> is set only after the cluster serves.</param>
+    public void Serve(OpenCluster cluster, RootKey root) => _service!.Listen(createServingHsm(cluster, root), state.Hsm.DataEndPoint, clock);
 
     /// <summary>
     /// Repeats an action until the store and the disk are available. It is for actions that have begun and can't be undone. An etcd that is
