@@ -80,6 +80,9 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         }
     }
 
+    /// <summary>Says how this machine's clock is wrong; null if it is right.</summary>
+    public Func<string?> FindClockFault { get; set; } = () => null;
+
     internal RecordSync? Sync => _sync;
 
     /// <inheritdoc cref="RecordSync.Trouble"/>
@@ -118,6 +121,11 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
     {
+        if (FindClockFault() is { } fault)
+        {
+            return new Trouble("this machine's clock is wrong", fault);
+        }
+
         try
         {
             return _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health }

@@ -84,6 +84,8 @@ public static class ServersProcess
         using var maintenance = new UnixSocketServer(layout.KmsSocket, backlog: MaxChanges);
         using var socket = new SupervisorSocket(layout.ServersSocket, AnswerAsync, log);
         using var member = new MachineKeeper(layout, loggers.CreateLogger("machines"));
+        var clock = new ClockWatch(layout);
+        kms.FindClockFault = () => clock.Fault;
         var (keeper, requests) = (records.Keeper!, new IdentityRequests(layout, time));
         await loops.RunAsync(
             stop,
@@ -107,6 +109,7 @@ public static class ServersProcess
             ("following the records", new RecordFollower(layout, time, log).RunAsync),
             ("sharing settings", new SettingFollower(layout, kms, log).RunAsync),
             ("keeping the member of etcd", member.RunAsync),
+            ("comparing the machines' clocks", clock.RunAsync),
             ("answering other machines", new MachineServer(layout, member, cancel => AnswerAsync(SupervisorVerb.Report, cancel), loggers, time).RunAsync),
             ("ending replaced access keys", new ReplacedKeys(layout, time).RunAsync),
             ("the endpoint", endpoint.RunAsync),

@@ -4,6 +4,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Users;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -48,7 +49,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
             Check(name, isUser, isNew: overlap is null);
         }
 
-        var key = UniqueId.AccessKey(time.GetUtcNow());
+        var now = time.GetUtcNow() + (await MachineClocks.ReadAsync(MachineList.Find(layout), cancel)).Latest;
+        var key = UniqueId.AccessKey(now);
 
         // An IAM user that an admin has deleted stays deleted.
         var hasKey = HasKms && (overlap is null || ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null);
@@ -75,7 +77,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
 
         if (bundle.AccessKeyId is { } id)
         {
-            AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, overlap);
+            AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, now + (overlap ?? TimeSpan.Zero));
         }
 
         File.Move(draft, file);
@@ -124,7 +126,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
     }
 
     // A second replacement ends the overlap of the first, as it does for the password.
-    private void AddKey(string name, AccessKey key, TimeSpan? overlap)
+    private void AddKey(string name, AccessKey key, DateTimeOffset endOfOthers)
     {
         var replaced = new ReplacedKeys(layout, time);
         var after = _endpoint.Identities.Change(record =>
@@ -141,7 +143,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
         });
         foreach (var former in ApplicationPolicy.FindUser(after, name)!.Keys.Where(other => other.Id != key.Id))
         {
-            replaced.Add(former.Id, overlap ?? TimeSpan.Zero);
+            replaced.Add(former.Id, endOfOthers);
         }
     }
 }

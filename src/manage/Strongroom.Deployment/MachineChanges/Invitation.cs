@@ -15,8 +15,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
 {
     private const int MaxMachines = 7;
 
-    private static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(2),
-        ReadyWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(30);
 
     private readonly ClusterId _cluster = list.Cluster.Id;
 
@@ -105,7 +104,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
             );
         }
 
-        if (skew > MaxSkew)
+        if (skew > MachineClocks.MaxSkew)
         {
             throw new RefusalException(
                 $"The clocks of this machine and of {here} differ by {skew.TotalMinutes:0} minutes.",

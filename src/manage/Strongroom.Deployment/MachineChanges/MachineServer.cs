@@ -83,6 +83,7 @@ public sealed class MachineServer(
                         {
                             Trust = list.Files.LoadedTrust,
                             IsBusy = keeper.IsBusy,
+                            IsDiskFull = DiskRoom.IsFull(layout.Root),
                             Trusts =
                             [
                                 .. list
@@ -92,6 +93,7 @@ public sealed class MachineServer(
                         },
                         MachineJson.Default.MachineState
                     ),
+                    "/time" => WriteAsync(http, $"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
                     "/offer" => WriteAsync(
                         http,
                         await new Invitation(layout, list, time).OfferAsync(

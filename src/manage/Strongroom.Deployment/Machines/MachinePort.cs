@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
 using System.Security.Authentication;
@@ -6,19 +7,19 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.MachineChanges;
 
 namespace Strongroom.Deployment.Machines;
 
-/// <summary>Calls the <see cref="MachineServer"/> of one machine, which it recognises by the hash of its certificate.</summary>
+/// <summary>Calls one machine, which it recognises by the hash of its certificate.</summary>
 /// <param name="pin">The beginning of the certificate's SHA-256.</param>
 public sealed class MachinePort(IPAddress address, byte[] pin)
 {
     public const int Port = 2227;
 
+    public const int MaxMessageBytes = 256 << 10;
+
     /// <summary>The ports on which machines reach each other.</summary>
     internal static readonly int[] AllPorts = [HsmAddress.Port, Port, MemberProgram.ClientPort, MemberProgram.PeerPort];
-    public const int MaxMessageBytes = 256 << 10;
 
     private static readonly TimeSpan StateWithin = TimeSpan.FromSeconds(3),
         AnswerWithin = TimeSpan.FromSeconds(60);
@@ -33,22 +34,30 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     }
 
     /// <returns>Null if the machine does not answer.</returns>
-    public static async Task<MachineState?> FindStateAsync(Machine machine, CancellationToken cancel)
+    public static Task<MachineState?> FindStateAsync(Machine machine, CancellationToken cancel) =>
+        FindAsync(machine, "state", MachineJson.Default.MachineState, cancel);
+
+    /// <inheritdoc cref="FindStateAsync"/>
+    public static async Task<DateTimeOffset?> FindTimeAsync(Machine machine, CancellationToken cancel) =>
+        DateTimeOffset.TryParse(await FindAsync(machine, "time", MachineJson.Default.String, cancel), CultureInfo.InvariantCulture, out var time) ? time : null;
+
+    /// <exception cref="DeploymentException">The machine does not answer, or can't do it now.</exception>
+    /// <exception cref="RefusalException">The machine refuses, or is another one.</exception>
+    internal Task<TAnswer> AskAsync<T, TAnswer>(string path, T question, JsonTypeInfo<T> type, JsonTypeInfo<TAnswer> answer, CancellationToken cancel) =>
+        SendAsync(path, new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(question, type)), answer, AnswerWithin, cancel);
+
+    private static async Task<T?> FindAsync<T>(Machine machine, string path, JsonTypeInfo<T> type, CancellationToken cancel)
+        where T : class
     {
         try
         {
-            return await new MachinePort(machine).SendAsync("state", null, MachineJson.Default.MachineState, StateWithin, cancel);
+            return await new MachinePort(machine).SendAsync(path, null, type, StateWithin, cancel);
         }
         catch (Exception silent) when (silent is DeploymentException or RefusalException)
         {
             return null;
         }
     }
-
-    /// <exception cref="DeploymentException">The machine does not answer, or can't do it now.</exception>
-    /// <exception cref="RefusalException">The machine refuses, or is another one.</exception>
-    internal Task<TAnswer> AskAsync<T, TAnswer>(string path, T question, JsonTypeInfo<T> type, JsonTypeInfo<TAnswer> answer, CancellationToken cancel) =>
-        SendAsync(path, new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(question, type)), answer, AnswerWithin, cancel);
 
     private async Task<T> SendAsync<T>(string path, HttpContent? content, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancel)
     {

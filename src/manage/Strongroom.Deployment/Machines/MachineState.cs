@@ -17,6 +17,8 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
     /// <summary>The hashes of the certificates of the machines that it counts as a part of the cluster.</summary>
     public string[] Trusts { get; init; } = [];
 
+    public bool IsDiskFull { get; init; }
+
     /// <summary>Whether its HSMs are unsealed, so that it notices changes of the list of machines.</summary>
     internal bool FollowsRecords => Hsm is Active or WithoutStore;
 }

@@ -33,13 +33,26 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     public static async Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel) =>
         await ReadOnceAsync(list, cancel) is { IsHealthy: true } first ? first : await ReadOnceAsync(list, cancel);
 
+    /// <summary>Refuses a change of the machines that would fail on one of these. Each must restart its member, and store new keys.</summary>
+    internal static Task RequireDiskRoomAsync(IEnumerable<Machine> machines, CancellationToken cancel) =>
+        Task.WhenAll(
+            machines.Select(async machine =>
+            {
+                if (await MachinePort.FindStateAsync(machine, cancel) is { IsDiskFull: true })
+                {
+                    throw new RefusalException($"The disk of {machine.Name} is full.", "Free some space there, and repeat the command.");
+                }
+            })
+        );
+
     private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, CancellationToken cancel)
     {
         var machines = list.Known;
         var asked = Task.WhenAll(machines.Select(machine => MachinePort.FindStateAsync(machine, cancel)));
+        var clocks = MachineClocks.ReadAsync(list, cancel);
         using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
-        var states = await asked;
+        var (states, times) = (await asked, await clocks);
         if (Array.Find(machines, machine => machine.Name == list.Member.Name) is { } own && IsUnknown(own, states.Where((_, at) => machines[at] != own)))
         {
             var row = new MachineStatus(
@@ -55,7 +68,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             return new([row with { Remedy = MachineList.HowToBeginAgain }], -1, null, null) { IsRemoved = true };
         }
 
-        var rows = machines.Select((machine, at) => RowOf(machine, states[at], view)).ToArray();
+        var rows = machines.Select((machine, at) => RowOf(machine, states[at], view, times.FaultOf(machine.Name))).ToArray();
         string? alarm = null;
         try
         {
@@ -82,7 +95,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         others.OfType<MachineState>().Where(state => state.Trusts is not []).ToArray() is [_, ..] answering
         && !answering.Any(state => state.Trusts.Contains(MemberFiles.HashOf(own.Certificate)));
 
-    private static MachineStatus RowOf(Machine machine, MachineState? state, MemberView view)
+    private static MachineStatus RowOf(Machine machine, MachineState? state, MemberView view, string? clock)
     {
         var store = view.Answers.GetValueOrDefault(machine.Name) switch
         {
@@ -100,6 +113,8 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             (MachineStage.Joining, _, _) => ("it is joining", "Wait. A join that does not finish is undone after three minutes."),
             (_, null, MachineStatus.Silent) => ("it does not answer", view.Voter is null ? "Start it, or repair the network." : $"Repair it, or run: {remove}"),
             (_, null, _) => ($"its servers don't answer on port {MachinePort.Port}", look),
+            (_, { IsDiskFull: true }, _) => ("its disk is full", $"Free some space on {machine.Name}."),
+            _ when clock is not null => (clock, "Correct the wrong clock, for example with NTP."),
             (_, { Hsm: "sealed" }, _) => ("its HSM is sealed", $"On {machine.Name}, run: strongroom unseal"),
             (_, _, "no majority") => ("its member of etcd does not reach a majority", "Start the other machines, or repair the network."),
             (_, _, MachineStatus.Silent) => (

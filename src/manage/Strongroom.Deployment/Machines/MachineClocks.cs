@@ -1,0 +1,43 @@
+namespace Strongroom.Deployment.Machines;
+
+/// <summary>The clocks of the machines that answer. No single one is trusted, because any of them can be wrong.</summary>
+/// <param name="Offsets">How far each clock is ahead of this machine's, by the machines' names.</param>
+public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets)
+{
+    /// <summary>Well below the five minutes after which signed AWS requests are refused.</summary>
+    public static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(2);
+
+    /// <summary>The offset that most clocks have reached. Use it to decide that a time is over.</summary>
+    public TimeSpan Earliest => Offsets.Values.Order().ElementAtOrDefault((Offsets.Count - 1) / 2);
+
+    /// <summary>The offset that most clocks have not passed. Use it to begin a period.</summary>
+    public TimeSpan Latest => Offsets.Values.Order().ElementAtOrDefault(Offsets.Count / 2);
+
+    /// <param name="list">Null if the deployment has no list of machines.</param>
+    public static async Task<MachineClocks> ReadAsync(MachineList? list, CancellationToken cancel)
+    {
+        var asked = await Task.WhenAll(
+            (list?.Known ?? [])
+                .Where(machine => machine.Stage == MachineStage.Member)
+                .Select(async machine =>
+                    (
+                        machine.Name,
+                        Offset: machine.Name == list!.Member.Name ? TimeSpan.Zero : await MachinePort.FindTimeAsync(machine, cancel) - DateTimeOffset.UtcNow
+                    )
+                )
+        );
+        return new(asked.Where(one => one.Offset is not null).ToDictionary(one => one.Name, one => one.Offset!.Value));
+    }
+
+    /// <summary>Says how a machine's clock differs from most others. Of two machines that differ, it names both.</summary>
+    /// <returns>Null if the clock is right, or the machine has not answered.</returns>
+    public string? FaultOf(string machine) =>
+        Offsets.TryGetValue(machine, out var own)
+        && Offsets.Where(other => (other.Value - own).Duration() > MaxSkew).ToArray() is [var (name, offset), ..] differing
+        && 2 * differing.Length > Offsets.Count - 1
+            ? $"its clock is {(own - offset).Duration().TotalMinutes:0} minutes {(own > offset ? "ahead of" : "behind")} that of {name}"
+            : null;
+
+    /// <summary>Like <see cref="FaultOf"/>, but only if most machines agree with each other.</summary>
+    public string? CertainFaultOf(string machine) => Offsets.Keys.Count(other => FaultOf(other) is null) * 2 > Offsets.Count ? FaultOf(machine) : null;
+}
