@@ -40,6 +40,9 @@ internal sealed class KmsApi
 
     public KmsState State => _store.State;
 
+    /// <inheritdoc cref="RecordStore.Sequence"/>
+    public ulong Sequence => _store.Sequence;
+
     /// <summary>Advice for the operator; null if there is nothing to do.</summary>
     public string? Advice => LoggedSecrets.Advise(_store.State.Stores);
 

@@ -175,6 +175,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         return await api.Kmip.AnswerAsync(api, request, users, cancel);
     }
 
+    internal ulong? Sequence => _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.Sequence : null;
+
     internal ulong CountKeysAfter(ulong sequence) =>
         _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.State.CountKeysAfter(sequence) : 0;
 

@@ -25,6 +25,7 @@ new_kms_key c web
 refused 'still has a majority' recover
 
 step two machines are lost
+sleep 6 # until c has noted the new keys, which a backup may contain already
 power_off a
 power_off b
 eventually refused 'machine recover' sr c status
@@ -67,13 +68,14 @@ sr c machine invite | keep_token
 approved sr d join "${ip[c]}" --zone a --token "$(cat token)"
 
 step a learner recovers
-sr c backup --region xx-central-1
-eventually sh -c 'test -e d/strongroom/clusters/*/machine/last-contact'
-power_off c
-eventually refused 'most members of etcd' sr d status
 power_off d
-touch -d '1 hour ago' d/strongroom/clusters/*/machine/last-contact
+new_kms_key c unseen
+sr c backup --region xx-central-1
+power_off c
 start_again d
+mv media/offsite media/away
+refused 'Cannot look for a newer backup' sr d machine recover --off c --as alice --as bob "${passwords[@]}"
+mv media/away media/offsite
 refused 'may have keys that d lacks' sr d machine recover --off c --as alice --as bob "${passwords[@]}"
 shares | sr d machine recover --off c --ignore-newer-backup --as alice --as bob "${passwords[@]}"
 sr client connect web.bundle --address "${ip[d]}"

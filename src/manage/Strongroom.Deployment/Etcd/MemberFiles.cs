@@ -29,12 +29,6 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
 
     public bool IsTrustLoaded => LoadedTrust == HashOf(File.ReadAllText(Trusted));
 
-    /// <summary>When the member last had a leader, within seconds. Null if that is not known.</summary>
-    public DateTimeOffset? LastContact => File.Exists(ContactFile) ? File.GetLastWriteTimeUtc(ContactFile) : null;
-
-    // Only its time is used, so that noting a contact needs no space and no sync.
-    private string ContactFile => Path.Combine(Folder, "last-contact");
-
     private string LoadedFile => Path.Combine(Folder, "trusted.loaded");
 
     // Exists from the creation of a learner until just before it gets a vote.
@@ -100,16 +94,6 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         {
             PrivateFile.Write(Trusted, certificates);
         }
-    }
-
-    public void NoteContact()
-    {
-        if (!File.Exists(ContactFile))
-        {
-            PrivateFile.Write(ContactFile, "");
-        }
-
-        File.SetLastWriteTimeUtc(ContactFile, DateTime.UtcNow);
     }
 
     public void NoteLoaded(string certificates) => PrivateFile.Write(LoadedFile, HashOf(certificates));

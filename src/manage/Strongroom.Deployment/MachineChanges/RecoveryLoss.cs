@@ -7,55 +7,51 @@ namespace Strongroom.Deployment.MachineChanges;
 /// <summary>Says which writes a recovery from this machine loses, and whether a backup has them.</summary>
 internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<ProgressReport> progress)
 {
-    // The contact is noted every few seconds.
-    private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(20);
+    private readonly LastContact _contact = new(layout, list);
 
-    /// <param name="ignoresBackups">Whether a newer backup is only named.</param>
-    /// <exception cref="RefusalException">Another machine has made a backup after this one lost its contact.</exception>
+    /// <param name="ignoresBackups">Whether a newer backup, or a store that can't be read, only causes a warning.</param>
     public async Task CheckAsync(bool ignoresBackups, CancellationToken cancel)
     {
-        var contact = list.Files.LastContact;
-        if (contact is not null && await FindNewerAsync(contact.Value + Tolerance, cancel) is var (newer, store))
+        if (await FindObstacleAsync(cancel) is var (text, remedy))
         {
-            var text =
-                $"{newer.Id} was made at {newer.Entry!.Created:u}, but {list.Member.Name} last reached the other machines at {contact:u}. That backup may have keys that {list.Member.Name} lacks.";
             progress.Warning(
-                ignoresBackups
-                    ? text
-                    : throw new RefusalException(
-                        $"{text} Nothing was changed.",
-                        $"Restore it on a new machine, with `strongroom restore --from {ShellWord.Quote(store)}`. To continue without these keys, add --ignore-newer-backup."
-                    )
+                ignoresBackups ? text : throw new RefusalException($"{text} Nothing was changed.", $"{remedy} To continue anyway, add --ignore-newer-backup.")
             );
         }
 
         progress.Warning(
-            $"All writes since {list.Member.Name} last reached the other machines are lost{(contact is null ? "" : $"; that was at {contact:u}")}. "
-                + "Check the keys that were created since then, and repeat deletions of users and access keys."
+            $"All writes since {list.Member.Name} last reached the other machines are lost{(_contact.Time is { } time ? $"; by its clock, that was at {time:u}" : "")}. "
+                + "Check the keys that were created since then. Repeat deletions of users and access keys, and rejections of requests."
         );
     }
 
-    private async Task<(ListedBackup Backup, string Store)?> FindNewerAsync(DateTimeOffset than, CancellationToken cancel)
+    private async Task<(string Text, string Remedy)?> FindObstacleAsync(CancellationToken cancel)
     {
-        var (regions, own) = (new RegionFiles(layout), DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm).ToHashSet());
+        const string Repair = "Repair the store for backups, and repeat the command.";
+        var (regions, seen) = (new RegionFiles(layout), _contact.Position);
         try
         {
-            return
-                regions.ReadTarget(regions.RegionOf(list.Cluster)) is { } store
-                && Array.Find(await ListedBackup.ListAsync(store, cancel), backup =>
-                    backup is { Fault: null, Entry: { } entry }
-                    && entry.Content == list.Cluster.Cluster
-                    && entry.Created > than
-                    && !own.Contains(entry.Hsm ?? "")
-                )
-                    is { } newer
-                ? (newer, store.Store)
+            if (regions.ReadTarget(regions.RegionOf(list.Cluster)) is not { } store)
+            {
+                return null;
+            }
+
+            var listed = await ListedBackup.ListAsync(store, cancel);
+            var newer = Array.Find(listed, backup =>
+                backup is { Fault: null, Entry: { Position: { } at } entry } && entry.Content == list.Cluster.Cluster && LastContact.IsNewer(at, seen)
+            );
+            return newer is not null
+                    ? (
+                        $"{newer.Id} from {newer.Entry!.Created:u} is newer than this machine's copy of the store, and may have keys that {list.Member.Name} lacks.",
+                        $"Restore it on a new machine, with `strongroom restore --from {ShellWord.Quote(store.Store)}`."
+                    )
+                : Array.Find(listed, backup => backup.IsUnread) is { } unread
+                    ? ($"{unread.Id} may be newer than this machine's copy, but {unread.Fault}", Repair)
                 : null;
         }
         catch (DeploymentException unread)
         {
-            progress.Warning($"Cannot look for a newer backup: {unread.Message}");
-            return null;
+            return ($"Cannot look for a newer backup: {unread.Message}", Repair);
         }
     }
 }

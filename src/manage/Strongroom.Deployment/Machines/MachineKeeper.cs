@@ -26,7 +26,8 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
     private (string Certificate, long Since)? _silentJoin;
     private long _checked,
         _contacted;
-    private bool _isSettled;
+    private bool _isSettled,
+        _hasLeader;
     private string? _failure;
 
     private volatile bool _isBusy;
@@ -118,16 +119,14 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    // This also works while the HSM is sealed. A recovery's own etcd does not count.
+    // The first look without a leader notes the last commits before the loss. A recovery's own etcd does not count.
     private async Task NoteContactAsync(MachineList list, EtcdAdministrator etcd, CancellationToken cancel)
     {
         if (Time.GetElapsedTime(_contacted) >= ContactEvery && list.Member is { Peers: not null, IsRecovering: false })
         {
-            _contacted = Time.GetTimestamp();
-            if (await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is { Leader: not 0 })
-            {
-                list.Files.NoteContact();
-            }
+            (_contacted, var hadLeader) = (Time.GetTimestamp(), _hasLeader);
+            _hasLeader = await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is { Leader: not 0 };
+            await (_hasLeader || hadLeader ? new LastContact(layout, list).NoteAsync(cancel) : Task.CompletedTask);
         }
     }
 

@@ -22,7 +22,7 @@ internal static class MachineCommand
 
     private static readonly Option<bool> IgnoreBackup = new("--ignore-newer-backup")
     {
-        Description = "continue although another machine has made a backup after this one last reached it",
+        Description = "continue although a backup is newer than this machine's copy, or the backups can't be read",
     };
 
     public static Command Create()

@@ -59,6 +59,7 @@ public static class MaintenanceSocket
             return new(older.Found?.Encode(), found, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
             {
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
+                Sequence = kms.Sequence,
             };
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or IdentityException)

@@ -40,6 +40,9 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <summary>The epoch of the metadata key that encrypts the head.</summary>
     public ulong Epoch => _store.Position.Epoch;
 
+    /// <summary>The sequence of the newest commit that is applied.</summary>
+    public ulong Sequence => _store.Position.Sequence;
+
     /// <summary>
     /// The oldest epoch of which key material is still written. Material that was sealed in an earlier epoch is refused, because the HSMs
     /// may destroy earlier epoch keys. 0 means that there is no limit.

@@ -13,9 +13,11 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     public static (ulong, ulong, ulong) Order(BackupPosition? position) => (position?.Epoch ?? 0, position?.Sequence ?? 0, position?.KmsSequence ?? 0);
 
     /// <returns>Null if no command of this deployment has made the backup.</returns>
-    public static BackupPosition? Find(Layout layout, string backup) =>
-        FileFor(layout, backup) is var file
-        && File.Exists(file)
+    public static BackupPosition? Find(Layout layout, string backup) => Read(FileFor(layout, backup));
+
+    /// <returns>Null if the file is missing or damaged.</returns>
+    internal static BackupPosition? Read(string file) =>
+        File.Exists(file)
         && File.ReadAllText(file).Trim().Split(' ') is [var first, var second, .. var third]
         && ulong.TryParse(first, CultureInfo.InvariantCulture, out var epoch)
         && ulong.TryParse(second, CultureInfo.InvariantCulture, out var sequence)
@@ -26,8 +28,10 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     {
         var file = FileFor(layout, backup);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
-        PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence} {KmsSequence}\n"));
+        Write(file);
     }
+
+    internal void Write(string file) => PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence} {KmsSequence}\n"));
 
     private static string FileFor(Layout layout, string backup) => Path.Combine(layout.Root, "backup-positions", BackupFingerprint.Of(backup));
 }

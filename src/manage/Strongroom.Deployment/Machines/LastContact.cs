@@ -1,0 +1,55 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Kms.Maintenance;
+
+namespace Strongroom.Deployment.Machines;
+
+/// <summary>
+/// The newest commits that this machine saw while its member of etcd had a leader. A recovery from this machine keeps them. The file's date is the time of
+/// that contact.
+/// </summary>
+internal sealed class LastContact(Layout layout, MachineList list)
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    private readonly string _file = Path.Combine(list.Files.Folder, "last-contact");
+
+    /// <summary>By this machine's clock. Null if it is not known.</summary>
+    public DateTimeOffset? Time => File.Exists(_file) ? File.GetLastWriteTimeUtc(_file) : null;
+
+    public BackupPosition Position => BackupPosition.Read(_file) ?? new(0, 0);
+
+    /// <summary>Whether a backup has commits that this machine has not seen. Clocks don't count, because one may be wrong.</summary>
+    public static bool IsNewer(BackupPosition backup, BackupPosition seen) =>
+        backup.Epoch > seen.Epoch || (backup.Epoch == seen.Epoch && (backup.Sequence > seen.Sequence || backup.KmsSequence > seen.KmsSequence));
+
+    /// <summary>Keeps the noted position of an HSM or a KMS that does not serve.</summary>
+    public async Task NoteAsync(CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(AnswerWithin);
+        var (clusters, noted) = (new ClusterControl(layout), Position);
+        var seen = noted;
+        try
+        {
+            seen = seen with { KmsSequence = (await MaintenanceSocket.AskAsync(layout.KmsSocket, new(), deadline.Token))?.Sequence ?? seen.KmsSequence };
+            if (clusters.Hsms(list.Cluster) is [var first, ..] && await clusters.DescribeHsmAsync(first, deadline.Token) is { Sequence: > 0 } hsm)
+            {
+                seen = seen with { Epoch = hsm.Epoch, Sequence = hsm.Sequence };
+            }
+        }
+        catch (Exception silent)
+            when (silent is HsmUnreachableException or HsmRefusedException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            // The next contact tries again.
+        }
+
+        if (seen != noted || !File.Exists(_file))
+        {
+            seen.Write(_file);
+        }
+
+        File.SetLastWriteTimeUtc(_file, DateTime.UtcNow);
+    }
+}
