@@ -2135,7 +2135,7 @@ typedef struct sr_schedule_cluster_rotation_reply {
 bool sr_write_schedule_cluster_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_schedule_cluster_rotation_request *r);
 bool sr_read_schedule_cluster_rotation(sr_reader *r, sr_arena *a, sr_schedule_cluster_rotation_reply *out);
 
-/* Lists the requests that wait for admins. No login needed. */
+/* Lists the requests that wait for admins, and then approved ones that are not used yet. No login needed. */
 typedef struct sr_list_requests_request {
     char unused; /* no fields */
 } sr_list_requests_request;

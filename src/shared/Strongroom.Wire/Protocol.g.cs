@@ -6212,7 +6212,7 @@ public readonly record struct ScheduleClusterRotationReply() : IWireFields<Sched
     }
 }
 
-/// <summary>Lists the requests that wait for admins. No login needed.</summary>
+/// <summary>Lists the requests that wait for admins, and then approved ones that are not used yet. No login needed.</summary>
 public readonly record struct ListRequestsRequest() : IWireRequest<ListRequestsRequest, ListRequestsReply>
 {
     public const int FieldCount = 0;

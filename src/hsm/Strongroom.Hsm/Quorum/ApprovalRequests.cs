@@ -64,6 +64,9 @@ public sealed class ApprovalRequests
             .Where(request => request.Missing > 0 || request is { Question: not "", Answer: "" })
             .Take(MaxWaiting);
 
+    /// <summary>Returns the <see cref="Waiting"/> requests, and then approved ones that admins can still reject.</summary>
+    public IEnumerable<RequestInfo> Open => Waiting.UnionBy(Valid.Select(Describe).Where(request => !request.IsUsed), request => request.Id).Take(MaxWaiting);
+
     /// <summary>Returns the request that has exactly these acts, and has not used them all. Returns null if there is none.</summary>
     public RequestInfo? Find(string acts) =>
         Valid.FirstOrDefault(request => request.Text == acts && request.Uses.Contains(0ul)) is { } found ? Describe(found) : null;

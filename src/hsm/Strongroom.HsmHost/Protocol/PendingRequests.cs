@@ -11,7 +11,7 @@ internal static class PendingRequests
 
         // Another HSM may have opened a request a moment ago.
         await exchange.Module.FindStoreTroubleAsync(cancel);
-        return new ListRequestsReply([.. exchange.Module.Approvals.Waiting.Select(ToWire)]);
+        return new ListRequestsReply([.. exchange.Module.Approvals.Open.Select(ToWire)]);
     }
 
     public static async ValueTask<Outcome<ApproveRequestReply>> ApproveAsync(Exchange exchange, ApproveRequestRequest request, CancellationToken cancel)

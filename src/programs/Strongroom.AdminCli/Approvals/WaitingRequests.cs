@@ -22,7 +22,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     };
     private static readonly Option<string[]> Reject = new("--reject")
     {
-        Description = "end the waiting request with this code instead; can be repeated",
+        Description = "end the request with this code instead, unless it is used; can be repeated",
         HelpName = "CODE",
     };
     private static readonly Option<string?> BundleFile = new("--bundle")
@@ -85,8 +85,8 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         if (codes.Concat(rejected).Except(waiting.Select(request => ApprovalActs.Code(request.Acts))).FirstOrDefault() is { } unknown)
         {
             throw new RefusalException(
-                $"No request with the code {unknown} waits in {cluster}. Nothing was changed.",
-                "It may have all its approvals already. Without --request, the command lists those that wait."
+                $"{cluster} has no open request with the code {unknown}. Nothing was changed.",
+                "It may be used, rejected or expired. If the requester sees it, check the machines' clocks with `strongroom status`."
             );
         }
 
@@ -104,9 +104,15 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
 
         var open = Array.FindAll(waiting, request =>
             codes is []
-                ? !request.Approvers.Split(", ").Contains(admin) || (roots is not null && request is { Question: not "", Answer: "" })
+                ? (request.Missing > 0 && !request.Approvers.Split(", ").Contains(admin))
+                    || (request is { Question: not "", Answer: "" } && (roots is not null || !request.Approvers.Split(", ").Contains(admin)))
                 : codes.Contains(ApprovalActs.Code(request.Acts))
         );
+        foreach (var request in waiting.Where(request => codes is [] && PendingRequests.WaitOf(request) is null))
+        {
+            Screen.Line($"Request {request.Number} (code {ApprovalActs.Code(request.Acts)}) is approved, and not used yet.");
+        }
+
         if (open is [])
         {
             Screen.Line($"No request waits for {admin} in {cluster}.");

@@ -75,6 +75,7 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
     {
         RequestInfo request = await OpenAsync(Enrolment);
         await ApproveAsync(request, "admin", "admin2");
+        Assert.Equal(request.Id, Assert.Single(Requests.Open).Id);
         Assert.Equal(Refusals.ApprovalWrong, (await Requests.RejectAsync(request.Id, "admin3", Sign("admin3", request), TestHsm.Cancel)).Cause);
         Assert.Equal(Refusals.ApproverWrong, await RejectAsync(request, "alice"));
         Assert.Null(await RejectAsync(request, "admin3"));
@@ -90,6 +91,7 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
         RequestInfo request = await OpenAsync($"{Enrolment}\n{Withdrawal}");
         await ApproveAsync(request, "admin", "admin2");
         Assert.Null(await ChangeServerAsync(ServerKey));
+        Assert.Empty(Requests.Open);
         Assert.Equal(Rv.ActionProhibited, (await RejectAsync(request, "admin3"))?.Rv);
     }
 
