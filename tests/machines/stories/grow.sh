@@ -103,6 +103,9 @@ twice page a 'app rotate' --as-password-file /media/vault/alice.password
 load once
 cp a/web-new.bundle client/
 sr client connect web-new.bundle
+refused 'older ones' sr client connect web.bundle
+cp alice/cluster.bundle client/
+refused 'this bundle has none' sr client connect cluster.bundle
 load once
 twice sr b app rotate web --overlap 1s --out third.bundle --as alice --as-password-file /media/vault/alice.password
 eventually refused C_Login load sign

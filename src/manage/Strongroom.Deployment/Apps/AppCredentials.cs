@@ -56,6 +56,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
         var hasKey = HasKms && (overlap is null || ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null);
         var bundle = await Bundle.OfAsync(layout, cluster, cancel) with
         {
+            Issued = now,
             Pin = begun?.Pin ?? $"{name}:{RandomPassword.Draw()}",
             AccessKeyId = hasKey ? begun?.AccessKeyId ?? key.Id : null,
             SecretAccessKey = hasKey ? begun?.SecretAccessKey ?? key.Secret : null,

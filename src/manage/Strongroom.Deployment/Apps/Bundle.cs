@@ -37,6 +37,9 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
 
     public string? SecretAccessKey { get; init; }
 
+    /// <summary>When `strongroom app` created the credentials. Null for the first ones, from `init`.</summary>
+    public DateTimeOffset? Issued { get; init; }
+
     /// <summary>Describes a deployment. If its endpoint has a name, that is taken for a load balancer's.</summary>
     public static async Task<Bundle> OfAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
@@ -69,15 +72,8 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
                     $"{file} has format {bundle.Format}; this version knows {CurrentFormat}.",
                     "Upgrade Strongroom on this machine."
                 ),
-                { Format: CurrentFormat, ClusterKey.Length: 64, Hsms.Length: > 0 and <= ClusterLimits.MaxHsms }
-                    when ResourceName.IsOf(bundle.Cluster, "cluster-")
-                        && bundle.ClusterKey.All(char.IsAsciiHexDigit)
-                        && bundle.Hsms.All(hsm => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0)
-                        && Parse(bundle.ClusterCa).Count > 0
-                        && bundle.Pin?.Contains(':', StringComparison.Ordinal) != false
-                        && bundle.HasValidEndpoint()
-                        && (bundle.AccessKeyId is null) == (bundle.SecretAccessKey is null) => bundle,
-                _ => throw new JsonException("a part of it is missing or not valid"),
+                null => throw new JsonException("it is empty"),
+                _ => bundle.FindInvalidMember() is { } member ? throw new JsonException($"{member} is missing or not valid") : bundle,
             };
         }
         catch (Exception broken) when (broken is JsonException or CryptographicException)
@@ -138,6 +134,18 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
             );
         }
     }
+
+    private string? FindInvalidMember() =>
+        Format != CurrentFormat ? "format"
+        : !ResourceName.IsOf(Cluster, "cluster-") ? "cluster"
+        : ClusterKey.Length != 64 || !ClusterKey.All(char.IsAsciiHexDigit) ? "cluster_key"
+        : Parse(ClusterCa).Count == 0 ? "cluster_ca"
+        : Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(hsm => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0)
+            ? "hsms, a list of IP:PORT,"
+        : Pin?.Contains(':', StringComparison.Ordinal) == false ? "pin"
+        : !HasValidEndpoint() ? "endpoint, endpoint_ca or region"
+        : (AccessKeyId is null) != (SecretAccessKey is null) ? "access_key_id or secret_access_key"
+        : null;
 
     private bool HasValidEndpoint() =>
         Endpoint is null

@@ -18,6 +18,7 @@ public static class BundleInstallation
             throw new RefusalException($"{layout.Root} is the folder of a deployment.", "Choose another --dir.");
         }
 
+        RequireNoBetter(layout, given);
         var bundle = await given.UseAsync(
             more,
             client =>
@@ -43,6 +44,30 @@ public static class BundleInstallation
         }
 
         ShellEnvironment.Write(layout, ClientFiles.TokenLabel, bundle.Pin);
+        (bundle with { Pin = bundle.Pin is null ? null : UserOf(bundle) + ":", AccessKeyId = null, SecretAccessKey = null }).Write(InstalledFile(layout));
         return bundle;
+    }
+
+    // Describes the credentials in DIR/env, without their secrets.
+    private static string InstalledFile(Layout layout) => Path.Combine(layout.Root, "installed.json");
+
+    private static string? UserOf(Bundle bundle) => bundle.Pin?.Split(':')[0];
+
+    // Replaced credentials still work during their overlap, so the login would not reveal them.
+    private static void RequireNoBetter(Layout layout, Bundle given)
+    {
+        if (
+            File.Exists(layout.EnvironmentFile)
+            && File.Exists(InstalledFile(layout))
+            && Bundle.Read(InstalledFile(layout)) is { Pin: not null } installed
+            && installed.Cluster == given.Cluster
+            && (given.Pin is null || (UserOf(given) == UserOf(installed) && (given.Issued ?? DateTimeOffset.MinValue) < installed.Issued))
+        )
+        {
+            throw new RefusalException(
+                $"{layout.Root} has credentials of {UserOf(installed)}, and this bundle has {(given.Pin is null ? "none" : "older ones")}. Nothing was changed.",
+                $"Use the newest bundle of {UserOf(installed)}. To replace the credentials anyway, first delete {layout.EnvironmentFile}."
+            );
+        }
     }
 }
