@@ -18,6 +18,9 @@ internal sealed class KmsApi
     private readonly RecordStore _store;
     private volatile string? _trouble;
 
+    // Such a trouble ends when the disk has room. Others end with the next call that is logged.
+    private volatile bool _wasDiskFull;
+
     public KmsApi(
         Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> operations,
         RecordStore store,
@@ -32,7 +35,7 @@ internal sealed class KmsApi
     }
 
     /// <summary>Why the newest call could not be logged; null if it was logged.</summary>
-    public string? Trouble => _trouble;
+    public string? Trouble => _trouble is { } trouble && !(_wasDiskFull && !_log.IsDiskFull) ? trouble : null;
 
     public required KmsForecast Forecast { get; init; }
 
@@ -133,6 +136,7 @@ internal sealed class KmsApi
 
     private AwsException Fail(Exception failed)
     {
+        _wasDiskFull = _log.IsDiskFull;
         _trouble = $"the log of calls can't be written: {failed.Message}";
         return KmsErrors.Internal(_trouble);
     }

@@ -44,6 +44,8 @@ internal sealed class TrailLog : IDisposable
         }
     }
 
+    public bool IsDiskFull => DiskRoom.IsFull(_folder);
+
     /// <summary>Appends all of the events, or none of them.</summary>
     /// <param name="json">The events: JSON objects without anything between them.</param>
     /// <param name="lengths">The length of each object in bytes.</param>
