@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Faults of etcd that users of k3s and kubeadm have reported. The machines must repair each one by themselves.
+# Faults of etcd that users of k3s and kubeadm have reported, which the machines must repair by themselves. Then a full disk and a wrong clock.
 # shellcheck source=tests/machines/lab.sh
 . "$(dirname "$0")/../lab.sh"
 
@@ -20,6 +20,7 @@ is_small() { [ "$(stat -c %s "$1"/strongroom/clusters/*/machine/data-*/member/sn
 step a learner that never started does not block a join # k3s 2306
 first_machine
 ctl a member add ghost --learner --peer-urls https://10.0.0.99:2380
+mkdir b && mount -t tmpfs -o mode=755 b b
 boot b c
 approved page b join
 logged a 'belongs to no machine'
@@ -66,6 +67,27 @@ damage a alarm
 eventually sh -c 'grep -q "below the quota again" ?/strongroom/servers.log'
 eventually new_signing_key afterwards
 eventually sr a status
+
+step a full disk stops a removal before it begins
+mount -o "remount,size=$(($(df --output=used -k b | tail -n 1) + 70000))k" b
+cat /dev/zero >b/filler || true
+refused 'disk of b is full' sr a machine remove c --no-wait
+refused 'its disk is full' sr a status
+rm b/filler
+eventually sr a status
+
+step a machine with a wrong clock is named, is not ready, and ends no overlap
+refused 'waits for 2 admins' page a 'app rotate' --as-password-file /media/vault/alice.password
+approve refusal
+page a 'app rotate' --as-password-file /media/vault/alice.password
+sr c stop
+# shellcheck disable=SC2016 # the loader expands it
+on c env LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1' FAKETIME=+2d FAKETIME_DONT_FAKE_MONOTONIC=1 strongroom up || true
+shares | sr c unseal
+eventually refused 'minutes ahead of' sr a status
+eventually refused 'minutes ahead of' sr c ready
+sleep 6 # one round of the servers
+[ "$(sr a iam key list | grep -cw web)" = 2 ]
 
 step a recovery at another address is refused at once # k3s 4296
 power_off a

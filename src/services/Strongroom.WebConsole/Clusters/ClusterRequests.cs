@@ -37,7 +37,11 @@ internal static class ClusterRequests
     }
 
     private static async Task<WirePendingRequest[]> ListAsync(Visit visit, ClusterLogin login) =>
-        login.Role == Role.Admin ? (await login.Client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), visit.Cancel)).Requests : [];
+        login.Role == Role.Admin
+            ? Array.FindAll((await login.Client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), visit.Cancel)).Requests, request =>
+                PendingRequests.WaitOf(request) is not null
+            )
+            : [];
 
     private static async Task<(ShownCluster Cluster, ClusterLogin Login, WirePendingRequest Request)> FindAsync(Visit visit)
     {
