@@ -56,7 +56,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             return new Mandate(Judge);
         }
 
-        // If the admins have no keys for approvals, only their passwords help.
+        // If no request can be opened, return the refusal that asks for more passwords.
         return admins.Count == 0 ? refusal
             : await RequestAsync(statement, isFinal, cancel) is var requested && requested.IsOk ? requested
             : requested.Cause.Text.StartsWith(RequestWaits, StringComparison.Ordinal) ? refusal with { Text = $"{refusal.Text}: {requested.Cause.Text}" }
@@ -80,8 +80,12 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     }
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
-    public string NamesForAudit(IReadOnlyList<AdminCredential> words) =>
-        IsRequest(words) ? "request" : string.Join(", ", words.Select(word => state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct());
+    /// <param name="isDone">Whether the act was permitted. With too few admins, a request has permitted it.</param>
+    public string NamesForAudit(IReadOnlyList<AdminCredential> words, bool isDone)
+    {
+        string[] names = IsRequest(words) ? [] : [.. words.Select(word => state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct()];
+        return string.Join(", ", IsRequest(words) || (isDone && names.Length < state.Quorum.Cluster) ? names.Append("request") : names);
+    }
 
     private static bool IsRequest(IReadOnlyList<AdminCredential> words) => words is [{ Name: "" }];
 

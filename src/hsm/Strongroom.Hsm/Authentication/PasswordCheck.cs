@@ -12,6 +12,8 @@ namespace Strongroom.Hsm.Authentication;
 /// </summary>
 internal sealed class PasswordCheck(ClusterView state, Committer committer, ClusterMode mode, PasswordCost cost, Clock clock)
 {
+    private static readonly TimeSpan LookWithin = TimeSpan.FromSeconds(1);
+
     private readonly UserTable _users = state.Users;
     private readonly Lockout _lockout = new(state.Users, clock);
 
@@ -66,12 +68,9 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
 
     private async ValueTask<Outcome<UserRecord>> CountAsync(UserRecord user, bool right, ulong attempt, CancellationToken cancel)
     {
-        // Wrong passwords that other HSMs have counted meanwhile must be included. If the store is away, right and wrong ones fail alike. The
-        // client repeats an attempt that has a tag at another HSM, so that one waits only briefly.
-        if (
-            !state.Membership.IsAlone
-            && await committer.TryLookAsync(attempt == 0 ? Timeout.InfiniteTimeSpan : Freshness.CatchUpLimit, cancel) is { IsOk: false } away
-        )
+        // Wrong passwords that other HSMs have counted meanwhile must be included. If the store is away, right and wrong ones fail alike. A
+        // client can repeat a tagged attempt at another HSM, so this HSM waits only briefly for the store.
+        if (!state.Membership.IsAlone && await committer.TryLookAsync(attempt == 0 ? Timeout.InfiniteTimeSpan : LookWithin, cancel) is { IsOk: false } away)
         {
             return away.Cause;
         }

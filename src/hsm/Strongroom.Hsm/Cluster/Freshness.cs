@@ -12,8 +12,7 @@ namespace Strongroom.Hsm.Cluster;
 /// </summary>
 internal sealed class Freshness(SealedStore store, ClusterView state, BootClock clock)
 {
-    /// <summary>How long a request waits for a reading before the client is sent to another HSM.</summary>
-    public static readonly TimeSpan CatchUpLimit = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromMilliseconds(250);
 
     // The start of the newest reading that was applied, in ticks since boot.
     private long _readAt = clock.Now.Ticks;

@@ -113,7 +113,7 @@ public sealed class KmsServerRequests
                 : await WriteAsync(permitted.Value, new(name, key.Value), cancel);
             await _journal.RecordAsync(
                 key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer,
-                $"{name}, by {_words.NamesForAudit(words)}",
+                $"{name}, by {_words.NamesForAudit(words, done.IsOk)}",
                 done.Rv
             );
             if (done.IsOk)
@@ -144,7 +144,7 @@ public sealed class KmsServerRequests
 
         // Nothing is written, but the permission must be valid in the newest state.
         Outcome done = permitted.IsOk ? await _committer.TryAsync(permitted.Value, _ => Proposal.Refuse(Outcome.Ok), cancel) : permitted.Cause;
-        string admins = _words.NamesForAudit(words);
+        string admins = _words.NamesForAudit(words, permitted.IsOk);
         foreach (string part in $"{statement}, by {admins}".Chunk(RecordLayout.MaxTextLength).Select(part => new string(part)))
         {
             // A long statement is split into several events, because the text of an event has a maximum length.

@@ -154,7 +154,7 @@ public sealed partial class MembershipRequests
 
     private async ValueTask RecordAsync(AuditOperation operation, string hsm, IReadOnlyList<AdminCredential> credentials, Outcome done)
     {
-        string by = credentials.Count == 0 ? "auto-join" : _credentials.NamesForAudit(credentials);
+        string by = credentials.Count == 0 ? "auto-join" : _credentials.NamesForAudit(credentials, done.IsOk);
         await _journal.RecordAsync(operation, $"{hsm}, by {by}", done.Rv);
     }
 

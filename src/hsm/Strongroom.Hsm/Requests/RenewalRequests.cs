@@ -34,7 +34,7 @@ public sealed class RenewalRequests
     {
         Outcome<Mandate> allowed = await _credentials.ProveAsync(credentials, $"install the certificate {Sha256(certificates)} in {_cluster}", cancel);
         Outcome done = allowed.IsOk ? await renew(allowed.Value) : allowed.Cause;
-        await _journal.RecordAsync(AuditOperation.RenewCertificate, $"by {_credentials.NamesForAudit(credentials)}", done.Rv);
+        await _journal.RecordAsync(AuditOperation.RenewCertificate, $"by {_credentials.NamesForAudit(credentials, done.IsOk)}", done.Rv);
         return done;
     }
 
@@ -56,7 +56,7 @@ public sealed class RenewalRequests
             : replaced is { } reference ? await _mtls.ReplaceAsync(allowed.Value, new ClientTrustAnchor(reference, certificates), cancel)
             : await _mtls.RegisterAsync(allowed.Value, certificates, cancel);
         string anchor = done.IsOk ? $"anchor {done.Value.Reference}{(replaced is null ? "" : " replaced")}, " : "";
-        await _journal.RecordAsync(AuditOperation.RegisterTrustAnchor, $"{anchor}by {_credentials.NamesForAudit(credentials)}", done.Rv);
+        await _journal.RecordAsync(AuditOperation.RegisterTrustAnchor, $"{anchor}by {_credentials.NamesForAudit(credentials, done.IsOk)}", done.Rv);
         return done;
     }
 
