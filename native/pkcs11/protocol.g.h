@@ -2142,7 +2142,7 @@ typedef struct sr_list_requests_request {
 
 /* Answers ListRequests. */
 typedef struct sr_list_requests_reply {
-    struct { const struct sr_pending_request *items; size_t count; bool present; } requests; /* the oldest first */
+    struct { const struct sr_pending_request *items; size_t count; bool present; } requests; /* in each group the oldest first */
 } sr_list_requests_reply;
 bool sr_write_list_requests(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_list_requests_request *r);
 bool sr_read_list_requests(sr_reader *r, sr_arena *a, sr_list_requests_reply *out);

@@ -18,7 +18,7 @@ internal sealed class KmsApi
     private readonly RecordStore _store;
     private volatile string? _trouble;
 
-    // Such a trouble ends when the disk has room. Others end with the next call that is logged.
+    // If a full disk has caused _trouble, free space clears it. Otherwise the next logged call clears it.
     private volatile bool _wasDiskFull;
 
     public KmsApi(

@@ -6232,7 +6232,7 @@ public readonly record struct ListRequestsRequest() : IWireRequest<ListRequestsR
 }
 
 /// <summary>Answers ListRequests.</summary>
-/// <param name="Requests">the oldest first</param>
+/// <param name="Requests">in each group the oldest first</param>
 public readonly record struct ListRequestsReply(WirePendingRequest[] Requests) : IWireFields<ListRequestsReply>
 {
     public const int FieldCount = 1;

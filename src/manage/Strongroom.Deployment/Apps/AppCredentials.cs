@@ -5,6 +5,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Users;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -49,7 +50,11 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
             Check(name, isUser, isNew: overlap is null);
         }
 
-        var now = time.GetUtcNow() + (await MachineClocks.ReadAsync(MachineList.Find(layout), cancel)).Latest;
+        var clocks = await MachineClocks.ReadAsync(MachineList.Find(layout), cancel);
+        var now =
+            clocks.Latest - clocks.Earliest <= MachineClocks.MaxSkew
+                ? time.GetUtcNow() + clocks.Latest
+                : throw new RefusalException("The machines' clocks differ, so nothing was changed. Correct the wrong one:", OwnCommand.In(layout, "status"));
         var key = UniqueId.AccessKey(now);
 
         // An IAM user that an admin has deleted stays deleted.

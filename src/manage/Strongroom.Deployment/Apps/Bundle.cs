@@ -141,7 +141,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         : ClusterKey.Length != 64 || !ClusterKey.All(char.IsAsciiHexDigit) ? "cluster_key"
         : Parse(ClusterCa).Count == 0 ? "cluster_ca"
         : Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(hsm => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0)
-            ? "hsms, a list of IP:PORT,"
+            ? "hsms (a list of IP:PORT)"
         : Pin?.Contains(':', StringComparison.Ordinal) == false ? "pin"
         : !HasValidEndpoint() ? "endpoint, endpoint_ca or region"
         : (AccessKeyId is null) != (SecretAccessKey is null) ? "access_key_id or secret_access_key"

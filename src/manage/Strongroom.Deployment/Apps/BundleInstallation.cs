@@ -18,7 +18,7 @@ public static class BundleInstallation
             throw new RefusalException($"{layout.Root} is the folder of a deployment.", "Choose another --dir.");
         }
 
-        RequireNoBetter(layout, given);
+        RefuseOlderBundle(layout, given);
         var bundle = await given.UseAsync(
             more,
             client =>
@@ -53,8 +53,8 @@ public static class BundleInstallation
 
     private static string? UserOf(Bundle bundle) => bundle.Pin?.Split(':')[0];
 
-    // Replaced credentials still work during their overlap, so the login would not reveal them.
-    private static void RequireNoBetter(Layout layout, Bundle given)
+    // A login can't detect an old bundle, because its credentials work during the overlap.
+    private static void RefuseOlderBundle(Layout layout, Bundle given)
     {
         if (
             File.Exists(layout.EnvironmentFile)

@@ -11,7 +11,7 @@ namespace Strongroom.Deployment.MachineChanges;
 /// <param name="KmsKey">The identity of its KMS server; empty if it has none.</param>
 internal sealed record JoinRequest(string Token, Machine Machine, SentApplication Hsm, string RootOfTrust, byte[] KmsKey)
 {
-    /// <summary>Whether the command has already shown a request. If that is gone, an admin has rejected it, and no other one is opened.</summary>
+    /// <summary>Whether the command has shown a request. If that request was rejected or has expired, the server does not open another.</summary>
     public bool IsOpen { get; init; }
 
     /// <summary>What admins approve. It covers everything that the cluster will trust.</summary>

@@ -42,8 +42,8 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
             );
             return newer is not null
                     ? (
-                        $"{newer.Id} from {newer.Entry!.Created:u} is newer than this machine's copy of the store, and may have keys that {list.Member.Name} lacks.",
-                        $"Restore it on a new machine, with `strongroom restore --from {ShellWord.Quote(store.Store)}`."
+                        $"{newer.Id} from {newer.Entry!.Created:u} has commits that this machine's HSM has not seen, and may have keys that {list.Member.Name} lacks.",
+                        $"If {list.Member.Name} was off or cut off, restore that backup on a new machine, with `strongroom restore --from {ShellWord.Quote(store.Store)}`. If it was only sealed, its member of etcd has kept copying, and can be newer than the backup."
                     )
                 : Array.Find(listed, backup => backup.IsUnread) is { } unread
                     ? ($"{unread.Id} may be newer than this machine's copy, but {unread.Fault}", Repair)

@@ -22,9 +22,9 @@ internal sealed class LastContact(Layout layout, MachineList list)
 
     /// <summary>Whether a backup has commits that this machine has not seen. Clocks don't count, because one may be wrong.</summary>
     public static bool IsNewer(BackupPosition backup, BackupPosition seen) =>
-        backup.Epoch > seen.Epoch || (backup.Epoch == seen.Epoch && (backup.Sequence > seen.Sequence || backup.KmsSequence > seen.KmsSequence));
+        backup.Epoch > seen.Epoch || (backup.Epoch == seen.Epoch && (backup.Sequence > seen.Sequence || backup.KmsSequence > (seen.KmsSequence ?? 0)));
 
-    /// <summary>Keeps the noted position of an HSM or a KMS that does not serve.</summary>
+    /// <summary>Records the current positions. If the HSM or the KMS does not serve, its earlier position stays.</summary>
     public async Task NoteAsync(CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);

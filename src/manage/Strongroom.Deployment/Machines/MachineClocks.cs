@@ -7,10 +7,10 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
     /// <summary>Well below the five minutes after which signed AWS requests are refused.</summary>
     public static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(2);
 
-    /// <summary>The offset that most clocks have reached. Use it to decide that a time is over.</summary>
+    /// <summary>The lower median of the offsets. Use it to decide that a time is over.</summary>
     public TimeSpan Earliest => Offsets.Values.Order().ElementAtOrDefault((Offsets.Count - 1) / 2);
 
-    /// <summary>The offset that most clocks have not passed. Use it to begin a period.</summary>
+    /// <summary>The upper median of the offsets. Use it to begin a period.</summary>
     public TimeSpan Latest => Offsets.Values.Order().ElementAtOrDefault(Offsets.Count / 2);
 
     /// <param name="list">Null if the deployment has no list of machines.</param>

@@ -119,7 +119,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    // The first look without a leader notes the last commits before the loss. A recovery's own etcd does not count.
+    // Records the position once more after the leader is lost, to include the last commits. Records nothing during a recovery.
     private async Task NoteContactAsync(MachineList list, EtcdAdministrator etcd, CancellationToken cancel)
     {
         if (Time.GetElapsedTime(_contacted) >= ContactEvery && list.Member is { Peers: not null, IsRecovering: false })

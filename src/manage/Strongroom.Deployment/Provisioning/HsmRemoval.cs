@@ -69,7 +69,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         progress.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
         await ReportEpochAsync(cluster, epoch, cancel);
         progress.Line(
-            "On the HSM's machine, run `strongroom cluster delete` to delete its files. If that machine has other HSMs of the cluster, repeat this command there instead. Its audit log is kept there."
+            "On the HSM's machine, run `strongroom cluster delete` to delete its files. If that machine has other HSMs of the cluster, run `strongroom hsm remove` there instead. The removed HSM's audit log stays on that machine."
         );
         await LeftKmsServers.ReportAsync(layout, cluster, id, credentials[0], progress, cancel);
     }

@@ -29,6 +29,5 @@ public static class OwnCommand
     public static string Elsewhere(string here, string command, params IEnumerable<string> options) =>
         string.Join(' ', ["strongroom", command, "--dir", ThereOrSame(here), .. options.Select(ShellWord.Quote)]);
 
-    private static string ThereOrSame(string here) =>
-        here.AsSpan().ContainsAny("\"$`\\}") ? ShellWord.Quote(here) : $"\"${{{DirectoryVariable}:-{here}}}\"";
+    private static string ThereOrSame(string here) => here.AsSpan().ContainsAny("\"$`\\}") ? ShellWord.Quote(here) : $"\"${{{DirectoryVariable}:-{here}}}\"";
 }

@@ -22,7 +22,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     };
     private static readonly Option<string[]> Reject = new("--reject")
     {
-        Description = "end the request with this code instead, unless it is used; can be repeated",
+        Description = "reject the request with this code, unless it was used; can be repeated",
         HelpName = "CODE",
     };
     private static readonly Option<string?> BundleFile = new("--bundle")
@@ -86,7 +86,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         {
             throw new RefusalException(
                 $"{cluster} has no open request with the code {unknown}. Nothing was changed.",
-                "It may be used, rejected or expired. If the requester sees it, check the machines' clocks with `strongroom status`."
+                "It may have been used or rejected, or it may have expired. If the requester sees it, check the machines' clocks with `strongroom status`."
             );
         }
 

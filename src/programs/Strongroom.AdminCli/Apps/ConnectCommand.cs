@@ -60,7 +60,7 @@ internal static class ConnectCommand
         );
         if (bundle.Endpoint is not null)
         {
-            Screen.Line($"AWS's clients will use {bundle.Endpoint}, which was not tried. To try it, run `aws sts get-caller-identity` after:");
+            Screen.Line($"AWS's clients will use {bundle.Endpoint}. To test it, run the next line, and then `aws sts get-caller-identity`.");
         }
 
         Screen.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");

@@ -44,7 +44,20 @@ internal sealed class TrailLog : IDisposable
         }
     }
 
-    public bool IsDiskFull => DiskRoom.IsFull(_folder);
+    public bool IsDiskFull
+    {
+        get
+        {
+            try
+            {
+                return DiskRoom.IsFull(_folder);
+            }
+            catch (Exception missing) when (missing is IOException or UnauthorizedAccessException or ArgumentException)
+            {
+                return false;
+            }
+        }
+    }
 
     /// <summary>Appends all of the events, or none of them.</summary>
     /// <param name="json">The events: JSON objects without anything between them.</param>

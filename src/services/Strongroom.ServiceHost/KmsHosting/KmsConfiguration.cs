@@ -31,7 +31,7 @@ internal sealed class KmsConfiguration(Layout layout)
             Connections = Math.Max(1, Environment.ProcessorCount / 4),
             AsymmetricKmsConnections = Math.Min(16, Environment.ProcessorCount),
 
-            // If only HSMs without a store answer, this machine is cut off, and the caller should try another one. etcd elects a leader sooner.
+            // An election in etcd takes less than 2 s. If no HSM reaches the store by then, this machine is cut off, so the call fails.
             CatchUpWithin = made.IsShared ? TimeSpan.FromSeconds(2) : null,
         };
         return new KmsSetup(files.Folder, client)

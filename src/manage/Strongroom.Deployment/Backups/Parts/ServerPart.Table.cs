@@ -14,11 +14,11 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
     /// <summary>In the order in which they are restored. The endpoint is last, because it is served as soon as it exists.</summary>
     public static ServerPart[] All { get; } =
     [
-        new("kms", "identity.next", "rotation", "check-keys", "unusable-keys", "kmip-certificates", "seed.json.result"),
+        new("kms", "identity.next", "rotation", "went-back", "check-keys", "unusable-keys", "kmip-certificates", "seed.json.result"),
         new("vault"),
         new("kmip"),
         new("xks", "password-refused"),
-        new("endpoint", "env", "authority.shared", "identities.frozen"),
+        new("endpoint", "env", "common-settings", "authority.shared", "identities.frozen"),
     ];
 
     /// <summary>The paths of the files that a backup contains.</summary>

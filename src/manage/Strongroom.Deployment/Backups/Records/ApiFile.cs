@@ -25,7 +25,7 @@ public sealed class ApiFile : IDisposable
 
     public ApiRecord Current => _current;
 
-    /// <summary>Whether the deployment has an account. The default knows none, so no cluster changes its owner.</summary>
+    /// <summary>Whether the deployment has an account. By default it returns false, so no cluster changes its owner.</summary>
     public Func<string, bool> IsAccount { get; set; } = _ => false;
 
     /// <exception cref="DeploymentException">Another process has the file open, or it can't be read.</exception>
