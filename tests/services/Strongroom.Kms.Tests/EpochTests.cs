@@ -40,6 +40,9 @@ public sealed class EpochTests : IAsyncLifetime
         Assert.Equal("OK", (await _world.CallAsync("RotateKeyOnDemand", new JsonObject { ["KeyId"] = kept })).Result);
         var records = Path.Combine(_world.Folder, "kms", "records");
         await _world.RestartAsync(() => Copy(records, _folder.File("copy")));
+
+        // The first round after a start could announce this deletion a second time, after the clocks have moved.
+        await _world.Kms.DoDueAsync(TestContext.Current.CancellationToken);
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = deleted, ["PendingWindowInDays"] = 7 })).Result);
 
         // Deleting the key starts a new epoch, and the KMS has its other keys sealed again.
