@@ -64,7 +64,7 @@ check "apt refuses a repository that was changed" changed_repository
 check "installing.md: the packages are installed from the signed repository" installed
 check "they have manual pages, completions, monitoring files, copyright and README" texts
 check "bash completes a command" completes
-check "awscli is only suggested" eval '[ "$(dpkg-query -Wf "\${Suggests}" strongroom)" = awscli ] && ! dpkg-query -Wf "\${Depends} \${Recommends}" strongroom | grep awscli'
+check "awscli and etcd are only suggested" eval '[ "$(dpkg-query -Wf "\${Suggests}" strongroom)" = "awscli, etcd-server, etcd-client" ] && ! dpkg-query -Wf "\${Depends} \${Recommends}" strongroom | grep -E "awscli|etcd"'
 check "the user of the service makes a deployment" as_owner strongroom quickstart --dir "$dir"
 check "a key is made and signs" eval 'token --keypairgen --key-type EC:prime256v1 --label demo --id 42 && sign'
 check "cloudhsm-cli finds it" as_owner bash -c '. /var/lib/strongroom/env && cloudhsm-cli key list --filter attr.label=demo | grep -q "\"total_key_count\": 2"'
