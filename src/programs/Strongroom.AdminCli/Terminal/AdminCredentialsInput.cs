@@ -92,7 +92,8 @@ internal static partial class AdminCredentialsInput
             return $"To sign it, run:\n{sign}\nThen repeat the command with {AsSignatureFile.Name} {admin}={admin}.signature";
         }
 
-        return refused.Cause.Contains("(code ", StringComparison.Ordinal) ? $"{PendingRequests.HowToApprove}\nThen repeat this command. Or repeat it now, with --as once for each admin."
+        return refused.Cause.Contains("(code ", StringComparison.Ordinal)
+                ? $"{PendingRequests.HowToApprove}\nThen repeat this command. Or repeat it now, with --as once for each admin."
             : refused.Cause.Contains("different admin", StringComparison.Ordinal)
                 ? "Repeat the command with --as once for each admin, for example: --as alice --as bob"
             : null;
