@@ -141,8 +141,8 @@ public sealed class ApprovalRequests
     }
 
     /// <summary>
-    /// Lets a request expire that has not been used. One admin is enough, because the request can be opened again. The next request deletes its record, and
-    /// gets a higher number.
+    /// Ends an unused request by marking it as expired. One admin is enough, because the request can be opened again. The record stays until the next request,
+    /// so that its number is not used twice.
     /// </summary>
     public async ValueTask<Outcome> RejectAsync(string id, string admin, ReadOnlyMemory<byte> signature, CancellationToken cancel)
     {

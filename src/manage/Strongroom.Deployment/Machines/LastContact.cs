@@ -6,8 +6,8 @@ using Strongroom.Kms.Maintenance;
 namespace Strongroom.Deployment.Machines;
 
 /// <summary>
-/// The newest commits that this machine saw while its member of etcd had a leader. A recovery from this machine keeps them. The file's date is the time of
-/// that contact.
+/// The newest commits that this machine saw while its member of etcd had a leader. A recovery compares them with the backups. The file's date is
+/// the time of that contact.
 /// </summary>
 internal sealed class LastContact(Layout layout, MachineList list)
 {

@@ -10,7 +10,7 @@ using Strongroom.Deployment.Etcd;
 
 namespace Strongroom.Deployment.Machines;
 
-/// <summary>Calls one machine, which it recognises by the hash of its certificate.</summary>
+/// <summary>A client of another machine's port. It trusts only the certificate with the given hash.</summary>
 /// <param name="pin">The beginning of the certificate's SHA-256.</param>
 public sealed class MachinePort(IPAddress address, byte[] pin)
 {
