@@ -2,6 +2,7 @@
 
 load.py once           signs through PKCS#11 and decrypts through the KMS
 load.py run FILE       does so until it is ended, and appends a line for each call: client, start, seconds, result
+load.py wander FILE    logs in, creates the file, waits until it is deleted, and fails if it can still sign then
 load.py report FILE    prints each client's longest call, empties the file, and fails if a call has failed
 """
 import ctypes
@@ -101,6 +102,17 @@ match sys.argv[1:]:
         for thread in threads:
             thread.start()
         threads[0].join()
+    case ["wander", path]:
+        sign = signer()
+        Path(path).touch()
+        while Path(path).exists():
+            time.sleep(0.2)
+        try:
+            sign()
+        except RuntimeError as refusal:
+            print(refusal)
+        else:
+            sys.exit("an HSM has signed")
     case ["report", path]:
         sys.exit(report(path))
     case _:

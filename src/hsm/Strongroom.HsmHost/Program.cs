@@ -7,53 +7,59 @@ using Strongroom.Store;
 
 // strongroom-hsm runs one HSM. Exit status: 0 if it stopped as requested; 1 if a request was refused (unseal, restore); 2 if it can't run
 // in the way it was started; 3 if it failed while it ran; 4 if restore --at-least was given a damaged or older backup.
-try
-{
-    KeypadMode.LeaveUnchanged();
-    var arguments = Arguments.Parse(args);
+KeypadMode.LeaveUnchanged();
+return await RunAsync(args, isStep: false);
 
-    // The other two commands read no secret.
-    if (arguments.Verb is not ("zeroize" or "help"))
+static async Task<int> RunAsync(string[] words, bool isStep)
+{
+    try
     {
-        // Only the launcher starts these two. People also type the others in a shell.
-        if (arguments.Verb is not ("run" or "create"))
+        var arguments = Arguments.Parse(words);
+
+        // The other two commands read no secret.
+        if (!isStep && arguments.Verb is not ("zeroize" or "help"))
         {
-            Restart.WithCleanEnvironment();
+            // Only the launcher starts these two. People also type the others in a shell.
+            if (arguments.Verb is not ("run" or "create"))
+            {
+                Restart.WithCleanEnvironment();
+            }
+
+            ClosedStart.Require();
         }
 
-        ClosedStart.Require();
+        return arguments.Verb switch
+        {
+            "run" => await RunCommand.RunAsync(arguments),
+            "create" => await CreateCommand.RunAsync(arguments),
+            "unseal" => await UnsealHsmCommand.RunAsync(arguments),
+            "restore" => await RestoreHsmCommand.RunAsync(arguments),
+            "provision" => await ProvisionCommand.RunAsync(arguments, step => RunAsync(step, isStep: true)),
+            "create-shares" => SplitKeyCommand.Run(arguments),
+            "set-root-of-trust" => await SetHsmRootCommand.RunAsync(arguments),
+            "zeroize" => await ZeroizeHsmCommand.RunAsync(arguments),
+            _ => Usage.Print(Console.Out),
+        };
     }
-
-    return arguments.Verb switch
+    catch (UsageException e)
     {
-        "run" => await RunCommand.RunAsync(arguments),
-        "create" => await CreateCommand.RunAsync(arguments),
-        "unseal" => await UnsealHsmCommand.RunAsync(arguments),
-        "restore" => await RestoreHsmCommand.RunAsync(arguments),
-        "create-shares" => SplitKeyCommand.Run(arguments),
-        "set-root-of-trust" => await SetHsmRootCommand.RunAsync(arguments),
-        "zeroize" => await ZeroizeHsmCommand.RunAsync(arguments),
-        _ => Usage.Print(Console.Out),
-    };
-}
-catch (UsageException e)
-{
-    await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
-    Usage.Print(Console.Error);
-    return 2;
-}
-catch (Exception e)
-    when (e
-            is PassphraseException
-                or ShareException
-                or TpmException
-                or StartRefusedException
-                or StateException
-                or StoreException
-                or CryptoException
-                or DllNotFoundException
-    )
-{
-    await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
-    return 2;
+        await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
+        Usage.Print(Console.Error);
+        return 2;
+    }
+    catch (Exception e)
+        when (e
+                is PassphraseException
+                    or ShareException
+                    or TpmException
+                    or StartRefusedException
+                    or StateException
+                    or StoreException
+                    or CryptoException
+                    or DllNotFoundException
+        )
+    {
+        await Console.Error.WriteLineAsync($"strongroom-hsm: {e.Message}");
+        return 2;
+    }
 }

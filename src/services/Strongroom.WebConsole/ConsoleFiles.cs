@@ -60,7 +60,7 @@ public sealed class ConsoleFiles(Layout layout)
         PrivateFile.Write(_settings, TextOf(settings));
     }
 
-    /// <summary>Returns the console's rows of the <see cref="CertificateTable"/>. A console without a certificate of its own uses the endpoint's.</summary>
+    /// <summary>Returns the console's rows of the <c>CertificateTable</c>. A console without a certificate of its own uses the endpoint's.</summary>
     public IEnumerable<DatedCertificate> Certificates()
     {
         var settings = Read();

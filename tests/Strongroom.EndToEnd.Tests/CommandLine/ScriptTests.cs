@@ -30,17 +30,17 @@ public sealed class ScriptTests : IDisposable
             "backup",
             "restore",
             "store accept",
-            "host enroll",
-            "host admit",
-            "host join",
+            "hsm host enroll",
+            "hsm host admit",
+            "hsm host join",
             "hsm set-address",
             "hsm set-root-of-trust",
             "hsm zeroize",
             "ceremony shares",
-            "cluster create-user",
-            "cluster list-users",
-            "cluster delete-user",
-            "cluster change-password",
+            "user create",
+            "user list",
+            "user delete",
+            "user change-password",
             "endpoint",
             "endpoint create",
             "iam",
@@ -53,6 +53,16 @@ public sealed class ScriptTests : IDisposable
             "iam policy put",
             "iam policy delete"
         );
+
+    [Theory]
+    [InlineData("region store", "backup region store")]
+    [InlineData("host leave", "hsm host leave")]
+    [InlineData("cluster create-user", "user create")]
+    [InlineData("cluster --dir x list-users", "user list")]
+    [InlineData("--dir x cluster delete-user", "user delete")]
+    [InlineData("cluster change-password", "user change-password")]
+    public void Former_name_runs_the_moved_command(string former, string present) =>
+        Assert.Contains($"Example:\n  strongroom {present}", Run([.. former.Split(' '), "--help"]).MustSucceed().Output, StringComparison.Ordinal);
 
     [Theory]
     [MemberData(nameof(Commands))]

@@ -51,6 +51,30 @@ shares | sr c unseal
 eventually sr c ready
 start_again a
 start_again b
+
+step lost machines that reach only a client stop too
+for machine in a b; do cut_off $machine c; done
+for machine in a b; do shares | sr $machine unseal; done
+eventually sr a ready
+sr client connect web.bundle --address "${ip[c]}"
+on client python3 "$here/load.py" wander /srv/wandering &
+wanderer=$!
+eventually test -e client/wandering
+cut_off client c
+sr client connect web.bundle --address "${ip[a]}"
+rm client/wandering
+eventually refused "has recovered .* without this HSM|older than this HSM's memory" sr a status
+wait $wanderer
+heal client c
+sr client connect web.bundle --address "${ip[c]}"
+
+step lost machines that reach the survivor stop
+for machine in a b; do
+    power_off $machine
+    on c ip neigh del "${ip[$machine]}" dev eth0
+done
+start_again a
+start_again b
 for machine in a b; do
     shares | sr $machine unseal || true
     eventually refused 'has seen a newer state' sr $machine status

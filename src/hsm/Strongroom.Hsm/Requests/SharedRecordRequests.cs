@@ -31,6 +31,9 @@ public sealed class SharedRecordRequests
         return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values);
     }
 
+    /// <summary>Returns the content of a record; empty if there is none.</summary>
+    public ReadOnlyMemory<byte> Find(string name) => _state.Shared.ByName.GetValueOrDefault(name)?.Content ?? default;
+
     /// <summary>Writes or deletes a record if the records still have this version.</summary>
     /// <returns>The new version, or 0 if the records have another one.</returns>
     public async ValueTask<Outcome<ulong>> WriteAsync(ulong version, SharedRecord record, CancellationToken cancel)

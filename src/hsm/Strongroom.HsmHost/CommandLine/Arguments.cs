@@ -9,6 +9,7 @@ internal sealed class Arguments
         ["create"] = ["--state", "--hsm", "--address", "--store", "--root-of-trust"],
         ["unseal"] = ["--state"],
         ["restore"] = ["--state", "--backup"],
+        ["provision"] = ["--steps"],
         ["create-shares"] = ["--out", "--holders", "--threshold"],
         ["set-root-of-trust"] = ["--state"],
         ["zeroize"] = ["--state", "--hsm"],

@@ -78,8 +78,7 @@ internal static class PassphraseInput
 
     private static Memory<byte>[] FromPipe(bool isNew)
     {
-        using var input = Console.OpenStandardInput();
-        using var line = SecretLine.Read(input, MaxLength) ?? throw new PassphraseException($"a passphrase can have at most {MaxLength} bytes");
+        using var line = SecretLine.Read(SecretPipe.Shared, MaxLength) ?? throw new PassphraseException($"a passphrase can have at most {MaxLength} bytes");
         return line.Text.IsEmpty ? throw new PassphraseException("no passphrase was given")
             : isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault ? throw new PassphraseException($"the passphrase can't be read: {fault}")
             : line.Text.Span.SequenceEqual(line.SavedBytes.Span) ? Forms(line.Text.Span)

@@ -41,10 +41,9 @@ internal static class ShareInput
             return share;
         }
 
-        using var input = Console.OpenStandardInput();
         while (true)
         {
-            using var line = SecretLine.Read(input, MaxLength) ?? throw new ShareException("this is not a share: its line is too long");
+            using var line = SecretLine.Read(SecretPipe.Shared, MaxLength) ?? throw new ShareException("this is not a share: its line is too long");
             if (line.IsEndOfInput)
             {
                 return null;

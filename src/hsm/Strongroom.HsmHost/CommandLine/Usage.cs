@@ -17,6 +17,8 @@ internal static class Usage
             Gives the passphrase or shares to the HSM that runs on this directory. --shares uses recovery shares.
             --siblings also gives each share to the sealed HSMs in the neighbouring directories that use the same set.
             --unattended is for scripts and services: a wrong passphrase is not sent, so it does not count towards zeroizing.
+        strongroom-hsm provision --steps DESCRIPTOR
+            Runs create, unseal and restore for "strongroom", so that a pipe needs each secret only once.
         strongroom-hsm create-shares --out FOLDER --holders NAME[=password|=card:FILE|=age1…],… --threshold NUMBER
             Creates a set of shares and the transcript of the ceremony.
         strongroom-hsm set-root-of-trust --state DIRECTORY [--root-of-trust TYPE] [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--shares] [--passphrase-stdin]

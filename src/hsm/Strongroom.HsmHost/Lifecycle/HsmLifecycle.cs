@@ -187,12 +187,15 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     private ServingHsm CreateServingHsm(OpenCluster cluster, RootKey root)
     {
         var vouching = new Vouching(_running.Identity!, cluster.Identity, cluster.Module, _clock, _running.Service!.PresentCertificate);
+        var lost = new KnownMembers(_state, root).ReadLost();
+        var recovery = new RecoveryNotice(cluster.Identity.Cluster.Value, cluster.Module, cluster.Anchor, _steps.Fail);
         var heads = new HeadComparison(
             _state.Hsm.Hsm,
             _running.Identity!,
             cluster.Identity,
             cluster.Module,
-            new KnownMembers(_state, root).ReadLost(),
+            lost,
+            cancel => lost.Count > 0 ? recovery.PublishAsync(_state.Hsm.Hsm, _running.Identity!, cancel) : Task.CompletedTask,
             new StoreLocation(_state).Folder is null,
             _clock,
             _steps.Fail,
@@ -206,6 +209,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             _counters,
             vouching,
             heads,
+            recovery,
             _disks,
             () => _clock.GetElapsedTime(_started),
             _steps.Fail,

@@ -33,6 +33,7 @@ internal sealed class HeadComparison : IAsyncDisposable
     /// <param name="hsm">The id of this HSM.</param>
     /// <param name="module">The module, which uses the cluster's store.</param>
     /// <param name="lost">The identity keys of the HSMs that a recovery has given up.</param>
+    /// <param name="announce">Tells the clients of a recovery. It runs before each comparison.</param>
     /// <param name="isShared">Whether HSMs of other machines can use the store.</param>
     /// <param name="clock">The clock for the pauses.</param>
     /// <param name="fail">Stops this HSM. The argument is the reason.</param>
@@ -43,6 +44,7 @@ internal sealed class HeadComparison : IAsyncDisposable
         ClusterIdentity cluster,
         Module module,
         IReadOnlyDictionary<string, byte[]> lost,
+        Func<CancellationToken, Task> announce,
         bool isShared,
         TimeProvider clock,
         Action<Exception> fail,
@@ -51,9 +53,16 @@ internal sealed class HeadComparison : IAsyncDisposable
     {
         (_hsm, _identity, _cluster, _module, _clock, _fail, _lost) = (hsm, identity, cluster, module, clock, fail, lost);
         var began = clock.GetTimestamp();
-        _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits + Periods(), CompareWithAllAsync, logger, clock, _stopping.Token));
+        _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits + Periods(), AnnounceAndCompareAsync, logger, clock, _stopping.Token));
 
-        ulong Periods() => isShared ? (ulong)(clock.GetElapsedTime(began) / Period) : 0;
+        async Task AnnounceAndCompareAsync()
+        {
+            await announce(_stopping.Token);
+            await CompareWithAllAsync();
+        }
+
+        // The first period ends at once if there is something to announce.
+        ulong Periods() => isShared ? (ulong)((clock.GetElapsedTime(began) + (lost.Count > 0 ? Period - Interval : default)) / Period) : 0;
     }
 
     /// <summary>Answers the question of another HSM.</summary>

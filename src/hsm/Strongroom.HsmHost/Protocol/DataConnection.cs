@@ -225,10 +225,13 @@ internal sealed class DataConnection : IAsyncDisposable
     {
         _exchange.Start(frame);
         var seen = new Position(_exchange.Head.Epoch, _exchange.Head.Sequence);
+        var ticket = _exchange.Head.Function == Function.Attach ? _exchange.Reader.Fields<AttachRequest>().Ticket : null;
         if (seen > _hsm.Module.Position)
         {
             _ = await _hsm.Module.CatchUpAsync(seen, _stopping);
         }
+
+        await _hsm.Recovery.CheckAsync(ticket ?? default, _stopping);
     }
 
     /// <returns>False if the limit on running requests is reached. Then the frame is served later.</returns>

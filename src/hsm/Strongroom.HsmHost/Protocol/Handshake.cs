@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Identifiers;
+using Strongroom.HsmHost.Membership;
 
 namespace Strongroom.HsmHost.Protocol;
 
@@ -60,7 +61,7 @@ internal static class Handshake
             instance,
             challenge,
             request.Signature.Span,
-            request.Ticket is { } ticket ? ticket.Span : default,
+            RecoveryNotice.SealedPartOf(request.Ticket ?? default).Span,
             peer.Host
         );
         if (!attached.IsOk)

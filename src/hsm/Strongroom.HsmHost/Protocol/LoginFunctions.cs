@@ -16,7 +16,7 @@ internal static class LoginFunctions
         }
 
         var ticket = await exchange.Module.Logins.LoginAsync(exchange.Caller, (LoginType)request.UserType, request.Pin, exchange.Head.Id, cancel);
-        return ticket.IsOk ? new LoginReply(ticket.Value.Sealed, (ulong)ticket.Value.RenewWithin.TotalSeconds) : ticket.Cause;
+        return ticket.IsOk ? new LoginReply(exchange.Peer.Hsm.Recovery.AddTo(ticket.Value.Sealed), (ulong)ticket.Value.RenewWithin.TotalSeconds) : ticket.Cause;
     }
 
     public static async ValueTask<Outcome<LoginForUseReply>> ConfirmUseAsync(Exchange exchange, LoginForUseRequest request, CancellationToken cancel) =>
@@ -38,7 +38,9 @@ internal static class LoginFunctions
     public static Outcome<RenewTicketReply> RenewTicket(Exchange exchange, RenewTicketRequest request)
     {
         var ticket = exchange.Module.Logins.RenewTicket(exchange.Caller);
-        return ticket.IsOk ? new RenewTicketReply(ticket.Value.Sealed, (ulong)ticket.Value.RenewWithin.TotalSeconds) : ticket.Cause;
+        return ticket.IsOk
+            ? new RenewTicketReply(exchange.Peer.Hsm.Recovery.AddTo(ticket.Value.Sealed), (ulong)ticket.Value.RenewWithin.TotalSeconds)
+            : ticket.Cause;
     }
 
     public static async ValueTask<Outcome<SetPinReply>> SetPinAsync(Exchange exchange, SetPinRequest request, CancellationToken cancel) =>

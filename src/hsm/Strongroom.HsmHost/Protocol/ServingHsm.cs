@@ -12,6 +12,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// <param name="RootOfTrust">Returns the type of the root of trust, which can change while the HSM runs.</param>
 /// <param name="Vouching">Signs attestations and manages the certificates of the HSM and its cluster.</param>
 /// <param name="Heads">Compares with other HSMs what they have read from the store.</param>
+/// <param name="Recovery">Adds the notice of a recovery to tickets, and checks the notices that clients bring.</param>
 /// <param name="Disks">The disks to which the HSM writes.</param>
 /// <param name="Uptime">Returns how long the HSM has been running.</param>
 /// <param name="Fail">Stops the HSM permanently. The argument is the reason.</param>
@@ -24,6 +25,7 @@ internal sealed record ServingHsm(
     ListenerCounters Counters,
     Vouching Vouching,
     HeadComparison Heads,
+    RecoveryNotice Recovery,
     Disks Disks,
     Func<TimeSpan> Uptime,
     Action<Exception> Fail,

@@ -7,6 +7,8 @@ namespace Strongroom.HsmHost.State;
 /// <summary>The FIPS provider of OpenSSL that an HSM uses: "fips" in hsm.json.</summary>
 internal sealed partial record FipsSettings
 {
+    private static (string Module, string Config)? _loaded;
+
     /// <summary>The absolute path of fips.so.</summary>
     [JsonPropertyName("module")]
     public string Module { get; set; } = "";
@@ -38,9 +40,15 @@ internal sealed partial record FipsSettings
     /// <exception cref="CryptoException">The module does not load.</exception>
     public void Load()
     {
+        if (_loaded == (Module, Config))
+        {
+            return; // An earlier step of this process has loaded it.
+        }
+
         RequireOfRoot(Module);
         RequireOfRoot(Config);
         FipsModule.Load(Module, Config);
+        _loaded = (Module, Config);
     }
 
     // Both files decide which code runs in the HSM. Without this check, the right to edit hsm.json would be enough to load any code.

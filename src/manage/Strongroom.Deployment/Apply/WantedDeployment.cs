@@ -86,7 +86,7 @@ public sealed record WantedHsm
     public string? RootOfTrust { get; init; }
 }
 
-/// <summary>Another machine, with the same settings as in <c>strongroom host add</c>.</summary>
+/// <summary>Another machine, with the same settings as in <c>strongroom hsm host add</c>.</summary>
 public sealed record WantedHost
 {
     public required string Address { get; init; }
@@ -105,7 +105,7 @@ public sealed record WantedHost
     public string EtcdKey { get; set; } = "/etc/etcd/hsm-host.key";
 }
 
-/// <summary>Where a region's backups are stored, with the same settings as in <c>strongroom region store</c>. Paths are relative to the file.</summary>
+/// <summary>Where a region's backups are stored, with the same settings as in <c>strongroom backup region store</c>. Paths are relative to the file.</summary>
 public sealed record WantedRegion
 {
     public required string Store { get; init; }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Strongroom.Deployment.Certificates;
 
-/// <summary>A row of the <see cref="CertificateTable"/>.</summary>
+/// <summary>A row of the <c>CertificateTable</c>.</summary>
 /// <param name="Of">Its owner: the id of a cluster or HSM, or the name of a server or KMIP client.</param>
 /// <param name="Source">Where it is: a file, the address of a server, a fingerprint, or the reference of a trust anchor.</param>
 /// <param name="Expires">The last moment at which it is valid. Null if the file can't be read.</param>
@@ -42,4 +42,6 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
         );
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+
+    internal static DatedCertificate OfAuthorities(CertificateKind kind, string of, string file) => new(kind, of, file, CertificateDates.OfAuthorities(file));
 }

@@ -6,7 +6,7 @@ using Strongroom.Kms.Kmip;
 namespace Strongroom.Deployment.Certificates;
 
 /// <summary>
-/// A copy of the dates on which the certificates of KMIP clients expire. The servers' process writes it, because the <see cref="CertificateTable"/>
+/// A copy of the dates on which the certificates of KMIP clients expire. The servers' process writes it, because the <c>CertificateTable</c>
 /// has no credentials for the KMS. The copy grants nothing, and is not in backups.
 /// </summary>
 public sealed class KmipCertificateDates(Layout layout)

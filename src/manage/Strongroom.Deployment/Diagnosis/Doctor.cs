@@ -1,7 +1,6 @@
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Restore;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;

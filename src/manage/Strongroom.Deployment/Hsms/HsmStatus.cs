@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Strongroom.Deployment.Hsms;
 
 /// <summary>The state of an HSM, as the supervisor and the HSM itself report it.</summary>
@@ -28,6 +30,9 @@ public sealed record HsmStatus(
     IReadOnlyDictionary<string, ulong> Counters
 )
 {
+    [JsonIgnore]
+    public HsmId Id => HsmId.Parse(Hsm);
+
     /// <summary>The root of trust that needs no passphrase.</summary>
     public const string KeyInFile = "file";
 

@@ -166,7 +166,7 @@ public sealed class ProductionSetup(
         var record = RegionRecord.Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root);
         var files = new RegionFiles(layout);
 
-        // `init` does not ask for the options that only `region store` has, so a repeated run must keep them.
+        // `init` does not ask for the options that only `backup region store` has, so a repeated run must keep them.
         if (
             (files.Read(region) is { } present ? present with { S3Authorities = null, S3Encryption = null, S3KmsKey = null, IsMarked = record.IsMarked } : null)
             != record

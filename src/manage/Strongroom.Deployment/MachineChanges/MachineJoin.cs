@@ -58,7 +58,7 @@ public sealed class MachineJoin(
         var offer = SavedJson.Read(OfferFile, JoinJson.Default.JoinOffer)!;
         var hsm = await _provisioner.FindOrCreateFirstAsync(list.Cluster, HsmFor(list, offer), cancel);
         if (
-            await _provisioner.StartAsync(hsm, "and repeat this command", cancel, PipedSecret.Unseals) == HsmRunState.Blank
+            await _provisioner.StartAsync(hsm, "and repeat this command", cancel, unsealsFromPipe: true) == HsmRunState.Blank
             || list.Cluster.Mode == DeployedCluster.UnknownMode
         )
         {

@@ -211,7 +211,7 @@ public sealed class MachineRecovery(
     private async Task AcceptAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var hsm = _clusters.Hsms(cluster)[0];
-        await new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, "and repeat this command", cancel, PipedSecret.Unseals);
+        await new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, "and repeat this command", cancel, unsealsFromPipe: true);
         await using (var control = new ControlClient(_clusters.ControlSocket(hsm)))
         {
             var epoch = (await control.DescribeAsync(cancel)).Counters.FirstOrDefault(counter => counter.Name == "strongroom_anchor_epoch").Value;

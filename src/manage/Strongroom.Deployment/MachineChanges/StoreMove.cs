@@ -41,7 +41,7 @@ public sealed class StoreMove(Layout layout, IHsmCommands commands, IProgress<Pr
         var provisioner = new HsmProvisioner(layout, commands, progress, time);
         foreach (var hsm in _clusters.Hsms(cluster))
         {
-            await provisioner.StartAsync(hsm, OwnCommand.In(layout, Command), cancel, PipedSecret.Unseals);
+            await provisioner.StartAsync(hsm, OwnCommand.In(layout, Command), cancel, unsealsFromPipe: true);
         }
 
         if (await new Readiness(layout, time).StartAsync(cancel) is not { IsServing: true, ServersServe: true })

@@ -66,7 +66,8 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 : Array.Empty<string>(),
             ];
             var checksShares = record.RootOfTrust == RootsOfTrust.Tpm && wanted.Options.Contains("--share-set");
-            if (!await commands.PeekAsync(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel))
+            commands.ForgetSecrets();
+            if (await commands.ProvisionAsync(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel) != 0)
             {
                 throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
             }

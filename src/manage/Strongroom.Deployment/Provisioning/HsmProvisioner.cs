@@ -36,7 +36,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     {
         var status = await new StatusReader(layout, time).ReadAsync(cancel);
         var blank = status
-            .Hsms.Where(hsm => hsm.State == HsmRunState.Blank || (hsm.State == HsmRunState.Sealed && !layout.HasJoined(HsmId.Parse(hsm.Hsm))))
+            .Hsms.Where(hsm => hsm.State == HsmRunState.Blank || (hsm.State == HsmRunState.Sealed && !layout.HasJoined(hsm.Id)))
             .Select(hsm => hsm.Hsm)
             .ToHashSet();
         return _clusters.Hsms(cluster).FirstOrDefault(hsm => blank.Contains(hsm.Hsm));
@@ -44,24 +44,36 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
 
     /// <summary>Starts the HSM, and unseals it if its passphrase or shares are available.</summary>
     /// <exception cref="RefusalException">The HSM does not run, or is still sealed.</exception>
-    public async Task<HsmRunState> StartAsync(HsmRecord hsm, string again, CancellationToken cancel, PipedSecret piped = PipedSecret.OnlyCreates)
+    /// <param name="unsealsFromPipe">Released scripts for <c>cluster create</c> and <c>host enroll</c> rely on an HSM that stays sealed.</param>
+    public async Task<HsmRunState> StartAsync(HsmRecord hsm, string again, CancellationToken cancel, bool unsealsFromPipe = false)
+    {
+        try
+        {
+            return await StartAndKeepSecretsAsync(hsm, again, unsealsFromPipe, cancel);
+        }
+        finally
+        {
+            commands.ForgetSecrets();
+        }
+    }
+
+    /// <summary>Like <see cref="StartAsync"/>, but a restore can then use the secrets from the pipe.</summary>
+    internal async Task<HsmRunState> StartAndKeepSecretsAsync(HsmRecord hsm, string again, bool unsealsFromPipe, CancellationToken cancel)
     {
         var state = RequireRunning(await StartProcessAsync(hsm, cancel));
-        var hasPassphrase = RootsOfTrust.HasPassphrase(hsm.RootOfTrust);
-        var secret = hasPassphrase ? "passphrase" : "shares";
-        var isAccepted = false;
-        if (state == HsmRunState.Sealed && (commands.Source is SecretSource.Terminal or SecretSource.File || piped != PipedSecret.OnlyCreates))
+        var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
+
+        if (state == HsmRunState.Sealed && (commands.Source is SecretSource.Terminal or SecretSource.File || unsealsFromPipe))
         {
             if (commands.Source == SecretSource.Terminal)
             {
                 progress.Note($"{hsm.Hsm} runs. After every start it waits for its {secret}, also now:");
             }
 
-            isAccepted = await commands.PeekAsync(["unseal", "--state", layout.Hsm(hsm.Id)], takesPassphrase: true, cancel);
+            var isAccepted = await commands.ProvisionAsync(["unseal", "--state", layout.Hsm(hsm.Id)], takesPassphrase: true, cancel) == 0;
             state = isAccepted ? RequireRunning(await StartProcessAsync(hsm, cancel)) : state;
         }
 
-        commands.DiscardPeeked(piped, isAccepted && hasPassphrase);
         return state == HsmRunState.Sealed
             ? throw new RefusalException(
                 $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its {secret}. Next:",
@@ -123,7 +135,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     )
     {
         var hsm = await FindUnjoinedAsync(cluster, cancel) ?? await CreateAsync(cluster, wanted, cancel);
-        await StartAsync(hsm, again, cancel, PipedSecret.Unseals);
+        await StartAsync(hsm, again, cancel, unsealsFromPipe: true);
         await JoinAsync(cluster, hsm, wanted.Ceremony, passphrase, credentials, cancel);
     }
 

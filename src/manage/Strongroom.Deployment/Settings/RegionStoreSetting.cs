@@ -19,7 +19,7 @@ internal sealed class RegionStoreSetting(Layout layout, string region) : SharedS
     public override string Title => $"the store or the key for the backups of {region}";
 
     public override string ConflictRemedy =>
-        $"Choose one for all machines, and keep both keys: {OwnCommand.In(layout, "region store", "--region", region)} --store STORE --key FILE";
+        $"Choose one for all machines, and keep both keys: {OwnCommand.In(layout, "backup region store", "--region", region)} --store STORE --key FILE";
 
     public override bool IsEssential => true;
 

@@ -36,7 +36,7 @@ internal static class BackupCommand
             WithoutKms,
             CommandLineOptions.Json
         );
-        foreach (var inner in StoredBackupCommands.Create().Prepend(BackupTestCommand.Create()))
+        foreach (var inner in StoredBackupCommands.Create().Prepend(BackupTestCommand.Create()).Append(RegionCommand.Create()))
         {
             command.Add(inner);
         }

@@ -5,7 +5,7 @@ using Strongroom.Deployment.Settings;
 
 namespace Strongroom.AdminCli.Backups;
 
-/// <summary><c>strongroom region</c> configures where the backups of each region are stored.</summary>
+/// <summary><c>strongroom backup region</c> configures where the backups of each region are stored.</summary>
 internal static class RegionCommand
 {
     private static readonly Option<string> Region = new("--region")
@@ -54,14 +54,14 @@ internal static class RegionCommand
                 CommandLineOptions.Command(
                     "store",
                     "Choose where backups are stored. It first writes and reads a probe. Existing backups are copied there. Deployments with the same location and key see each other's backups.",
-                    "strongroom region store --store /mnt/backups --key region.key",
+                    "strongroom backup region store --store /mnt/backups --key region.key",
                     StoreAsync,
                     [CommandLineOptions.Directory, OwnRegion, Store, Key, .. StoreOptions.S3, .. StoreOptions.Uploads]
                 ),
                 CommandLineOptions.Command(
                     "expire",
                     "Let the backups of a lost deployment expire, after you have confirmed it. Backups of a deployment that still uses the store stay.",
-                    "strongroom region expire --region xx-central-1 --cluster cluster-abcdefghijk",
+                    "strongroom backup region expire --region xx-central-1 --cluster cluster-abcdefghijk",
                     ExpireAsync,
                     CommandLineOptions.Directory,
                     Region,
@@ -73,7 +73,7 @@ internal static class RegionCommand
                 CommandLineOptions.Command(
                     "keep",
                     "Cancel the expiry of a lost deployment's backups.",
-                    "strongroom region keep --region xx-central-1 --cluster cluster-abcdefghijk",
+                    "strongroom backup region keep --region xx-central-1 --cluster cluster-abcdefghijk",
                     KeepAsync,
                     CommandLineOptions.Directory,
                     Region,
@@ -82,13 +82,13 @@ internal static class RegionCommand
                 CommandLineOptions.Command(
                     "list",
                     "List the regions whose backups are stored outside this deployment.",
-                    "strongroom region list",
+                    "strongroom backup region list",
                     List,
                     CommandLineOptions.Directory,
                     CommandLineOptions.Json
                 ),
             },
-            "strongroom region list"
+            "strongroom backup region list"
         );
 
     private static async Task<int> StoreAsync(ParseResult parsed, CancellationToken cancel)

@@ -49,7 +49,7 @@ internal static class ClusterCommand
             CommandLineOptions.Json
         );
         describe.Aliases.Add("list");
-        var command = new Command("cluster", "Create, initialize and activate a cluster, and manage its users.")
+        var command = new Command("cluster", "Create, initialize and activate a cluster.")
         {
             CreateClusterCommand.Create(),
             CommandLineOptions.Command(
@@ -96,10 +96,6 @@ internal static class ClusterCommand
             describe,
             RotateKeyCommand.Create(),
         };
-        foreach (var users in UserCommands.Create())
-        {
-            command.Add(users);
-        }
 
         return ExampleHelp.Add(command, "strongroom cluster describe --json");
     }
@@ -187,10 +183,10 @@ internal static class ClusterCommand
         await clusters.ActivateAsync(cluster, code, password, cancel);
         Screen.Done($"{cluster.Cluster} is active; its admin is called admin");
         Screen.Line("Next, create a user for your applications, and give them the cluster's configuration:");
-        Screen.Command(OwnCommand.In(layout, "cluster create-user", "--cluster", cluster.Cluster, "--name", "app", "--role", "crypto-user"));
+        Screen.Command(OwnCommand.In(layout, "user create", "--cluster", cluster.Cluster, "--name", "app", "--role", "crypto-user"));
         await ShellHint.ShowAsync(layout, cluster, cancel);
         Screen.Line(
-            "The cluster has only one admin. If the password is lost, nobody can manage users. Create a second admin: cluster create-user --name NAME --role admin"
+            "The cluster has only one admin. If the password is lost, nobody can manage users. Create a second admin: user create --name NAME --role admin"
         );
         return 0;
     }

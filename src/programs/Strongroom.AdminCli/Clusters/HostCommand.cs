@@ -11,7 +11,7 @@ using Strongroom.Wire;
 namespace Strongroom.AdminCli.Clusters;
 
 /// <summary>
-/// <c>strongroom host</c> adds an HSM on another machine to a cluster whose records are in etcd. Each command prints the
+/// <c>strongroom hsm host</c> adds an HSM on another machine to a cluster whose records are in etcd. Each command prints the
 /// next command, which runs on the other machine.
 /// </summary>
 internal static class HostCommand
@@ -43,7 +43,7 @@ internal static class HostCommand
             CommandLineOptions.Command(
                 "enroll",
                 "On the new machine: create an HSM for a cluster that is stored in etcd, and write its request to join.",
-                "strongroom host enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12",
+                "strongroom hsm host enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12",
                 EnrollAsync,
                 [
                     CommandLineOptions.Directory,
@@ -60,14 +60,14 @@ internal static class HostCommand
             CommandLineOptions.Command(
                 "admit",
                 "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
-                "strongroom host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
+                "strongroom hsm host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
                 AdmitAsync,
                 [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. AdminCredentialsInput.Options, Out]
             ),
             CommandLineOptions.Command(
                 "join",
                 "On the new machine: give the HSM its admission. The HSM then starts serving.",
-                "strongroom host join --admission hsm-abcdefghijk.admission --sha256 HEX",
+                "strongroom hsm host join --admission hsm-abcdefghijk.admission --sha256 HEX",
                 JoinAsync,
                 CommandLineOptions.Directory,
                 Admission,
@@ -76,7 +76,7 @@ internal static class HostCommand
             CommandLineOptions.Command(
                 "leave",
                 "On the machine of an HSM that leaves its cluster: destroy the HSM's keys, and write a receipt for `hsm remove` on another machine of the cluster.",
-                "strongroom host leave --hsm hsm-abcdefghijk --out receipt",
+                "strongroom hsm host leave --hsm hsm-abcdefghijk --out receipt",
                 LeaveAsync,
                 CommandLineOptions.Directory,
                 Hsm,
@@ -90,7 +90,7 @@ internal static class HostCommand
             older.Hidden = true;
         }
 
-        return ExampleHelp.Add(command, "strongroom host leave --hsm hsm-abcdefghijk --out receipt");
+        return ExampleHelp.Add(command, "strongroom hsm host leave --hsm hsm-abcdefghijk --out receipt");
     }
 
     private static async Task<int> EnrollAsync(ParseResult parsed, CancellationToken cancel)

@@ -29,7 +29,7 @@ internal static class HsmMembersCommand
 
     private static readonly Option<string?> Receipt = new("--receipt")
     {
-        Description = "for an HSM on another machine: the receipt that `host leave` wrote there",
+        Description = "for an HSM on another machine: the receipt that `hsm host leave` wrote there",
         HelpName = "FILE",
     };
 
@@ -60,6 +60,7 @@ internal static class HsmMembersCommand
                 RemoveAsync,
                 [CommandLineOptions.Directory, ClusterCommand.Cluster, Hsm, Receipt, .. AdminCredentialsInput.Options]
             ),
+            HostCommand.Create(),
             RestartCommand.Create(),
             SetAddressCommand.Create(),
             SetRootOfTrustCommand.Create(),

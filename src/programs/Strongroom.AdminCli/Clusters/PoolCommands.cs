@@ -3,7 +3,7 @@ using Strongroom.Deployment.Pool;
 
 namespace Strongroom.AdminCli.Clusters;
 
-/// <summary><c>strongroom host add</c> and <c>remove</c> manage the other machines on which the API operation CreateHsm can create HSMs.</summary>
+/// <summary><c>strongroom hsm host add</c> and <c>remove</c> manage the other machines on which the API operation CreateHsm can create HSMs.</summary>
 internal static class PoolCommands
 {
     private static readonly Option<string> Address = Required("--address", "IP address of that machine, at which applications reach its HSMs", "ADDRESS");
@@ -26,7 +26,7 @@ internal static class PoolCommands
         CommandLineOptions.Command(
             "add",
             "Let the CloudHSM API create HSMs on another machine: CreateHsm for this zone then uses that machine. Works for clusters in etcd whose HSMs have no passphrase. Strongroom must be installed there, and this user must be allowed to run it.",
-            "strongroom host add --zone b --address 10.0.0.12 --reach \"ssh strongroom@10.0.0.12\" --etcd-ca /etc/etcd/ca.crt --etcd-cert /etc/etcd/hsm-host.crt --etcd-key /etc/etcd/hsm-host.key",
+            "strongroom hsm host add --zone b --address 10.0.0.12 --reach \"ssh strongroom@10.0.0.12\" --etcd-ca /etc/etcd/ca.crt --etcd-cert /etc/etcd/hsm-host.crt --etcd-key /etc/etcd/hsm-host.key",
             async (parsed, cancel) =>
             {
                 if (!IPAddress.TryParse(parsed.GetValue(Address), out var address))
@@ -69,7 +69,7 @@ internal static class PoolCommands
         CommandLineOptions.Command(
             "remove",
             "Stop creating HSMs on a machine.",
-            "strongroom host remove --address 10.0.0.12",
+            "strongroom hsm host remove --address 10.0.0.12",
             (parsed, _) =>
             {
                 new PoolHosts(parsed.Layout(), TimeProvider.System).Remove(parsed.GetValue(Address)!);

@@ -29,36 +29,47 @@ internal static class UserCommands
         HelpName = "FILE",
     };
 
-    public static IEnumerable<Command> Create()
+    public static Command Create()
+    {
+        var command = new Command("user", "Manage the admins and crypto users of a cluster. For the users of AWS's APIs, see `strongroom iam`.");
+        foreach (var one in Subcommands())
+        {
+            command.Add(one);
+        }
+
+        return ExampleHelp.Add(command, "strongroom user list");
+    }
+
+    private static IEnumerable<Command> Subcommands()
     {
         Option[] actor = [.. Actor.Options, AsRole];
         yield return CommandLineOptions.Command(
-            "create-user",
+            "create",
             "Create a user. Needs an admin.",
-            "strongroom cluster create-user --name app --role crypto-user",
+            "strongroom user create --name app --role crypto-user",
             CreateAsync,
             [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]
         );
         yield return CommandLineOptions.Command(
-            "list-users",
+            "list",
             "List the users. Needs no login.",
-            "strongroom cluster list-users --json",
+            "strongroom user list --json",
             ListAsync,
             CommandLineOptions.Directory,
             ClusterCommand.Cluster,
             CommandLineOptions.Json
         );
         yield return CommandLineOptions.Command(
-            "delete-user",
+            "delete",
             "Delete a user. A user who owns keys needs --new-owner. Needs an admin.",
-            "strongroom cluster delete-user --name app --role crypto-user",
+            "strongroom user delete --name app --role crypto-user",
             DeleteAsync,
             [.. actor, Name, UserRole, NewOwner, ApprovalPrompt.File]
         );
         yield return CommandLineOptions.Command(
             "change-password",
             "Set a user's password, which ends the user's logins. Needs an admin, or the same user (--as).",
-            "strongroom cluster change-password --name app --role crypto-user",
+            "strongroom user change-password --name app --role crypto-user",
             ChangePasswordAsync,
             [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]
         );

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Diagnosis;
+using Strongroom.Deployment.Status;
 using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Status;

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;

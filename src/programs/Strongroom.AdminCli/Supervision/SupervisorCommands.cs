@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Status;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;

@@ -11,6 +11,9 @@ namespace Strongroom.AdminCli.Supervision;
 /// <param name="passphraseFile">A file whose first line is the passphrase. Null: the passphrase is typed, or comes from standard input.</param>
 internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmCommands
 {
+    // Standard input belongs to the whole process, and so does its reader.
+    private static ProvisionProcess? _provision;
+
     public SecretSource Source =>
         passphraseFile is not null ? SecretSource.File
         : !Console.IsInputRedirected ? SecretSource.Terminal
@@ -20,7 +23,14 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
     public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
         await RunForCodeAsync(arguments, takesPassphrase, cancel) == 0;
 
-    public async Task<int> RunForCodeAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
+    public Task<int> ProvisionAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
+        takesPassphrase && Source == SecretSource.Pipe
+            ? (_provision ??= new()).RunAsync([.. arguments, "--passphrase-stdin"], cancel)
+            : RunForCodeAsync(arguments, takesPassphrase, cancel);
+
+    public void ForgetSecrets() => Interlocked.Exchange(ref _provision, null)?.Dispose();
+
+    private async Task<int> RunForCodeAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
     {
         var start =
             takesPassphrase && passphraseFile is not null
@@ -30,18 +40,6 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
         await process.WaitForExitAsync(cancel);
         return process.ExitCode;
     }
-
-    public Task<bool> PeekAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
-        takesPassphrase && passphraseFile is null
-            ? PipedInput.PeekAsync(() => RunAsync(arguments, takesPassphrase, cancel))
-            : RunAsync(arguments, takesPassphrase, cancel);
-
-    public void DiscardPeeked(PipedSecret piped, bool wasPassphraseAccepted) =>
-        PipedInput.Skip(
-            piped != PipedSecret.UnsealsAndOpensBackup ? PipedInput.Peeked
-            : wasPassphraseAccepted && PipedInput.LastPeek.Left > 0 ? PipedInput.LastPeek.Read
-            : 0
-        );
 
     /// <summary>
     /// Uses a shell that connects the file to the HSM's program, so that the passphrase is never in this process. A stored passphrase is not a

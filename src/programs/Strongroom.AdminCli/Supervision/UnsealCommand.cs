@@ -27,7 +27,7 @@ internal static class UnsealCommand
         var layout = parsed.Layout();
         var reader = new StatusReader(layout) { WaitsForBusyHsms = true };
         var before = await reader.ReadAsync(cancel);
-        var zeroized = before.Hsms.Where(hsm => RootsOfTrust.IsZeroized(layout.Hsm(HsmId.Parse(hsm.Hsm)))).ToArray();
+        var zeroized = before.Hsms.Where(hsm => RootsOfTrust.IsZeroized(layout.Hsm(hsm.Id))).ToArray();
         foreach (var hsm in zeroized)
         {
             Screen.Warning($"{hsm.Hsm} was zeroized and can't be unsealed. Remove it from its cluster, or restore a backup.");
@@ -39,7 +39,7 @@ internal static class UnsealCommand
         var askedSets = new HashSet<string>();
         foreach (var hsm in waiting)
         {
-            var state = layout.Hsm(HsmId.Parse(hsm.Hsm));
+            var state = layout.Hsm(hsm.Id);
             var set = parsed.GetValue(Shares) || !RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? RootsOfTrust.SetOf(state) : null;
             if (set is not null && !askedSets.Add(set))
             {

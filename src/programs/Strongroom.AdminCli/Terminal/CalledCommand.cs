@@ -24,7 +24,7 @@ internal static class CalledCommand
         );
     }
 
-    /// <summary>Returns the full name of a command, such as <c>cluster create-user</c>. Returns an empty text for the program itself.</summary>
+    /// <summary>Returns the full name of a command, such as <c>user create</c>. Returns an empty text for the program itself.</summary>
     public static string NameOf(CommandResult command) =>
         command.Parent is not CommandResult group ? ""
         : NameOf(group) is { Length: > 0 } name ? $"{name} {command.Command.Name}"

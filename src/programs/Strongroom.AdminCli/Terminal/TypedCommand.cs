@@ -6,7 +6,18 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Reads the command line as people type it. <c>--dir</c> may also come before the command, and a misspelt word gets a short answer.</summary>
 internal static class TypedCommand
 {
-    /// <summary>Moves <c>--dir</c> behind the command, because the parser expects it there.</summary>
+    // Released scripts use the names on the left.
+    private static readonly Dictionary<string, string> Moved = new()
+    {
+        ["region"] = "backup region",
+        ["host"] = "hsm host",
+        ["cluster create-user"] = "user create",
+        ["cluster list-users"] = "user list",
+        ["cluster delete-user"] = "user delete",
+        ["cluster change-password"] = "user change-password",
+    };
+
+    /// <summary>Replaces a command's former name, and moves <c>--dir</c> behind the command, because the parser expects it there.</summary>
     public static string[] Arrange(Command root, string[] words)
     {
         var (command, at) = (root, 0);
@@ -15,6 +26,11 @@ internal static class TypedCommand
         for (; at < words.Length; at++)
         {
             var word = words[at];
+            if (Moved.GetValueOrDefault(string.Join(' ', [.. names, word])) is { } moved)
+            {
+                return Arrange(root, [.. moved.Split(' '), .. directory, .. words[(at + 1)..]]);
+            }
+
             if (command.Subcommands.FirstOrDefault(one => one.Name == word || one.Aliases.Contains(word)) is { } next)
             {
                 command = next;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Diagnosis;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;

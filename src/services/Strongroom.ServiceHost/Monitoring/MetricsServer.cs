@@ -6,6 +6,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Status;
 using Strongroom.Metrics;
 
 namespace Strongroom.ServiceHost.Monitoring;

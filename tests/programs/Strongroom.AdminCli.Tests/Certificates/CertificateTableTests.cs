@@ -9,6 +9,7 @@ using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Status;
 using Strongroom.ServiceHost.Monitoring;
 using Strongroom.WebConsole;
 using Strongroom.Xks;

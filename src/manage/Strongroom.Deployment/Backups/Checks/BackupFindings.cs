@@ -51,7 +51,7 @@ public static class BackupFindings
     /// <summary>Says what to do if backups do not reach a store.</summary>
     /// <param name="retry">The command that tries again.</param>
     public static string ToReachStore(string retry) =>
-        $"Repair the store, or choose another with `strongroom region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
+        $"Repair the store, or choose another with `strongroom backup region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
 
     private static string Summary(string cluster, BackupProblemKind kind) =>
         kind switch

@@ -33,7 +33,7 @@ public static class UnexpiringBackups
         foreach (var made in ForeignBackups.In(record, region).Where(made => made.IsSilent(now)))
         {
             var subject = $"backups of {made.Newest.Content} by a deployment that has stored none for {(now - made.Newest.Created).Days} days";
-            var expire = OwnCommand.In(layout, "region expire", "--region", region, "--cluster", made.Newest.Content);
+            var expire = OwnCommand.In(layout, "backup region expire", "--region", region, "--cluster", made.Newest.Content);
             var ready = made.Backups.Where(IsMeantToExpire).ToArray();
             if (Names(ready.Select(backup => backup.Backup).Except(requests.Keys)) is { } unrequested)
             {

@@ -173,7 +173,7 @@ public sealed class LostBackups(Layout layout, string named)
     private RegionRecord RequireStore() =>
         _regions.Stored.Contains(_region)
             ? _regions.Read(_region)!
-            : throw new RefusalException($"{_region} has no store.", OwnCommand.In(layout, "region list"));
+            : throw new RefusalException($"{_region} has no store.", OwnCommand.In(layout, "backup region list"));
 
     private ForeignBackups[] Find(ApiRecord record, string cluster) =>
         ForeignBackups.In(record, _region).Where(made => made.Newest.Content == cluster).ToArray() is { Length: > 0 } found

@@ -1,8 +1,12 @@
+using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Servers;
 
 namespace Strongroom.Deployment.Backups.Parts;
 
-/// <summary>A server with a folder in DIR. Backups, restores and <c>doctor</c> take the folders and their files from this table.</summary>
+/// <summary>A server with a folder in DIR. Backups, restores and <c>doctor</c> take its files and certificates from this table.</summary>
 /// <param name="Rebuilt">The files that no backup needs, because the server writes them again or they belong to a step on this machine.</param>
 internal sealed record ServerPart(string Folder, params string[] Rebuilt)
 {
@@ -14,12 +18,15 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
     /// <summary>In the order in which they are restored. The endpoint is last, because it is served as soon as it exists.</summary>
     public static ServerPart[] All { get; } =
     [
-        new("kms", "identity.next", "rotation", "went-back", "check-keys", "unusable-keys", "kmip-certificates", "seed.json.result"),
+        new("kms", "identity.next", "rotation", "went-back", "check-keys", "unusable-keys", "kmip-certificates", "seed.json.result") { Certificates = OfKms },
         new("vault"),
-        new("kmip"),
-        new("xks", "password-refused"),
-        new("endpoint", "env", "common-settings", "authority.shared", "identities.frozen"),
+        new("kmip") { Certificates = layout => new KmipCertificateDates(layout).Read() },
+        new("xks", "password-refused") { Certificates = OfXks },
+        new("endpoint", "env", "common-settings", "authority.shared", "identities.frozen") { Certificates = OfEndpoint },
     ];
+
+    /// <summary>Reads the certificates without which the server fails.</summary>
+    public Func<Layout, IEnumerable<DatedCertificate>> Certificates { get; private init; } = _ => [];
 
     /// <summary>The paths of the files that a backup contains.</summary>
     public IEnumerable<string> KeptIn(Layout layout) => FilesIn(layout).Where(IsKept);
@@ -33,6 +40,33 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
             $"backups don't contain {Printable.Text(file)}",
             "If you need it after a restore, keep a copy elsewhere. Otherwise delete it."
         );
+
+    private static DatedCertificate[] OfEndpoint(Layout layout) =>
+        new EndpointFiles(layout) is { Exist: true } files
+            ? [.. Chain(CertificateKind.Endpoint, "endpoint", files.Certificate), .. Chain(CertificateKind.EndpointCa, "endpoint", files.Authority)]
+            : [];
+
+    private static DatedCertificate[] OfXks(Layout layout) =>
+        XksSetup.FileOf(layout).Read() is { } xks
+            ? [.. Chain(CertificateKind.Xks, "XKS proxy", xks.Certificate), .. Authorities(CertificateKind.XksClientCa, "XKS proxy", xks.ClientAuthority)]
+            : [];
+
+    private static DatedCertificate[] OfKms(Layout layout) =>
+        new KmsFiles(layout).Read() is { } kms
+            ?
+            [
+                .. Chain(CertificateKind.KmsClient, "KMS", kms.ProxyClientCertificate),
+                .. Chain(CertificateKind.KmsClient, "KMS", kms.ClusterClientCertificate),
+                .. Authorities(CertificateKind.KmsProxyCa, "KMS", kms.ProxyAuthorities),
+                .. Authorities(CertificateKind.KmsAttestationCa, "KMS", kms.AttestationAuthorities),
+            ]
+            : [];
+
+    private static DatedCertificate[] Chain(CertificateKind kind, string of, string? file) =>
+        file is { Length: > 0 } ? [DatedCertificate.OfChain(kind, of, file)] : [];
+
+    private static DatedCertificate[] Authorities(CertificateKind kind, string of, string? file) =>
+        file is { Length: > 0 } ? [DatedCertificate.OfAuthorities(kind, of, file)] : [];
 
     private static bool IsKept(string file) => KeptEndings.Contains(Path.GetExtension(file));
 

@@ -99,7 +99,7 @@ public sealed class BackupTest(
         RequireKms(backup, new KmsFiles(layout).Read()?.Cluster == cluster.Cluster);
         if (newest.Store is null)
         {
-            progress.Warning("The backup would be lost with this machine. `strongroom region store` sends backups elsewhere.");
+            progress.Warning("The backup would be lost with this machine. `strongroom backup region store` sends backups elsewhere.");
         }
 
         await hsm.StartAsync(_hsms.Where(own => HsmSettings.HasFipsModule(layout, own)).Select(layout.Hsm).FirstOrDefault(), cancel);

@@ -60,14 +60,12 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
             begun.Record(optionsToContinue);
         }
 
-        // Shares in a pipe are read a second time only if they also open the backup.
-        var isOtherSet = !RootsOfTrust.HasPassphrase(root) && RootsOfTrust.SetOf(layout.Hsm(hsm.Id)) != shares?.Set;
         var again = OwnCommand.In(layout, "restore", optionsToContinue);
         var isPiped =
             commands.Source != SecretSource.Terminal
             && RootsOfTrust.NeedsPerson(root)
             && (await _provisioner.StartProcessAsync(hsm, cancel)).State == HsmRunState.Sealed;
-        var state = await _provisioner.StartAsync(hsm, again, cancel, piped: isOtherSet ? PipedSecret.Unseals : PipedSecret.UnsealsAndOpensBackup);
+        var state = await _provisioner.StartAndKeepSecretsAsync(hsm, again, unsealsFromPipe: true, cancel);
         if (state == HsmRunState.Blank)
         {
             await _provisioner.CertifyAsync(hsm, wanted.Ceremony, passphrase, cancel);
@@ -83,6 +81,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
             RequireInterrupted(hsm, state, begun.IsOf(path));
         }
 
+        commands.ForgetSecrets();
         return await CompleteAsync(cluster, hsm, backup, cancel);
     }
 
@@ -203,7 +202,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
                 : ["--kms-store", "", "--kms-files", new StoresInBackups(layout, cluster).Arrival];
         string[] atLeast = options.AtLeast is { } at ? ["--at-least", $"{at.Epoch}.{at.Sequence}.{at.KmsSequence ?? 0}"] : [];
         string[] restore = ["restore", "--state", layout.Hsm(hsm.Id), "--backup", path, .. options.RootKeyArguments(), .. parts, .. atLeast];
-        switch (await commands.RunForCodeAsync(restore, takesPassphrase: true, cancel))
+        switch (await commands.ProvisionAsync(restore, takesPassphrase: true, cancel))
         {
             case 0:
                 return true;

@@ -104,7 +104,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         {
             progress.Warning(
                 $"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}\n"
-                    + "If these credentials can delete, choose others with `strongroom region store`."
+                    + "If these credentials can delete, choose others with `strongroom backup region store`."
             );
         }
 
@@ -174,7 +174,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
 
         if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } store)
         {
-            progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom region store` sends them elsewhere.");
+            progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom backup region store` sends them elsewhere.");
             return;
         }
 
@@ -187,7 +187,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             if (takesStores && source?.Store.Store is { } fetched && fetched != store.Store)
             {
                 progress.Warning(
-                    $"That was the store when the backup was made. If {fetched} has replaced it, choose that again with `strongroom region store`."
+                    $"That was the store when the backup was made. If {fetched} has replaced it, choose that again with `strongroom backup region store`."
                 );
             }
 
@@ -198,7 +198,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
         catch (Exception refusal) when (refusal is DeploymentException or RefusalException)
         {
-            var remedy = (refusal as RefusalException)?.Remedy ?? "Make the store available on this machine, or choose another with `strongroom region store`.";
+            var remedy = (refusal as RefusalException)?.Remedy
+                ?? "Make the store available on this machine, or choose another with `strongroom backup region store`.";
             Missing.Add(new($"{unused} {refusal.Message}", remedy));
         }
     }

@@ -1,16 +1,15 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Servers;
 using Kind = Strongroom.Deployment.Certificates.CertificateKind;
 
-namespace Strongroom.Deployment.Certificates;
+namespace Strongroom.Deployment.Status;
 
 /// <summary>
 /// Every certificate that the deployment on this machine depends on, and when it expires. <c>status</c>, <c>doctor</c>, the console and the servers' metrics all
@@ -35,11 +34,8 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
             .. clusters.SelectMany(cluster => Readable(() => OfEtcd(cluster))),
             .. members.Where(member => member.Expires is not null), // `status` reports the members that don't answer
             .. Readable(OfClients),
-            .. OfEndpoint(),
+            .. ServerPart.All.SelectMany(part => Readable(() => part.Certificates(layout))),
             .. Readable(console),
-            .. Readable(OfXks),
-            .. Readable(OfKms),
-            .. Readable(new KmipCertificateDates(layout).Read),
         ];
         return [.. all.Distinct().OrderBy(one => one.Expires)];
     }
@@ -126,30 +122,9 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
             ]
         select one;
 
-    private DatedCertificate[] OfEndpoint() =>
-        new EndpointFiles(layout) is { Exist: true } files
-            ? [Chain(Kind.Endpoint, "endpoint", files.Certificate), Chain(Kind.EndpointCa, "endpoint", files.Authority)]
-            : [];
-
-    private DatedCertificate[] OfXks() =>
-        XksSetup.FileOf(layout).Read() is { } xks
-            ? [Chain(Kind.Xks, "XKS proxy", xks.Certificate), .. IfSet(xks.ClientAuthority, file => Authorities(Kind.XksClientCa, "XKS proxy", file))]
-            : [];
-
-    private DatedCertificate[] OfKms() =>
-        new KmsFiles(layout).Read() is { } kms
-            ?
-            [
-                .. IfSet(kms.ProxyClientCertificate, file => Chain(Kind.KmsClient, "KMS", file)),
-                .. IfSet(kms.ClusterClientCertificate, file => Chain(Kind.KmsClient, "KMS", file)),
-                .. IfSet(kms.ProxyAuthorities, file => Authorities(Kind.KmsProxyCa, "KMS", file)),
-                .. IfSet(kms.AttestationAuthorities, file => Authorities(Kind.KmsAttestationCa, "KMS", file)),
-            ]
-            : [];
-
     private static DatedCertificate Chain(Kind kind, string of, string file) => DatedCertificate.OfChain(kind, of, file);
 
-    private static DatedCertificate Authorities(Kind kind, string of, string file) => new(kind, of, file, CertificateDates.OfAuthorities(file));
+    private static DatedCertificate Authorities(Kind kind, string of, string file) => DatedCertificate.OfAuthorities(kind, of, file);
 
     private static DatedCertificate[] IfSet(string? file, Func<string, DatedCertificate> read) => file is { Length: > 0 } ? [read(file)] : [];
 

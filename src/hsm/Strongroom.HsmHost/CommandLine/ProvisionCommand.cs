@@ -1,0 +1,60 @@
+using System.IO.Pipes;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Trust.Shares;
+
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>
+/// strongroom-hsm provision: creates, unseals and restores one HSM, and reads each secret from standard input only once. <c>strongroom</c> starts the HSM
+/// between these steps. It sends the words of each step through a pipe, and gets the exit status as one byte on standard output.
+/// </summary>
+internal static class ProvisionCommand
+{
+    /// <param name="run">Runs a step, and reports its errors.</param>
+    public static async Task<int> RunAsync(Arguments arguments, Func<string[], Task<int>> run)
+    {
+        await using var pipe = new AnonymousPipeClientStream(PipeDirection.In, arguments["--steps"]);
+        await using var results = Console.OpenStandardOutput();
+        await using var secrets = SecretPipe.Shared;
+        using var steps = new BinaryReader(pipe);
+        var ownEnd = 0;
+        while (pipe.ReadByte() is > 0 and var count)
+        {
+            var words = Enumerable.Range(0, count).Select(_ => steps.ReadString()).ToArray();
+            var step = Arguments.Parse(words);
+            switch (step.Verb)
+            {
+                case "create" or "unseal":
+                    secrets.Keep(from: 0);
+                    break;
+                case "restore":
+                    // The backup's secret follows the new HSM's, unless they are the same.
+                    var root = RootFile.Find(step["--state"]);
+                    var hasPassphrase = root?.Kind.HasPassphrase() == true;
+                    secrets.Keep(!hasPassphrase && root?.Shares?.Set.Id == SetOf(step["--backup"]) ? 0 : ownEnd, orFromStart: hasPassphrase);
+                    break;
+                default:
+                    throw new UsageException($"provision has no step {step.Verb}");
+            }
+
+            var status = await run(words);
+            ownEnd = step.Verb == "restore" ? ownEnd : secrets.Passed;
+            results.WriteByte((byte)status);
+        }
+
+        return 0;
+    }
+
+    private static string? SetOf(string backup)
+    {
+        try
+        {
+            using var reader = BackupReader.Open(backup);
+            return reader.Header.RootOfTrust == RootOfTrustKind.Shares.Name() ? ShareSlot.Decode(reader.Opener).Set.Id : "";
+        }
+        catch (StateException)
+        {
+            return ""; // The step reports the damage.
+        }
+    }
+}

@@ -1,0 +1,76 @@
+namespace Strongroom.HsmHost.CommandLine;
+
+/// <summary>
+/// Standard input, as a source of passphrases and shares. It is read byte by byte, because the next line may be for another program. One thread uses it.
+/// </summary>
+internal sealed class SecretPipe : Stream
+{
+    private const int MaxKept = 512 * 1024;
+
+    private readonly Stream _input = Console.OpenStandardInput();
+
+    // What was read since Keep. _next is the next byte to return. If the input ends at _restart, it begins again.
+    private SecretBuffer? _kept;
+    private int _length,
+        _next,
+        _restart = -1;
+
+    private SecretPipe() { }
+
+    public static SecretPipe Shared { get; } = new();
+
+    /// <summary>The number of kept bytes that the present step has passed.</summary>
+    public int Passed => _next;
+
+    public override bool CanRead => true;
+    public override bool CanSeek => false;
+    public override bool CanWrite => false;
+    public override long Length => throw new NotSupportedException();
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    /// <summary>Keeps all further input in locked memory, and continues to read at an earlier place of it.</summary>
+    /// <param name="orFromStart">Whether to read from the start instead if the input ends at that place.</param>
+    public void Keep(int from, bool orFromStart = false)
+    {
+        _kept ??= SecretBuffer.Allocate(MaxKept);
+        _next = from;
+        _restart = orFromStart ? _next : -1;
+    }
+
+    public override int ReadByte()
+    {
+        if (_kept is null)
+        {
+            return _input.ReadByte();
+        }
+
+        if (_next == _length && _input.ReadByte() is >= 0 and var read)
+        {
+            _kept.Span[_length < MaxKept ? _length++ : throw new PassphraseException("standard input is too long for passphrases and shares")] = (byte)read;
+        }
+
+        (_next, _restart) = (_next == _length && _next == _restart ? 0 : _next, -1);
+        return _next < _length ? _kept.Span[_next++] : -1;
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    public override void Flush() { }
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        _kept?.Dispose();
+        _input.Dispose();
+        base.Dispose(disposing);
+    }
+}

@@ -1,0 +1,105 @@
+using System.Formats.Cbor;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Module = Strongroom.Hsm.Module;
+
+namespace Strongroom.HsmHost.Membership;
+
+/// <summary>
+/// Stops lost HSMs that return but can't reach the recovered cluster. The recovered HSM signs <c>[cluster, its id, epoch]</c>, and all HSMs put that
+/// notice in front of their tickets: <c>0xFE, its length, the notice, the sealed ticket</c>. Clients of every release show their ticket to each HSM.
+/// </summary>
+internal sealed class RecoveryNotice(string cluster, Module module, Anchor anchor, Action<Exception> fail)
+{
+    private const string Record = "recovery-notice";
+    private const string Kind = "recovery";
+
+    // A sealed ticket is a CBOR array, which never begins with this byte.
+    private const byte Mark = 0xFE;
+
+    /// <summary>Returns the sealed part of a ticket that a client has shown.</summary>
+    public static ReadOnlyMemory<byte> SealedPartOf(ReadOnlyMemory<byte> ticket) => ticket[StartOfSealed(ticket.Span)..];
+
+    /// <summary>Stores the notice for all HSMs of the cluster, unless it is up to date. Only the recovered HSM calls this.</summary>
+    /// <exception cref="StoreException">The notice was not stored.</exception>
+    public async Task PublishAsync(string hsm, HardwareIdentity identity, CancellationToken cancel)
+    {
+        var (version, epoch) = (module.SharedRecords.Read().Version, module.Position.Epoch);
+        if (version == 0 || (Verify(module.SharedRecords.Find(Record), above: 0) is { } known && known == (hsm, epoch)))
+        {
+            return;
+        }
+
+        var writer = new CborWriter(CborConformanceMode.Canonical);
+        writer.WriteStartArray(3);
+        writer.WriteTextString(cluster);
+        writer.WriteTextString(hsm);
+        writer.WriteUInt64(epoch);
+        writer.WriteEndArray();
+        var notice = new SharedRecord(Record, SignedStatement.Write(identity, Kind, writer.Encode()));
+        if (await module.SharedRecords.WriteAsync(version, notice, cancel) is not { IsOk: true, Value: not 0 })
+        {
+            throw new StoreException("the notice of the recovery is not stored yet");
+        }
+    }
+
+    /// <summary>Returns the ticket as a client gets it.</summary>
+    public ReadOnlyMemory<byte> AddTo(ReadOnlyMemory<byte> ticket) =>
+        module.SharedRecords.Find(Record) is { Length: > 0 and <= byte.MaxValue } notice
+            ? (byte[])[Mark, (byte)notice.Length, .. notice.Span, .. ticket.Span]
+            : ticket;
+
+    /// <summary>Stops this HSM, also after restarts, if the ticket proves that a member continues the cluster in another store.</summary>
+    public async ValueTask CheckAsync(ReadOnlyMemory<byte> ticket, CancellationToken cancel)
+    {
+        var notice = StartOfSealed(ticket.Span) is > 0 and var end ? ticket[2..end] : default;
+
+        // This HSM may just be behind, so it reads the store before it decides.
+        if (
+            Verify(notice, above: module.Position.Epoch) is var (survivor, epoch)
+            && await module.FindStoreTroubleAsync(cancel) is null
+            && module.Newest.Position.Epoch < epoch
+        )
+        {
+            try
+            {
+                anchor.Remember(new(epoch, 0), default);
+            }
+            finally
+            {
+                fail(new StoreException($"{survivor} has recovered {cluster} without this HSM, as a client's ticket proves. Erase this machine"));
+            }
+        }
+    }
+
+    private static int StartOfSealed(ReadOnlySpan<byte> ticket) => ticket is [Mark, var length, ..] && ticket.Length >= length + 2 ? length + 2 : 0;
+
+    // Only a present member counts. Otherwise a client, or a machine that was removed, could stop the cluster.
+    private (string Hsm, ulong Epoch)? Verify(ReadOnlyMemory<byte> notice, ulong above)
+    {
+        if (notice.IsEmpty)
+        {
+            return null;
+        }
+
+        try
+        {
+            var (content, signature) = SignedStatement.Read(notice);
+            var reader = new CborReader(content, CborConformanceMode.Canonical);
+            reader.ReadStartArray();
+            var (named, hsm, epoch) = (reader.ReadTextString(), reader.ReadTextString(), reader.ReadUInt64());
+            if (named != cluster || epoch <= above || module.Membership.Members.FirstOrDefault(member => member.Hsm == hsm) is not { } signer)
+            {
+                return null;
+            }
+
+            SignedStatement.Require(signer.IdentityKey.Span, Kind, content, signature);
+            return (hsm, epoch);
+        }
+        catch (Exception forged) when (forged is IdentityException or CborContentException or InvalidOperationException or OverflowException)
+        {
+            return null;
+        }
+    }
+}

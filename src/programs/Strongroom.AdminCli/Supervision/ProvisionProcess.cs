@@ -1,0 +1,40 @@
+using System.Diagnostics;
+using System.IO.Pipes;
+using Strongroom.Deployment.Processes;
+
+namespace Strongroom.AdminCli.Supervision;
+
+/// <summary>A running <c>strongroom-hsm provision</c>. It keeps the secrets that it has read from standard input until it is disposed, or this process ends.</summary>
+internal sealed class ProvisionProcess : IDisposable
+{
+    private readonly AnonymousPipeServerStream _steps = new(PipeDirection.Out, HandleInheritability.Inheritable);
+    private readonly Process _process;
+
+    public ProvisionProcess()
+    {
+        var start = HsmProgram.StartInfo(["provision", "--steps", _steps.GetClientHandleAsString()]);
+        start.RedirectStandardOutput = true;
+        _process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
+        _steps.DisposeLocalCopyOfClientHandle();
+    }
+
+    /// <returns>The step's exit status.</returns>
+    public async Task<int> RunAsync(string[] words, CancellationToken cancel)
+    {
+        using var step = new MemoryStream();
+        using var writer = new BinaryWriter(step);
+        writer.Write((byte)words.Length);
+        Array.ForEach(words, writer.Write);
+        await _steps.WriteAsync(step.ToArray(), cancel);
+        var status = new byte[1];
+        return await _process.StandardOutput.BaseStream.ReadAsync(status, cancel) == 1
+            ? status[0]
+            : throw new RefusalException($"strongroom-hsm has ended during `{words[0]}`.", "Repeat the command.");
+    }
+
+    public void Dispose()
+    {
+        _steps.Dispose();
+        _process.Dispose();
+    }
+}
