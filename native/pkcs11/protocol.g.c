@@ -3521,6 +3521,28 @@ bool sr_read_get_kms_rotation(sr_reader *r, sr_arena *a, sr_get_kms_rotation_rep
     return true;
 }
 
+bool sr_write_permit_rights(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_permit_rights_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_PERMIT_RIGHTS);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_text(w, r->act.data, r->act.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_permit_rights(sr_reader *r, sr_arena *a, sr_permit_rights_reply *out)
+{
+    (void)a;
+    if (!sr_get_bool(r, &out->required)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_follow_kms_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_follow_kms_rotation_request *r)
 {
     size_t mark = sr_frame_begin(w);
@@ -3767,6 +3789,28 @@ bool sr_write_rotate_cluster_key(sr_writer *w, uint64_t id, uint64_t epoch, uint
 }
 
 bool sr_read_rotate_cluster_key(sr_reader *r, sr_arena *a, sr_rotate_cluster_key_reply *out)
+{
+    (void)a;
+    if (!sr_get_uint(r, &out->epoch)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_end_logins(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_end_logins_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_END_LOGINS);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_end_logins(sr_reader *r, sr_arena *a, sr_end_logins_reply *out)
 {
     (void)a;
     if (!sr_get_uint(r, &out->epoch)) {

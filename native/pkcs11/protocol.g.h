@@ -88,6 +88,7 @@
 #define SR_APPROVED_OPERATION_ROTATE_KMS_KEY 11u
 #define SR_APPROVED_OPERATION_SCHEDULE_KMS_ROTATION 12u
 #define SR_APPROVED_OPERATION_REPLACE_PASSWORD 13u
+#define SR_APPROVED_OPERATION_END_LOGINS 14u
 
 /* Values that a reply can have instead of a PKCS#11 return value, from version 2 on. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS. */
 #define SR_STATUS_BEHIND 65536u
@@ -197,6 +198,7 @@
 #define SR_FUNCTION_ROTATE_KMS_KEY 190u
 #define SR_FUNCTION_SCHEDULE_KMS_ROTATION 191u
 #define SR_FUNCTION_GET_KMS_ROTATION 192u
+#define SR_FUNCTION_PERMIT_RIGHTS 196u
 #define SR_FUNCTION_FOLLOW_KMS_ROTATION 193u
 #define SR_FUNCTION_GET_METADATA_KEYS 194u
 #define SR_FUNCTION_REPLACE_KMS_IDENTITY 195u
@@ -207,6 +209,7 @@
 #define SR_FUNCTION_LIST_SETTINGS 172u
 #define SR_FUNCTION_CHANGE_SETTINGS 173u
 #define SR_FUNCTION_ROTATE_CLUSTER_KEY 174u
+#define SR_FUNCTION_END_LOGINS 177u
 #define SR_FUNCTION_SCHEDULE_CLUSTER_ROTATION 175u
 #define SR_FUNCTION_LIST_REQUESTS 116u
 #define SR_FUNCTION_APPROVE_REQUEST 117u
@@ -332,6 +335,7 @@
 #define SR_RETRY_OF_rotate_kms_key SR_RETRY_UNSENT
 #define SR_RETRY_OF_schedule_kms_rotation SR_RETRY_UNSENT
 #define SR_RETRY_OF_get_kms_rotation SR_RETRY_ALWAYS
+#define SR_RETRY_OF_permit_rights SR_RETRY_UNSENT
 #define SR_RETRY_OF_follow_kms_rotation SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_metadata_keys SR_RETRY_ALWAYS
 #define SR_RETRY_OF_replace_kms_identity SR_RETRY_ALWAYS
@@ -342,6 +346,7 @@
 #define SR_RETRY_OF_list_settings SR_RETRY_ALWAYS
 #define SR_RETRY_OF_change_settings SR_RETRY_ALWAYS
 #define SR_RETRY_OF_rotate_cluster_key SR_RETRY_UNSENT
+#define SR_RETRY_OF_end_logins SR_RETRY_UNSENT
 #define SR_RETRY_OF_schedule_cluster_rotation SR_RETRY_ALWAYS
 #define SR_RETRY_OF_list_requests SR_RETRY_ALWAYS
 #define SR_RETRY_OF_approve_request SR_RETRY_ALWAYS
@@ -588,6 +593,17 @@ typedef struct sr_store_member {
     sr_bytes name; /* as etcd lists it */
     bool up; /* whether it answers this HSM */
 } sr_store_member;
+
+/* The newest mark of a server's log of calls. */
+typedef struct sr_trail_anchor {
+    sr_bytes log; /* trail-… */
+    sr_bytes machine; /* for people */
+    sr_bytes hsm; /* the HSM that has signed the mark */
+    bool is_member; /* whether that HSM still belongs to the cluster */
+    uint64_t sequence; /* the number of marks */
+    uint64_t time; /* Unix time */
+    sr_bytes chain; /* the value of the chain over all marks */
+} sr_trail_anchor;
 
 /* A request for the approvals of admins. It is a record of the cluster. */
 typedef struct sr_pending_request {
@@ -1995,6 +2011,18 @@ typedef struct sr_get_kms_rotation_reply {
 bool sr_write_get_kms_rotation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_kms_rotation_request *r);
 bool sr_read_get_kms_rotation(sr_reader *r, sr_arena *a, sr_get_kms_rotation_reply *out);
 
+/* A KMS server asks whether it may create a credential or a right. Under the setting approve-rights, this uses an approved request, or opens one and refuses. */
+typedef struct sr_permit_rights_request {
+    sr_bytes act; /* the text that admins approve; empty: the server only asks for the setting */
+} sr_permit_rights_request;
+
+/* Answers PermitRights. */
+typedef struct sr_permit_rights_reply {
+    bool required; /* whether the setting is on */
+} sr_permit_rights_reply;
+bool sr_write_permit_rights(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_permit_rights_request *r);
+bool sr_read_permit_rights(sr_reader *r, sr_arena *a, sr_permit_rights_reply *out);
+
 /* A KMS server reports the epoch of its records, and asks what it must replace. */
 typedef struct sr_follow_kms_rotation_request {
     uint64_t reached; /* the epoch of the records' head; 0: the server only asks */
@@ -2122,6 +2150,18 @@ typedef struct sr_rotate_cluster_key_reply {
 } sr_rotate_cluster_key_reply;
 bool sr_write_rotate_cluster_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_rotate_cluster_key_request *r);
 bool sr_read_rotate_cluster_key(sr_reader *r, sr_arena *a, sr_rotate_cluster_key_reply *out);
+
+/* Like RotateClusterKey, but also ends all logins and their tickets, including the caller's. */
+typedef struct sr_end_logins_request {
+    char unused; /* no fields */
+} sr_end_logins_request;
+
+/* Answers EndLogins. */
+typedef struct sr_end_logins_reply {
+    uint64_t epoch; /* the new epoch */
+} sr_end_logins_reply;
+bool sr_write_end_logins(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_end_logins_request *r);
+bool sr_read_end_logins(sr_reader *r, sr_arena *a, sr_end_logins_reply *out);
 
 /* Lets the HSMs replace the cluster key at an interval. For admins, with approvals for the service Cluster. */
 typedef struct sr_schedule_cluster_rotation_request {

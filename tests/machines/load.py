@@ -107,12 +107,13 @@ match sys.argv[1:]:
         Path(path).touch()
         while Path(path).exists():
             time.sleep(0.2)
-        try:
-            sign()
-        except RuntimeError as refusal:
-            print(refusal)
-        else:
-            sys.exit("an HSM has signed")
+        for _ in range(3):
+            try:
+                sign()
+            except RuntimeError as refusal:
+                print(refusal)
+            else:
+                sys.exit("an HSM has signed")
     case ["report", path]:
         sys.exit(report(path))
     case _:

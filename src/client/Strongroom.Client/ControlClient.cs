@@ -213,6 +213,13 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public async Task<WirePendingRequest?> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel = default) =>
         (await CallAsync<OpenRequestRequest, OpenRequestReply>(request, cancel).ConfigureAwait(false)).Requests is [var found] ? found : null;
 
+    /// <summary>Adds a mark to the cluster's chain for a log of calls, and returns the signed value.</summary>
+    public Task<AnchorTrailReply> AnchorTrailAsync(AnchorTrailRequest request, CancellationToken cancel = default) =>
+        CallAsync<AnchorTrailRequest, AnchorTrailReply>(request, cancel);
+
+    /// <summary>Lists the newest mark of each log of calls.</summary>
+    public Task<ListTrailsReply> ListTrailsAsync(CancellationToken cancel = default) => CallAsync<ListTrailsRequest, ListTrailsReply>(new(), cancel);
+
     /// <summary>Enrols a KMS server. With an empty key, withdraws it and orders a new metadata key.</summary>
     /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
     public async Task<ulong> ChangeKmsServerAsync(string name, ReadOnlyMemory<byte> publicKey, WireAdminWord[] words, CancellationToken cancel = default) =>

@@ -53,6 +53,8 @@ public sealed partial class Module : IAsyncDisposable
         Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
         SharedRecords = new SharedRecordRequests(parts.State, parts.Committer, parts.Journal, new Time.Clock(parts.Options.Clock, parts.Options.BootClock));
         Approvals = parts.Requests;
+        Rights = new RightsRequests(parts.State, parts.KeyTokenRing, parts.Requests);
+        TrailAnchors = new TrailAnchors(parts.Options.Hsm, parts.State, parts.Committer, new Time.Clock(parts.Options.Clock, parts.Options.BootClock));
         Quorum = new QuorumRequests(
             parts.Options,
             parts.State,
@@ -159,6 +161,10 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Stores the settings that the cluster's machines share.</summary>
     public SharedRecordRequests SharedRecords { get; }
+
+    public RightsRequests Rights { get; }
+
+    public TrailAnchors TrailAnchors { get; }
 
     /// <summary>The requests that wait for admins.</summary>
     public Quorum.ApprovalRequests Approvals { get; }

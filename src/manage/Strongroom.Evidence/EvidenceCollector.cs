@@ -2,6 +2,8 @@ using Strongroom.Aws.Clients;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Trail;
 using Strongroom.Evidence.Output;
 using Strongroom.Evidence.Sections;
 
@@ -44,6 +46,15 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
         // The logs are copied last, so that they contain the creation of every key and user that was seen.
         var gaps = new List<string>();
         var state = await PresentState.ReadAsync(admin, cluster, Kms, gaps, time, cancel);
+        var calls = new KmsFiles(layout).Read()?.Cluster == cluster ? await FetchCallsAsync(cancel) : null;
+        stored =
+        [
+            .. stored,
+            .. await FetchAuditLogsAsync(
+                [.. state.Hsms.Where(hsm => hsm.Info is not null).Select(hsm => hsm.Place.Hsm), .. stored.Select(log => log.Hsm.Value)],
+                cancel
+            ),
+        ];
         var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, folder.Draft, gaps, cancel);
         var seal = EvidenceSeal.Find(admin, logs);
         if (seal is null)
@@ -51,9 +62,29 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
             gaps.Add("No audit log proves the login of this command, so the folder is not signed.");
         }
 
-        var report = ReportBuilder.Build(layout, state, new LogHistory(logs, Period.Parse(Since, Until, state.Time)), Rules, gaps);
+        var report = ReportBuilder.Build(layout, state, new LogHistory(logs, Period.Parse(Since, Until, state.Time)), calls, Rules, gaps);
         Write(folder, report, admin, seal);
         return (report, folder.Path);
+    }
+
+    // The other machines sign a management event within a second. After that, the cluster's anchors show whether the copies have it.
+    private async Task<DeploymentLogs> FetchCallsAsync(CancellationToken cancel)
+    {
+        await Task.Delay(TimeSpan.FromSeconds(new KmsFiles(layout).Read()!.IsShared ? 2 : 0), cancel);
+        return await DeploymentLogs.FetchAsync(layout, TimeSpan.FromSeconds(45), cancel);
+    }
+
+    // If the store can't be read, the report names each log that it lacks.
+    private async Task<StoredLog[]> FetchAuditLogsAsync(string[] present, CancellationToken cancel)
+    {
+        try
+        {
+            return StoredLog.In(await DeploymentLogs.FetchAuditLogsAsync(layout, cluster, present, cancel), cluster, isRestoreTest: false);
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or DeploymentException or RefusalException)
+        {
+            return [];
+        }
     }
 
     private void Write(EvidenceFolder folder, EvidenceReport report, HsmClient admin, EvidenceSeal? seal)

@@ -85,8 +85,17 @@ try
         return exitCode;
     }
 
-    // Null switches off the library's handling of signals. Our own handlers must process them, because the supervisor has to stop its HSMs before it ends.
-    return await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+    using var logged = CommandLog.Begin(parsed);
+    var code = 1;
+    try
+    {
+        // Null switches off the library's handling of signals. Our own handlers must process them, because the supervisor has to stop its HSMs before it ends.
+        return code = await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+    }
+    finally
+    {
+        logged?.End(code);
+    }
 }
 catch (RefusalException refusal)
 {

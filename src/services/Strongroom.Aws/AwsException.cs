@@ -9,4 +9,7 @@ public sealed class AwsException(string code, string message) : Exception(messag
     public const string Unavailable = "ServiceUnavailable";
 
     public string Code { get; } = code;
+
+    /// <summary>Whether the API has logged the refused call itself.</summary>
+    public bool IsLogged { get; set; }
 }

@@ -37,6 +37,9 @@ public interface IAwsApi
     /// <exception cref="AwsException">The request is refused.</exception>
     Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel);
 
+    /// <summary>Whether it logs the calls that it answers. The server logs all others.</summary>
+    bool LogsItself => false;
+
     /// <summary>Returns the API's own name for an error that all APIs have, such as AccessDeniedException. SDKs have types only for these names.</summary>
     string NameOfError(string code) => code;
 

@@ -37,6 +37,10 @@ public sealed class UserCalls(IdentityStore identities, IAwsApi api, TimeProvide
             Rights = new CallerRights(identities.Read(), caller, origin, time.GetUtcNow(), api.Model.SigningName),
         };
 
+    /// <summary>Returns null if the user no longer exists.</summary>
+    public Caller? FindCaller(string userId) =>
+        Array.Find(identities.Read().Record.Users, user => user.Id == userId) is { } user ? new(user.Account, user.Arn, user.Id) : null;
+
     /// <exception cref="AwsException">The user no longer exists.</exception>
     public string AccountOf(string userId) => Find(identities.Read(), userId).Account;
 

@@ -183,10 +183,20 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         }
     }
 
+    /// <summary>Gets refused connections. The KMS logs all requests.</summary>
+    public Aws.Logging.CallLog? Calls { get; init; }
+
     // Strangers must not fill the disk, so the metrics have every refusal, but the log has only one a second.
     private void Refuse(string address, string cause)
     {
-        calls.Count(new ServedCall("kmip") { Error = nameof(Reason.AuthenticationNotSuccessful) }, isOwnFault: false);
+        var call = new ServedCall("kmip")
+        {
+            Error = nameof(Reason.AuthenticationNotSuccessful),
+            Message = cause,
+            Origin = new(address, IsSecure: true, ""),
+        };
+        calls.Count(call, isOwnFault: false);
+        _ = Calls?.WriteAsync(call); // It throws nothing for a refused call.
         if (Environment.TickCount64 >= Volatile.Read(ref _nextLog))
         {
             Volatile.Write(ref _nextLog, Environment.TickCount64 + MillisecondsBetweenLogs);

@@ -13,6 +13,9 @@ namespace Strongroom.Kmip;
 /// <param name="address">Returns where to listen; null while the server is off.</param>
 public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> address, IKmipService kms, CallCounters calls, ILogger log, TimeProvider time)
 {
+    /// <inheritdoc cref="KmipConnections.Calls"/>
+    public Aws.Logging.CallLog? Calls { get; init; }
+
     public ServingState State { get; } = new();
 
     /// <returns>Null if the server and the KMS work.</returns>
@@ -35,6 +38,7 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
         _ = certificate.Current;
         var connections = new KmipConnections(certificate, kms, new KmipMessages(kms, new UserCalls(identities, kms, time), calls, time), calls, log)
         {
+            Calls = Calls,
             Proxies = new(identities.Records, log),
         };
         using var listener = new TcpListener(listens);

@@ -3,6 +3,7 @@ using Strongroom.Kms.Attestation;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
+using Strongroom.Trail;
 
 namespace Strongroom.Kms;
 
@@ -83,7 +84,7 @@ internal sealed class KmsApi
             var written = TrailEvent.Write(call, _time.GetUtcNow(), answer, refusal);
             if (place is null)
             {
-                await _trail.AppendAsync(written.Span);
+                await _trail.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield);
             }
             else
             {
@@ -100,6 +101,7 @@ internal sealed class KmsApi
             _trouble = null;
         }
 
+        refusal?.IsLogged = true;
         return answer ?? throw refusal!;
     }
 
@@ -126,7 +128,7 @@ internal sealed class KmsApi
     {
         try
         {
-            return _log.Promise(TrailEvent.Write(call, _time.GetUtcNow(), null, null).Length + TrailEvent.MaxOutcomeLength);
+            return _log.Promise(TrailEvent.Write(call, _time.GetUtcNow(), null, null).Length + Aws.Logging.CallLog.MaxOutcomeLength);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {

@@ -52,7 +52,10 @@ internal static class KmsOperations
             new KeyStoreSetup(records, state, connections, time),
             new KeyStoreOperations(records, state, connections, connector, passed)
         );
-        var (clients, objects) = (new ClientManagement(records, access, time), new ObjectManagement(state.Kmip, kmip, new ObjectWrites(records, passed), time));
+        var (clients, objects) = (
+            new ClientManagement(records, access, new Machines.RightsApproval(fleet, records), time),
+            new ObjectManagement(state.Kmip, kmip, new ObjectWrites(records, passed), time)
+        );
         return new(StringComparer.Ordinal)
         {
             ["CreateKey"] = creation.CreateAsync,

@@ -13,10 +13,10 @@ using Strongroom.Kms.Machines;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Materials;
 using Strongroom.Kms.Stores;
-using Strongroom.Kms.Trail;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Sealing;
+using Strongroom.Trail;
 
 namespace Strongroom.Kms;
 
@@ -88,20 +88,30 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     /// <inheritdoc cref="RecordSync.Trouble"/>
     public string? TroubleOfImport => _sync?.Trouble;
 
+    /// <summary>Null while the KMS does not serve.</summary>
+    internal KmsState? State => Running?.Api.State;
+
+    private RunningKms? Running => _serving.Task is { IsCompletedSuccessfully: true, Result: var running } ? running : null;
+
     internal bool IsAbsent => _isAbsent;
 
-    public RotationProgress Rotation => _serving.Task is { IsCompletedSuccessfully: true, Result.Rotation: var rotation } ? rotation.Progress : new();
+    public RotationProgress Rotation => Running is { Rotation: var rotation } ? rotation.Progress : new();
 
     internal bool IsStarting => _sync is null && _trouble is Starting or Reading;
 
     public ServiceModel Model => ServiceModel.Kms;
+
+    public bool LogsItself => true;
+
+    /// <summary>The machine's log of calls. Null: the KMS has a log of its own in its folder.</summary>
+    public Aws.Logging.CallLog? Calls { get; set; }
 
     /// <summary>The versions of keys, for Vault's clients.</summary>
     public KeyVersions Versions { get; } = new();
 
     /// <summary>Whether the KMS serves. The text says how many keys it has, or why it does not serve.</summary>
     public (bool IsServing, string Text) Status =>
-        _serving.Task is { IsCompletedSuccessfully: true, Result: { Api: var api, Work: var work } }
+        Running is { Api: var api, Work: var work }
             ? api.Trouble is { } trouble
                 ? (false, trouble)
                 : (
@@ -115,7 +125,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public async Task<(bool IsServing, string Text)> LookAsync(CancellationToken cancel) =>
         !Status.IsServing ? Status
         : await FindTroubleAsync(cancel) is { } trouble ? (false, trouble.Text)
-        : _serving.Task is { IsCompletedSuccessfully: true, Result.Work.Trouble: { } unusable } ? (false, unusable)
+        : Running is { Work.Trouble: { } unusable } ? (false, unusable)
         : _loops.Trouble is { } failure ? (false, failure)
         : Status;
 
@@ -128,7 +138,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
         try
         {
-            return _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health }
+            return Running is { Health: var health }
                     ? await health.FindTroubleAsync(cancel) ?? (_keeper is null ? null : await _keeper.FindTroubleAsync(cancel))
                 : _isAbsent ? Trouble.Absent
                 : new Trouble("the KMS does not serve", _trouble);
@@ -146,7 +156,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     /// <summary>The names of the custom key stores whose keys can't be used, and the causes.</summary>
     public async Task<IReadOnlyList<(string Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel) =>
-        _serving.Task is { IsCompletedSuccessfully: true, Result.Health: var health }
+        Running is { Health: var health }
             ? [.. (await health.FindStoreTroublesAsync(cancel)).Select(one => ($"{one.Store.Name} ({one.Store.Id})", one.Cause))]
             : [];
 
@@ -154,19 +164,17 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => [];
 
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
-        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.AnswerAsync(call, cancel) : WaitAndAnswerAsync(call, cancel);
+        Running is { Api: var api } ? api.AnswerAsync(call, cancel) : WaitAndAnswerAsync(call, cancel);
 
     /// <summary>The KMIP clients of all accounts. Null while the KMS does not serve.</summary>
-    public IReadOnlyList<KmipClient>? KmipClients =>
-        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? [.. api.State.Kmip.Clients] : null;
+    public IReadOnlyList<KmipClient>? KmipClients => Running is { Api: var api } ? [.. api.State.Kmip.Clients] : null;
 
     public Task RequireServingAsync(CancellationToken cancel) => WaitAsync(cancel);
 
-    public string? RefuseCertificate(string fingerprint) =>
-        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.Kmip.Refuse(fingerprint) : $"the KMS does not serve: {_trouble}";
+    public string? RefuseCertificate(string fingerprint) => Running is { Api: var api } ? api.Kmip.Refuse(fingerprint) : $"the KMS does not serve: {_trouble}";
 
     /// <summary>Null if the keys of all KMIP clients can be used. Not for load balancers, because the other clients still work.</summary>
-    public Trouble? FindTroubleOfClients() => _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.Kmip.FindTrouble() : null;
+    public Trouble? FindTroubleOfClients() => Running is { Api: var api } ? api.Kmip.FindTrouble() : null;
 
     public async Task<Ttlv> AnswerAsync(KmipRequest request, UserCalls users, CancellationToken cancel)
     {
@@ -175,19 +183,15 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         return await api.Kmip.AnswerAsync(api, request, users, cancel);
     }
 
-    internal ulong? Sequence => _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.Sequence : null;
+    internal ulong? Sequence => Running is { Api: var api } ? api.Sequence : null;
 
-    internal ulong CountKeysAfter(ulong sequence) =>
-        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.State.CountKeysAfter(sequence) : 0;
+    internal ulong CountKeysAfter(ulong sequence) => Running is { Api: var api } ? api.State.CountKeysAfter(sequence) : 0;
 
     public void Forecast(AwsCall call) =>
-        (
-            _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}")
-        ).Forecast.Check(call);
+        (Running is { Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}")).Forecast.Check(call);
 
     /// <summary>Returns the regions in which an account has keys. Empty while the KMS does not serve.</summary>
-    public IEnumerable<string> RegionsOf(string account) =>
-        _serving.Task is { IsCompletedSuccessfully: true, Result.Api: var api } ? api.State.RegionsOf(account) : [];
+    public IEnumerable<string> RegionsOf(string account) => Running is { Api: var api } ? api.State.RegionsOf(account) : [];
 
     /// <summary>Serves until it is told to stop. After a failure of the KMS, it starts the KMS again.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -283,7 +287,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             areOthers: async () => await ListedHsmsAsync(stop) is { } now && !now.SetEquals(known.Hsms.Hsms),
             areGone: async () => await ListedHsmsAsync(stop) is { } now && !now.Overlaps(known.Hsms.Hsms)
         );
-        using var trail = new TrailLog(known.Trail, known.TrailPart, time);
+        using var own = Calls is null ? new TrailLog(known.Trail, known.TrailPart, time) : null;
+        var trail = own ?? Calls!.Open();
         if (await fleet.GetMetadataKeyAsync(stop) is not { } metadataKey)
         {
             _keeper?.Withdraw();
@@ -297,7 +302,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
-        var sync = Records is null ? null : new RecordSync(records, Records, known.Machine, time, log);
+        var sync = Records is null ? null : new RecordSync(records, Records, new RightsApproval(fleet, records), known.Machine, time, log);
         await (sync?.StartAsync(stop) ?? Task.CompletedTask);
         await using var running = new RunningKms(known, fleet, keys, records, Records, trail, time, log);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -45,15 +45,12 @@ public sealed record KmsSetup(string Folder, HsmClientOptions Hsms)
     public IReadOnlyDictionary<string, double> Quotas { get; init; } = new Dictionary<string, double>();
 
     /// <summary>The size in bytes after which the log of calls continues in another file.</summary>
-    public long TrailPart { get; init; } = 256L << 20;
-
-    /// <summary>How many bytes the log of calls can use before its oldest files are deleted.</summary>
-    public long MaxTrailBytes { get; init; } = 16L << 30;
+    public long TrailPart { get; init; } = Aws.Logging.CallLog.PartBytes;
 
     /// <summary>Measures waiting periods; see <see cref="PassedTime"/>.</summary>
     public BootClock BootClock { get; init; } = BootClock.System;
 
-    /// <summary>The folder of the log of calls.</summary>
+    /// <summary>The folder of the log of calls, unless the server gets its machine's log.</summary>
     public string Trail => TrailIn(Folder);
 
     public static string TrailIn(string folder) => Path.Combine(folder, "trail");

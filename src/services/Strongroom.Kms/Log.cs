@@ -14,13 +14,6 @@ internal static partial class Log
     [LoggerMessage(1202, LogLevel.Information, "{Key} was deleted")]
     public static partial void KeyDeleted(this ILogger log, string key);
 
-    [LoggerMessage(
-        1204,
-        LogLevel.Warning,
-        "{Part} was deleted: the log of calls has more than {Gigabytes} GiB, which is what \"trail_gigabytes\" in kms.json allows"
-    )]
-    public static partial void TrailDeleted(this ILogger log, string part, long gigabytes);
-
     [LoggerMessage(1205, LogLevel.Warning, "{Store} is not connected by this server: {Cause}")]
     public static partial void StoreLeft(this ILogger log, string store, string cause);
 

@@ -13,6 +13,7 @@ using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
 using Strongroom.Kms.Work;
+using Strongroom.Trail;
 
 namespace Strongroom.Kms;
 
@@ -49,11 +50,11 @@ internal sealed class RunningKms : IAsyncDisposable
         var check = new KeyCheck(setup.Folder);
         var ends = new ScheduledDeletions(state, changes, fleet, passed, time);
         var renewal = new KeyTokenRenewal(records, state, fleet, _rotation, check, _setAside, passed, time, log);
-        var keeping = new TrailKeeping(setup.Trail, setup.MaxTrailBytes, log);
+
         var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
         var kmip = new KmipOperations(state.Kmip, encryption, new ObjectWrites(records, passed));
-        Work = new KmsWork(records, state, changes, rotating, _connections, uses, ends, renewal, check, events, passed, time, keeping, log);
-        Health = new KmsHealth(records, state, fleet, _connections, setup.Trail);
+        Work = new KmsWork(records, state, changes, rotating, _connections, uses, ends, renewal, check, events, passed, time, log);
+        Health = new KmsHealth(records, state, fleet, _connections, trail.Folder);
         Api = new KmsApi(
             KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, kmip, passed, time, setup.IsDevelopment),
             records,

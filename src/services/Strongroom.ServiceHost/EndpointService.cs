@@ -35,6 +35,9 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
     /// <summary>Null except in development mode, which has a listener of its own.</summary>
     internal DevelopmentRun? Development { get; init; }
 
+    /// <summary>Null: only the KMS logs its calls.</summary>
+    public Aws.Logging.CallLog? Calls { get; init; }
+
     /// <summary>The APIs that are served now, without STS.</summary>
     public IEnumerable<IAwsApi> Apis => _clusters is { } clusters ? [clusters, .. apis] : apis;
 
@@ -111,10 +114,19 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
             clusters,
             async () =>
             {
-                using var handler = Development?.Serve(unknown => new ApiHandler(identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, unknown));
+                using var handler = Development?.Serve(unknown => new ApiHandler(
+                    identities,
+                    [clusters, .. apis],
+                    loggers,
+                    time,
+                    calls,
+                    ReadOrigins,
+                    unknown,
+                    Calls
+                ));
                 await using var server = handler is not null
                     ? null
-                    : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins);
+                    : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls);
                 _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
                 _log.EndpointServes(endpoint.Url);
                 _clusters = clusters;

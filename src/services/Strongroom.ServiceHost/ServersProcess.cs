@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Logging;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Apps;
@@ -14,6 +15,7 @@ using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Trail;
 using Strongroom.Files;
 using Strongroom.Kmip;
 using Strongroom.Kms;
@@ -57,7 +59,9 @@ public static class ServersProcess
     {
         var (clusters, calls, files, log) = (new ClusterControl(layout), new CallCounters(), new EndpointFiles(layout), loggers.CreateLogger("servers"));
         var (records, loops) = (files.Records, new WatchedLoops(log, TimeProvider.System));
-        using var endpoint = new EndpointService(layout, [kms], loggers, time, calls) { Development = development };
+        using var logged = kms.Calls = new CallLog(new TrailFolders(layout).Prepare, time);
+        var trail = new TrailService(layout, logged, loggers.CreateLogger("trail"), time);
+        using var endpoint = new EndpointService(layout, [kms], loggers, time, calls) { Development = development, Calls = logged };
         var xks = new XksServer(
             XksSetup.FileOf(layout),
             records,
@@ -65,12 +69,16 @@ public static class ServersProcess
             loggers,
             time,
             calls
-        );
+        )
+        {
+            Calls = logged,
+        };
         var vault = new VaultServer(records, () => files.Read() is { PlainHttp: false } own ? own.Listens.Address : null, kms, loggers, time, calls)
         {
             Versions = kms.Versions,
+            Calls = logged,
         };
-        var kmip = new KmipServer(records, () => files.AddressOf(ServiceSettings.Kmip), kms, calls, loggers.CreateLogger("kmip"), time);
+        var kmip = new KmipServer(records, () => files.AddressOf(ServiceSettings.Kmip), kms, calls, loggers.CreateLogger("kmip"), time) { Calls = logged };
         var health = new ServersHealth(kms, xks, vault, kmip, loops, time);
         var certificates = new CertificateTable(layout, new ConsoleFiles(layout).Certificates);
         var metrics = new MetricsServer(() => AddressOf(layout, xks), calls, health, () => BackupCheck.Run(layout, time.GetUtcNow()), loggers, time)
@@ -89,41 +97,44 @@ public static class ServersProcess
         var (keeper, requests) = (records.Keeper!, new IdentityRequests(layout, time));
         await loops.RunAsync(
             stop,
-            ("answering commands", socket.ServeAsync),
-            ("taking changes", ending =>
-                changes.ServeAsync(
-                    (connection, cancel) => RecordSocket.AnswerAsync(keeper, requests.Run, connection, cancel),
-                    MaxChanges,
-                    failed => log.CommitNotAnswered(failed.Message),
-                    ending
-                )
-            ),
-            ("taking repairs of the KMS", ending =>
-                maintenance.ServeAsync(
-                    (connection, cancel) => MaintenanceSocket.AnswerAsync(kms, new KmsFiles(layout).Folder, connection, cancel),
-                    MaxChanges,
-                    failed => log.CommitNotAnswered(failed.Message),
-                    ending
-                )
-            ),
-            ("following the records", new RecordFollower(layout, time, log).RunAsync),
-            ("sharing settings", new SettingFollower(layout, kms, log).RunAsync),
-            ("keeping the member of etcd", member.RunAsync),
-            ("comparing the machines' clocks", clock.RunAsync),
-            ("answering other machines", new MachineServer(layout, member, cancel => AnswerAsync(SupervisorVerb.Report, cancel), loggers, time).RunAsync),
-            ("ending replaced access keys", new ReplacedKeys(layout, time).RunAsync),
-            ("the endpoint", endpoint.RunAsync),
-            ("the KMS", kms.RunAsync),
-            ("the external key store proxy", xks.RunAsync),
-            ("the server for Vault's clients", vault.RunAsync),
-            ("the KMIP server", kmip.RunAsync),
-            ("noting the KMIP clients' dates", ending =>
-                new KmipCertificateDates(layout).RunAsync(() => kms.KmipClients, loggers.CreateLogger("kmip"), time, ending)
-            ),
-            ("measuring use", new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync),
-            ("serving metrics", ending => development is null ? metrics.RunAsync(ending) : Task.CompletedTask), // its port is fixed
-            ("answering the console", new ConsoleCalls(layout, () => endpoint.Apis, calls, loggers.CreateLogger("console"), time).RunAsync),
-            ("following the HSMs' addresses", ending => new HsmAddresses(layout).RunAsync(loggers.CreateLogger("addresses"), ending))
+            [
+                .. trail.Loops,
+                ("answering commands", socket.ServeAsync),
+                ("taking changes", ending =>
+                    changes.ServeAsync(
+                        (connection, cancel) => RecordSocket.AnswerAsync(keeper, requests.Run, connection, cancel),
+                        MaxChanges,
+                        failed => log.CommitNotAnswered(failed.Message),
+                        ending
+                    )
+                ),
+                ("taking repairs of the KMS", ending =>
+                    maintenance.ServeAsync(
+                        (connection, cancel) => MaintenanceSocket.AnswerAsync(kms, new KmsFiles(layout).Folder, () => trail.Failures, connection, cancel),
+                        MaxChanges,
+                        failed => log.CommitNotAnswered(failed.Message),
+                        ending
+                    )
+                ),
+                ("following the records", new RecordFollower(layout, time, log).RunAsync),
+                ("sharing settings", new SettingFollower(layout, kms, log).RunAsync),
+                ("keeping the member of etcd", member.RunAsync),
+                ("comparing the machines' clocks", clock.RunAsync),
+                ("answering other machines", new MachineServer(layout, member, cancel => AnswerAsync(SupervisorVerb.Report, cancel), loggers, time).RunAsync),
+                ("ending replaced access keys", new ReplacedKeys(layout, time).RunAsync),
+                ("the endpoint", endpoint.RunAsync),
+                ("the KMS", kms.RunAsync),
+                ("the external key store proxy", xks.RunAsync),
+                ("the server for Vault's clients", vault.RunAsync),
+                ("the KMIP server", kmip.RunAsync),
+                ("noting the KMIP clients' dates", ending =>
+                    new KmipCertificateDates(layout).RunAsync(() => kms.KmipClients, loggers.CreateLogger("kmip"), time, ending)
+                ),
+                ("measuring use", new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync),
+                ("serving metrics", ending => development is null ? metrics.RunAsync(ending) : Task.CompletedTask), // its port is fixed
+                ("answering the console", new ConsoleCalls(layout, () => endpoint.Apis, calls, logged, loggers.CreateLogger("console"), time).RunAsync),
+                ("following the HSMs' addresses", ending => new HsmAddresses(layout).RunAsync(loggers.CreateLogger("addresses"), ending)),
+            ]
         );
 
         async Task<ChildReport[]> AnswerAsync(SupervisorVerb verb, CancellationToken cancel)

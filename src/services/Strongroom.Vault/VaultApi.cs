@@ -84,7 +84,14 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         await kms.FollowAsync(http.RequestAborted);
         var all = records.Read();
         var token = Authenticate(all, TokenOf(http.Request.Headers));
-        var origin = CallOrigin.Of(http, region);
+        var origin = call.Origin = CallOrigin.Of(http, region);
+        call.Caller = kms.FindCaller(token.UserId);
+        call.Parameters = new()
+        {
+            ["method"] = http.Request.Method,
+            ["path"] = string.Concat(string.Join('/', route).EnumerateRunes().Take(600)),
+            ["tokenName"] = token.Name,
+        };
         Task<JsonObject> Ask(string operation, JsonObject input)
         {
             foreach (var absent in input.Where(member => member.Value is null).Select(member => member.Key).ToArray())

@@ -28,6 +28,9 @@ public sealed class VaultServer(
     /// <summary>The versions of the KMS's keys.</summary>
     public required IKeyVersions Versions { get; init; }
 
+    /// <summary>Null: requests are not logged. The KMS logs the calls that they cause in any case.</summary>
+    public Aws.Logging.CallLog? Calls { get; init; }
+
     /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
@@ -68,7 +71,7 @@ public sealed class VaultServer(
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), _log);
         var health = WatchedServer.Check(FindTroubleAsync, time);
         var api = new VaultApi(records, settings.Region, new UserCalls(identities, kms, time), Versions, health, _log);
-        var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync);
+        var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync) { Log = Calls };
         await using var application = WebServer.Create(
             settings.Listens,
             new TlsServer(() => certificate.Current),

@@ -24,7 +24,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         catch (XksRefusal refusal)
         {
             log.Refused(http.Request.Path, refusal.Name, refusal.Message);
-            call.Error = refusal.Name;
+            (call.Error, call.Message) = (refusal.Name, refusal.Message);
             await WriteAsync(http, refusal.Status, new JsonObject { ["errorName"] = refusal.Name, ["errorMessage"] = Printable(refusal.Message) });
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
@@ -64,16 +64,16 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         {
             ["health"] => await HealthAsync(new XksRequest(body, "kmsRequestId", "kmsOperation"), http.RequestAborted),
             ["keys", var key, "metadata"] => await keys.DescribeAsync(
-                Admit(store, key, new XksRequest(body, "awsPrincipalArn", "kmsOperation", "kmsRequestId"), "metadata"),
+                Admit(call, store, key, new XksRequest(body, "awsPrincipalArn", "kmsOperation", "kmsRequestId"), "metadata"),
                 http.RequestAborted
             ),
             ["keys", var key, "encrypt"] when ReadUse(body) is var request => await keys.EncryptAsync(
-                Admit(store, key, request, "encrypt"),
+                Admit(call, store, key, request, "encrypt"),
                 request,
                 http.RequestAborted
             ),
             ["keys", var key, "decrypt"] when ReadUse(body) is var request => await keys.DecryptAsync(
-                Admit(store, key, request, "decrypt"),
+                Admit(call, store, key, request, "decrypt"),
                 request,
                 http.RequestAborted
             ),
@@ -118,8 +118,15 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
     private static XksRequest ReadUse(byte[] body) => new(body, "awsPrincipalArn", "kmsOperation", "kmsRequestId", "kmsKeyArn");
 
     // All uses of keys must be allowed here.
-    private string Admit(XksStore store, string key, XksRequest request, string use)
+    private string Admit(ServedCall call, XksStore store, string key, XksRequest request, string use)
     {
+        call.Principal = request.Principal;
+        call.Parameters = new()
+        {
+            ["keyId"] = Printable(key),
+            ["path"] = store.Path,
+            ["kmsRequestId"] = Printable(request.Id),
+        };
         if (!store.Keys.Contains(key))
         {
             throw XksRefusal.NoKey($"This key store has no key {key}.");

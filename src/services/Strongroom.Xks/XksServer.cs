@@ -37,6 +37,9 @@ public sealed class XksServer(
     // While it serves; null: it does not.
     private volatile XksKeys? _keys;
 
+    /// <summary>Null: calls are not logged.</summary>
+    public Aws.Logging.CallLog? Calls { get; init; }
+
     /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
@@ -107,7 +110,7 @@ public sealed class XksServer(
         }
 
         var api = new XksApi(records, record.Cluster, keys, _log, time);
-        var watched = new WatchedServer("xks", _calls, WatchedServer.Check(FindTroubleAsync, time), api.AnswerAsync);
+        var watched = new WatchedServer("xks", _calls, WatchedServer.Check(FindTroubleAsync, time), api.AnswerAsync) { Log = Calls };
         var listens = IPEndPoint.Parse(record.Listens);
         var tls = new TlsServer(
             () => certificate.Current,

@@ -112,6 +112,7 @@ public enum ApprovedOperation : ulong
     RotateKmsKey = 11,
     ScheduleKmsRotation = 12,
     ReplacePassword = 13,
+    EndLogins = 14,
 }
 
 /// <summary>Values that a reply can have instead of a PKCS#11 return value, from version 2 on. They concern only the client. Behind: this HSM has not yet seen a write that the client knows of, so the client asks another HSM. LastHsm, LastHolder: the HSM is not removed and keeps its keys, because no other HSM has the keys of the cluster or of its KMS.</summary>
@@ -231,6 +232,7 @@ public enum Function : ulong
     RotateKmsKey = 190,
     ScheduleKmsRotation = 191,
     GetKmsRotation = 192,
+    PermitRights = 196,
     FollowKmsRotation = 193,
     GetMetadataKeys = 194,
     ReplaceKmsIdentity = 195,
@@ -241,6 +243,7 @@ public enum Function : ulong
     ListSettings = 172,
     ChangeSettings = 173,
     RotateClusterKey = 174,
+    EndLogins = 177,
     ScheduleClusterRotation = 175,
     ListRequests = 116,
     ApproveRequest = 117,
@@ -303,6 +306,8 @@ public enum Function : ulong
     CountNewKeys = 236,
     SkipEpochs = 237,
     OpenRequest = 238,
+    AnchorTrail = 240,
+    ListTrails = 241,
     ChangeKmsServer = 239,
 }
 
@@ -334,8 +339,10 @@ public static class ProtocolRepeats
         Function.SetKeyEnd => false,
         Function.RotateKmsKey => false,
         Function.ScheduleKmsRotation => false,
+        Function.PermitRights => false,
         Function.ReceiveReplica => false,
         Function.RotateClusterKey => false,
+        Function.EndLogins => false,
         Function.ReplacePassword => false,
         Function.ZeroizeAsAdmin => false,
         Function.GenerateQuorumToken => false,
@@ -1202,6 +1209,46 @@ public readonly record struct WireStoreMember(string Name, bool Up)
         writer.WriteStartArray(FieldCount);
         Fields.Write(writer, Name);
         Fields.Write(writer, Up);
+        writer.WriteEndArray();
+    }
+}
+
+/// <summary>The newest mark of a server's log of calls.</summary>
+/// <param name="Log">trail-…</param>
+/// <param name="Machine">for people</param>
+/// <param name="Hsm">the HSM that has signed the mark</param>
+/// <param name="IsMember">whether that HSM still belongs to the cluster</param>
+/// <param name="Sequence">the number of marks</param>
+/// <param name="Time">Unix time</param>
+/// <param name="Chain">the value of the chain over all marks</param>
+public readonly record struct WireTrailAnchor(string Log, string Machine, string Hsm, bool IsMember, ulong Sequence, ulong Time, ReadOnlyMemory<byte> Chain)
+{
+    public const int FieldCount = 7;
+
+    public static WireTrailAnchor Read(CborReader reader)
+    {
+        Fields.Start(reader, FieldCount, "WireTrailAnchor");
+        var @log = Fields.Text(reader, 32, "WireTrailAnchor.Log");
+        var @machine = Fields.Text(reader, 64, "WireTrailAnchor.Machine");
+        var @hsm = Fields.Text(reader, 32, "WireTrailAnchor.Hsm");
+        var @isMember = reader.ReadBoolean();
+        var @sequence = Fields.UInt(reader);
+        var @time = Fields.UInt(reader);
+        var @chain = Fields.Bytes(reader, 32, "WireTrailAnchor.Chain");
+        reader.ReadEndArray();
+        return new WireTrailAnchor(@log, @machine, @hsm, @isMember, @sequence, @time, @chain);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        writer.WriteStartArray(FieldCount);
+        Fields.Write(writer, Log);
+        Fields.Write(writer, Machine);
+        Fields.Write(writer, Hsm);
+        Fields.Write(writer, IsMember);
+        Fields.Write(writer, Sequence);
+        Fields.Write(writer, Time);
+        Fields.Write(writer, Chain);
         writer.WriteEndArray();
     }
 }
@@ -5747,6 +5794,48 @@ public readonly record struct GetKmsRotationReply(ulong Wanted, ulong Reached, u
     }
 }
 
+/// <summary>A KMS server asks whether it may create a credential or a right. Under the setting approve-rights, this uses an approved request, or opens one and refuses.</summary>
+/// <param name="Act">the text that admins approve; empty: the server only asks for the setting</param>
+public readonly record struct PermitRightsRequest(string Act) : IWireRequest<PermitRightsRequest, PermitRightsReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<PermitRightsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<PermitRightsRequest, PermitRightsReply>.Function => Function.PermitRights;
+
+    public static PermitRightsRequest Read(CborReader reader)
+    {
+        var @act = Fields.Text(reader, 4000, "PermitRightsRequest.Act");
+        return new PermitRightsRequest(@act);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Act);
+    }
+}
+
+/// <summary>Answers PermitRights.</summary>
+/// <param name="Required">whether the setting is on</param>
+public readonly record struct PermitRightsReply(bool Required) : IWireFields<PermitRightsReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<PermitRightsReply>.Count => FieldCount;
+
+    public static PermitRightsReply Read(CborReader reader)
+    {
+        var @required = reader.ReadBoolean();
+        return new PermitRightsReply(@required);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Required);
+    }
+}
+
 /// <summary>A KMS server reports the epoch of its records, and asks what it must replace.</summary>
 /// <param name="Reached">the epoch of the records' head; 0: the server only asks</param>
 public readonly record struct FollowKmsRotationRequest(ulong Reached) : IWireRequest<FollowKmsRotationRequest, FollowKmsRotationReply>
@@ -6165,6 +6254,45 @@ public readonly record struct RotateClusterKeyReply(ulong Epoch) : IWireFields<R
     {
         var @epoch = Fields.UInt(reader);
         return new RotateClusterKeyReply(@epoch);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Epoch);
+    }
+}
+
+/// <summary>Like RotateClusterKey, but also ends all logins and their tickets, including the caller's.</summary>
+public readonly record struct EndLoginsRequest() : IWireRequest<EndLoginsRequest, EndLoginsReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<EndLoginsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<EndLoginsRequest, EndLoginsReply>.Function => Function.EndLogins;
+
+    public static EndLoginsRequest Read(CborReader reader)
+    {
+        return new EndLoginsRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers EndLogins.</summary>
+/// <param name="Epoch">the new epoch</param>
+public readonly record struct EndLoginsReply(ulong Epoch) : IWireFields<EndLoginsReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<EndLoginsReply>.Count => FieldCount;
+
+    public static EndLoginsReply Read(CborReader reader)
+    {
+        var @epoch = Fields.UInt(reader);
+        return new EndLoginsReply(@epoch);
     }
 
     public void Write(CborWriter writer)
@@ -8999,6 +9127,102 @@ public readonly record struct OpenRequestReply(WirePendingRequest[] Requests) : 
     public void Write(CborWriter writer)
     {
         Fields.WriteList(writer, Requests, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Adds a mark to the cluster's hash chain for a log of calls, and signs the new value. Repeating the newest mark changes nothing.</summary>
+/// <param name="Log">trail-…</param>
+/// <param name="Machine">for people</param>
+/// <param name="Mark">SHA-256 of the mark</param>
+public readonly record struct AnchorTrailRequest(string Log, string Machine, ReadOnlyMemory<byte> Mark) : IWireRequest<AnchorTrailRequest, AnchorTrailReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<AnchorTrailRequest>.Count => FieldCount;
+
+    static Function IWireRequest<AnchorTrailRequest, AnchorTrailReply>.Function => Function.AnchorTrail;
+
+    public static AnchorTrailRequest Read(CborReader reader)
+    {
+        var @log = Fields.Text(reader, 32, "AnchorTrailRequest.Log");
+        var @machine = Fields.Text(reader, 64, "AnchorTrailRequest.Machine");
+        var @mark = Fields.Bytes(reader, 32, "AnchorTrailRequest.Mark");
+        return new AnchorTrailRequest(@log, @machine, @mark);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Log);
+        Fields.Write(writer, Machine);
+        Fields.Write(writer, Mark);
+    }
+}
+
+/// <summary>Answers AnchorTrail.</summary>
+/// <param name="Cause">why the mark was not added; empty if it was</param>
+/// <param name="Previous">the chain's value before the mark</param>
+/// <param name="Head">the signed value, in the form of an audit log's head</param>
+public readonly record struct AnchorTrailReply(string Cause, ReadOnlyMemory<byte> Previous, string Head) : IWireFields<AnchorTrailReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<AnchorTrailReply>.Count => FieldCount;
+
+    public static AnchorTrailReply Read(CborReader reader)
+    {
+        var @cause = Fields.Text(reader, 256, "AnchorTrailReply.Cause");
+        var @previous = Fields.Bytes(reader, 32, "AnchorTrailReply.Previous");
+        var @head = Fields.Text(reader, 4096, "AnchorTrailReply.Head");
+        return new AnchorTrailReply(@cause, @previous, @head);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Cause);
+        Fields.Write(writer, Previous);
+        Fields.Write(writer, Head);
+    }
+}
+
+/// <summary>Lists the newest mark of each log of calls.</summary>
+public readonly record struct ListTrailsRequest() : IWireRequest<ListTrailsRequest, ListTrailsReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ListTrailsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ListTrailsRequest, ListTrailsReply>.Function => Function.ListTrails;
+
+    public static ListTrailsRequest Read(CborReader reader)
+    {
+        return new ListTrailsRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers ListTrails.</summary>
+/// <param name="Cause">why the HSM can't tell; empty if it can</param>
+/// <param name="Anchors">in no order</param>
+public readonly record struct ListTrailsReply(string Cause, WireTrailAnchor[] Anchors) : IWireFields<ListTrailsReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<ListTrailsReply>.Count => FieldCount;
+
+    public static ListTrailsReply Read(CborReader reader)
+    {
+        var @cause = Fields.Text(reader, 256, "ListTrailsReply.Cause");
+        var @anchors = Fields.List(reader, 1000, WireTrailAnchor.Read, "ListTrailsReply.Anchors");
+        return new ListTrailsReply(@cause, @anchors);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Cause);
+        Fields.WriteList(writer, Anchors, static (w, item) => item.Write(w));
     }
 }
 

@@ -128,6 +128,7 @@ public sealed class InitTests : IDisposable
         Answer(terminal, "Applications", "shop");
         Answer(terminal, "Address of the KMS", "none");
         Answer(terminal, "for the backups", "none");
+        Answer(terminal, "Let only trusted keys wrap", "yes");
         Answer(terminal, "Set up the cluster? [y/N]", "y");
         Twice(terminal, "passphrase of the roots and the CA", "roots-passphrase");
         Answer(terminal, "New passphrase:", "hsm-passphrase");
@@ -142,6 +143,7 @@ public sealed class InitTests : IDisposable
         Assert.Equal(0, terminal.AwaitEnd());
         Assert.DoesNotContain("\e[?1h", terminal.Text, StringComparison.Ordinal); // neither init nor `strongroom-hsm unseal` switched on application mode
         Application("shop", "cloudhsm-cli key generate-symmetric aes --label orders --key-length-bytes 32").MustSucceed();
+        Assert.Matches("wrap-with-trusted\\W+(value\\W+)?on", Application("shop", "cloudhsm-cli cluster setting list").MustSucceed().Output);
     }
 
     // The application uses the key that the printed command creates, and no other.

@@ -36,6 +36,7 @@ public sealed class KmsReleaseTests
     [InlineData(7)]
     [InlineData(8)]
     [InlineData(9)]
+    [InlineData(10)]
     public void Keys_of_the_earlier_release_encrypt_decrypt_and_sign(int format)
     {
         using var deployment = ReleasedDeployment.Of(format);

@@ -36,6 +36,9 @@ load once
 load run calls >load.log 2>&1 &
 no_call_failed "all machines work"
 eventually grep -rq "sourceIPAddress\": *\"${ip[client]}" {a,b,c}/strongroom
+eventually sr b trail verify
+[ "$(grep -c 'are as they were written' attempt)" = 3 ]
+sr c evidence --out report --as alice --as-password-file /media/vault/alice.password --json | jq -e .complete
 
 step lose the first machine
 power_off a
@@ -59,6 +62,8 @@ eventually shows d 'survives the loss of any one machine'
 [ "$(sr d iam account list | wc -l)" = 1 ]
 eventually vault_answers
 no_call_failed "a machine is replaced"
+sr d trail list --operation CreateAlias | grep alias/web # this call went to the lost machine
+sr d trail verify
 
 step the removed machine reaches nothing
 boot a

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
-using Strongroom.Kms.Trail;
+using Strongroom.Trail;
 
 namespace Strongroom.Kms.Tests;
 
@@ -210,8 +210,8 @@ public sealed partial class AccessTests : IClassFixture<AccessTests.Callers>
     {
         var session = await _world.AddRoleAsync("logged", """{"Statement":{"Effect":"Allow","Action":"kms:GenerateRandom","Resource":"*"}}""");
         Assert.Equal("OK", (await _world.CallAsync(session, "GenerateRandom", new JsonObject { ["NumberOfBytes"] = 1 })).Result);
-        var line = TrailFiles
-            .Read(Path.Combine(_world.Folder, "kms", "trail"))
+        var line = TrailSearch
+            .All.Read(Path.Combine(_world.Folder, "kms", "trail"))
             .Single(line => line.Contains("assumed-role/logged/test", StringComparison.Ordinal));
         var context = JsonNode.Parse(line)!["userIdentity"]!["sessionContext"]!;
         Assert.Equal($"arn:aws:iam::{_world.Account}:role/logged", context["sessionIssuer"]!["arn"]!.GetValue<string>());

@@ -10,8 +10,8 @@ using Strongroom.Aws.Serving;
 using Strongroom.Client;
 using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
-using Strongroom.Kms.Trail;
 using Strongroom.Store.Sqlite;
+using Strongroom.Trail;
 
 [assembly: AssemblyFixture(typeof(Strongroom.Kms.Tests.KmsWorld))]
 
@@ -285,7 +285,7 @@ public sealed class KmsWorld : IAsyncLifetime
             .. _others
                 .Select(other => other.Folder)
                 .Prepend(Path.Combine(_folder, "kms"))
-                .SelectMany(folder => TrailFiles.Read(KmsSetup.TrailIn(folder)))
+                .SelectMany(folder => TrailSearch.All.Read(KmsSetup.TrailIn(folder)))
                 .Where(line => line.Contains(text, StringComparison.Ordinal))
                 .Select(line => JsonNode.Parse(line)!),
         ];

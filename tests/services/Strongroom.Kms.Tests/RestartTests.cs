@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Serving;
 using Strongroom.Faults;
-using Strongroom.Kms.Trail;
+using Strongroom.Trail;
 
 namespace Strongroom.Kms.Tests;
 
@@ -62,11 +62,14 @@ public sealed class RestartTests : IAsyncLifetime
         Assert.Equal("aGk=", (await DecryptAsync()).Ok["Plaintext"]!.GetValue<string>());
         var use = (await _world.CallAsync("GetKeyLastUsage", new JsonObject { ["KeyId"] = key })).Ok["KeyLastUsage"]!;
         Assert.Equal("Decrypt", use["Operation"]!.GetValue<string>());
-        Assert.Contains(TrailFiles.Read(Path.Combine(_world.Folder, "kms", "trail")), line =>
+        Assert.Contains(TrailSearch.All.Read(Path.Combine(_world.Folder, "kms", "trail")), line =>
             line.Contains($"\"eventID\":\"{use["CloudTrailEventId"]}\"", StringComparison.Ordinal)
             && line.Contains("\"eventName\":\"Decrypt\"", StringComparison.Ordinal)
         );
-        Assert.Equal((4L, null), TrailFiles.Verify(Path.Combine(_world.Folder, "kms", "trail")));
+        Assert.Equal(
+            (4L, null),
+            TrailVerifier.Run(Path.Combine(_world.Folder, "kms", "trail"), new([])) is var verdict ? (verdict.Calls, verdict.Break) : default
+        );
 
         // The cluster gets another key for TLS, and the connections to its HSM end.
         await _world.Hsm.ExchangeKeyAsync();
@@ -75,7 +78,7 @@ public sealed class RestartTests : IAsyncLifetime
 
         // A key that is disabled must not be enabled again by an older copy.
         Assert.Equal("OK", (await _world.CallAsync("DisableKey", new JsonObject { ["KeyId"] = key })).Result);
-        Assert.Contains($"\"ARN\":\"{_world.Arn(key)}\"", TrailFiles.Read(Path.Combine(_world.Folder, "kms", "trail")).Last(), StringComparison.Ordinal);
+        Assert.Contains($"\"ARN\":\"{_world.Arn(key)}\"", TrailSearch.All.Read(Path.Combine(_world.Folder, "kms", "trail")).Last(), StringComparison.Ordinal);
         await _world.RestartAsync(
             () =>
             {

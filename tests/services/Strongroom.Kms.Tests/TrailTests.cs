@@ -1,10 +1,9 @@
 using System.Text;
-using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Kms.Trail;
+using Strongroom.Trail;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>The files of the log of calls: their parts, their chain, and what happens to old ones.</summary>
+/// <summary>The files of the log of calls: their parts and their chain.</summary>
 public sealed class TrailTests : IDisposable
 {
     private const int MaxPart = 1000;
@@ -26,9 +25,9 @@ public sealed class TrailTests : IDisposable
         Assert.Equal(["2026-03-01.0001.jsonl", "2026-03-01.0002.jsonl", "2026-03-02.0001.jsonl"], Names());
         Assert.Equal(
             Enumerable.Range(0, 26).Select(Event),
-            TrailFiles.Read(_folder).Select(line => line[..line.IndexOf(TrailChain.Separator, StringComparison.Ordinal)] + "}")
+            TrailSearch.All.Read(_folder).Select(line => line[..line.IndexOf(",\"chain\"", StringComparison.Ordinal)] + "}")
         );
-        Assert.Equal((26L, null), TrailFiles.Verify(_folder));
+        Assert.Equal((26L, null), Verify());
     }
 
     [Fact]
@@ -36,9 +35,9 @@ public sealed class TrailTests : IDisposable
     {
         Write(0, 3);
         File.AppendAllText(Path.Combine(_folder, Names()[0]), """{"event":"cut o""");
-        Assert.Equal((3L, null), TrailFiles.Verify(_folder));
+        Assert.Equal((3L, null), Verify());
         Write(3, 2);
-        Assert.Equal((5L, null), TrailFiles.Verify(_folder));
+        Assert.Equal((5L, null), Verify());
     }
 
     [Fact]
@@ -59,7 +58,7 @@ public sealed class TrailTests : IDisposable
         // The disk was full when this part was created, and the process ended.
         File.WriteAllText(Path.Combine(_folder, "2026-03-02.0002.jsonl"), "");
         Write(2, 1);
-        Assert.Equal((3L, null), TrailFiles.Verify(_folder));
+        Assert.Equal((3L, null), Verify());
     }
 
     [Fact]
@@ -72,7 +71,7 @@ public sealed class TrailTests : IDisposable
         }
 
         Write(0, 1);
-        Assert.Equal((2L, null), TrailFiles.Verify(_folder));
+        Assert.Equal((2L, null), Verify());
     }
 
     [Theory]
@@ -89,49 +88,28 @@ public sealed class TrailTests : IDisposable
                 ? lines.Where(line => !line.StartsWith(from, StringComparison.Ordinal))
                 : lines.Select(line => line.Replace($"\"event\":{from}", $"\"event\":{to}", StringComparison.Ordinal))
         );
-        Assert.Equal(3, TrailFiles.Verify(_folder).Events);
-        Assert.Contains("line 5", TrailFiles.Verify(_folder).Break, StringComparison.Ordinal);
+        Assert.Equal(3, Verify().Events);
+        Assert.Contains("line 5", Verify().Break, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Finished_parts_are_compressed_and_the_oldest_are_deleted_above_the_limit()
+    public void Finished_parts_are_compressed()
     {
         Write(0, 40);
-        new TrailKeeping(_folder, long.MaxValue, NullLogger.Instance).Run();
+        Compress();
         Assert.All(Names()[..^1], name => Assert.EndsWith(".jsonl.gz", name, StringComparison.Ordinal));
         Assert.EndsWith(".jsonl", Names()[^1], StringComparison.Ordinal);
         Write(40, 10);
-        Assert.Equal((50L, null), TrailFiles.Verify(_folder));
-
-        new TrailKeeping(_folder, 1500, NullLogger.Instance).Run();
-        Assert.InRange(Names().Sum(name => new FileInfo(Path.Combine(_folder, name)).Length), 1, 1500);
-        var (left, broken) = TrailFiles.Verify(_folder);
-        Assert.Null(broken);
-        Assert.InRange(left, 1, 49);
-        Assert.StartsWith(Event(49)[..^1], TrailFiles.Read(_folder).Last(), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Part_that_is_deleted_during_a_read_is_not_reported_as_damage()
-    {
-        Write(0, 40);
-
-        // A dangling link simulates a file that is listed but is deleted before it is opened.
-        var second = Path.Combine(_folder, Names()[1]);
-        File.Delete(second);
-        Assert.NotNull(TrailFiles.Verify(_folder).Break);
-        File.CreateSymbolicLink(second, Path.Combine(_folder, "nowhere"));
-        Assert.Null(TrailFiles.Verify(_folder).Break);
-        Assert.StartsWith(Event(39)[..^1], TrailFiles.Read(_folder).Last(), StringComparison.Ordinal);
+        Assert.Equal((50L, null), Verify());
     }
 
     [Fact]
     public void Parts_that_are_compressed_while_the_log_is_read_are_read_too()
     {
         Write(0, 40);
-        using var read = TrailFiles.Read(_folder).GetEnumerator();
+        using var read = TrailSearch.All.Read(_folder).GetEnumerator();
         Assert.True(read.MoveNext());
-        new TrailKeeping(_folder, long.MaxValue, NullLogger.Instance).Run();
+        Compress();
         var events = 1;
         while (read.MoveNext())
         {
@@ -150,11 +128,11 @@ public sealed class TrailTests : IDisposable
         {
             if (compressed)
             {
-                new TrailKeeping(_folder, long.MaxValue, NullLogger.Instance).Run();
+                Compress();
             }
 
             Assert.All([0, 1, 2, 9, 10, 11, 39, 40, 99], count =>
-                Assert.Equal(TrailFiles.Read(_folder).TakeLast(count), TrailFiles.ReadNewest(_folder, count))
+                Assert.Equal(TrailSearch.All.Read(_folder).TakeLast(count), TrailSearch.All.ReadNewest(_folder, count, CancellationToken.None))
             );
         }
     }
@@ -170,17 +148,17 @@ public sealed class TrailTests : IDisposable
         {
             using (var log = new TrailLog(_folder, long.MaxValue, _time))
             {
-                for (var number = TrailFiles.Read(_folder).Count(); number < length; number++)
+                for (var number = TrailSearch.All.Read(_folder).Count(); number < length; number++)
                 {
                     Append(log, Event(number));
                 }
             }
 
-            TrailFiles.ReadNewest(_folder, 10);
+            TrailSearch.All.ReadNewest(_folder, 10, CancellationToken.None);
             bytes = GC.GetAllocatedBytesForCurrentThread();
-            var newest = TrailFiles.ReadNewest(_folder, 10);
+            var newest = TrailSearch.All.ReadNewest(_folder, 10, CancellationToken.None);
             bytes = GC.GetAllocatedBytesForCurrentThread() - bytes;
-            return [.. newest.Select(line => line[..line.IndexOf(TrailChain.Separator, StringComparison.Ordinal)] + "}")];
+            return [.. newest.Select(line => line[..line.IndexOf(",\"chain\"", StringComparison.Ordinal)] + "}")];
         }
     }
 
@@ -199,7 +177,7 @@ public sealed class TrailTests : IDisposable
         }
 
         File.Delete(Path.Combine(_folder, "2026-03-02.0001.jsonl"));
-        Assert.Equal((2L, null), TrailFiles.Verify(_folder));
+        Assert.Equal((2L, null), Verify());
     }
 
     [Fact]
@@ -215,7 +193,11 @@ public sealed class TrailTests : IDisposable
                     .Range(0, Threads)
                     .Select(thread =>
                         Task.Run(() =>
-                            Task.WhenAll(Enumerable.Range(thread * Each, Each).Select(number => queue.AppendAsync(Encoding.UTF8.GetBytes(Event(number)))))
+                            Task.WhenAll(
+                                Enumerable
+                                    .Range(thread * Each, Each)
+                                    .Select(number => queue.AppendAsync(Encoding.UTF8.GetBytes(Event(number)), areOthersBusy: true))
+                            )
                         )
                     )
             );
@@ -224,14 +206,14 @@ public sealed class TrailTests : IDisposable
             await AppendAll();
         }
 
-        Assert.Equal((Threads * Each, null), TrailFiles.Verify(_folder));
+        Assert.Equal((Threads * Each, null), Verify());
         Assert.Equal(
             Enumerable.Range(0, Threads * Each).Select(Event).Order(StringComparer.Ordinal),
-            TrailFiles.Read(_folder).Select(line => line[..line.IndexOf(TrailChain.Separator, StringComparison.Ordinal)] + "}").Order(StringComparer.Ordinal)
+            TrailSearch.All.Read(_folder).Select(line => line[..line.IndexOf(",\"chain\"", StringComparison.Ordinal)] + "}").Order(StringComparer.Ordinal)
         );
 
         await Assert.ThrowsAsync<ObjectDisposedException>(AppendAll);
-        Assert.Equal((Threads * Each, null), TrailFiles.Verify(_folder));
+        Assert.Equal((Threads * Each, null), Verify());
     }
 
     // Reopens the log each time, as a restarted server does.
@@ -248,5 +230,9 @@ public sealed class TrailTests : IDisposable
 
     private static string Event(int number) => $$"""{"event":{{number}}}""";
 
-    private string[] Names() => [.. TrailFiles.In(_folder).Select(path => Path.GetFileName(path))];
+    private string[] Names() => [.. TrailPart.In(_folder).Select(part => Path.GetFileName(part.File))];
+
+    private void Compress() => new TrailKeeping(_folder, long.MaxValue, _ => false, _ => { }).Run(CancellationToken.None);
+
+    private (long Events, string? Break) Verify() => TrailVerifier.Run(_folder, new([])) is var verdict ? (verdict.Calls, verdict.Break) : default;
 }

@@ -104,7 +104,11 @@ internal sealed partial class LoginService
         _ =
             changed.IsOk
             && keeps is not null
-            && Logins.Begin(caller, new Login(keeps.User, keeps.Name, keeps.Role, changed.Value.Generation, keeps.PasswordGiven), before: keeps);
+            && Logins.Begin(
+                caller,
+                new Login(keeps.User, keeps.Name, keeps.Role, changed.Value.Generation, keeps.PasswordGiven) { Epoch = keeps.Epoch },
+                before: keeps
+            );
         return changed.WithoutValue();
     }
 

@@ -127,7 +127,7 @@ internal sealed partial class LoginService(
         );
 
         // If the caller has logged out meanwhile, it stays logged out.
-        _ = changed.IsOk && Logins.Begin(caller, new Login(login.User, login.Name, login.Role, changed.Value.Generation, clock.Now), before: login);
+        _ = changed.IsOk && Logins.Begin(caller, logins.Create(login.User, login.Name, login.Role, changed.Value.Generation), before: login);
         return changed.WithoutValue();
     }
 
@@ -158,7 +158,7 @@ internal sealed partial class LoginService(
             return proven.WithoutValue();
         }
 
-        var user = new Login(proven.Value.Id, proven.Value.Name, Role.CryptoUser, proven.Value.Generation, clock.Now);
+        var user = logins.Create(proven.Value.Id, proven.Value.Name, Role.CryptoUser, proven.Value.Generation);
         Outcome permitted = Permissions.Check(user, Permission.ChangeOwnPassword);
         Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, user);
         return !permitted.IsOk ? permitted
@@ -226,7 +226,7 @@ internal sealed partial class LoginService(
             return user.Cause;
         }
 
-        var login = new Login(user.Value.Id, user.Value.Name, role, user.Value.Generation, clock.Now);
+        var login = logins.Create(user.Value.Id, user.Value.Name, role, user.Value.Generation);
         return Logins.Begin(caller, login) ? tickets.Issue(caller.Instance, login) : (Outcome<Ticket>)Refusals.OtherLoggedIn;
     }
 

@@ -57,6 +57,17 @@ internal sealed record ClusterSetting(
             settings => Words(settings.KmsRetention),
             (settings, value) => Age(value) is { TotalDays: >= 1 } age ? settings with { KmsRetention = age } : null
         ),
+        new(
+            "short-wrap-tags",
+            settings => Word(settings.ShortWrapTags),
+            (settings, value) => Switch(value) is { } on ? settings with { ShortWrapTags = on } : null
+        ),
+        new(
+            "approve-rights",
+            settings => Word(settings.ApproveRights),
+            (settings, value) => Switch(value) is { } on ? settings with { ApproveRights = on } : null,
+            IsOpen: true
+        ),
     ];
 
     public static ClusterSetting? Find(string name) => All.FirstOrDefault(setting => setting.Name == name);

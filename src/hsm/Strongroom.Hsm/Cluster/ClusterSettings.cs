@@ -13,6 +13,9 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
 {
     internal const string Path = "settings";
 
+    /// <summary>The cluster's record format from which HSMs know the newest settings, and end logins on request.</summary>
+    internal const int Form = 10;
+
     private const int Format = 2;
     private const int FormatOfPkcs1Alone = 1;
 
@@ -35,6 +38,12 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
 
     /// <summary>How long old copies of the KMS's records can be used. The HSMs keep the keys that decrypt them for this time.</summary>
     public TimeSpan KmsRetention { get; init; } = TimeSpan.FromDays(30);
+
+    /// <summary>Whether trusted keys also unwrap with GCM tags of fewer than 128 bits, under <see cref="WrapWithTrusted"/>.</summary>
+    public bool ShortWrapTags { get; init; }
+
+    /// <summary>Whether new credentials and rights in the KMS need the approvals for changes of users.</summary>
+    public bool ApproveRights { get; init; }
 
     internal byte[] Write()
     {

@@ -20,7 +20,7 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
     public string Name => Row.Name;
 
     /// <summary>
-    /// Whether a cluster in FIPS mode can create such keys. The others are not computed by libcrypto, or use a curve that is not approved.
+    /// Whether a cluster in FIPS mode can create such keys. The others use a curve that is not approved.
     /// </summary>
     public bool IsApproved { get; private init; } = true;
 
@@ -51,10 +51,7 @@ internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, 
         };
 
     private static KeySpec PostQuantum(KmsKeySpec row, KeyType type, PostQuantumParameterSet set) =>
-        Private(row, type, key => key is PostQuantumKey held && held.Set == set, () => Generated(set)) with
-        {
-            IsApproved = false,
-        };
+        Private(row, type, key => key is PostQuantumKey held && held.Set == set, () => Generated(set));
 
     private static PostQuantumKey Generated(PostQuantumParameterSet set)
     {

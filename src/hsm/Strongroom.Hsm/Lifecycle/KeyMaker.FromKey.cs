@@ -204,7 +204,7 @@ internal sealed partial class KeyMaker
             return Refusals.MechanismUnknown;
         }
 
-        Outcome<KeyLease> lease = ring.Use(handle, use, caller, call.Number);
+        Outcome<KeyLease> lease = ring.UseWith(handle, use, caller, call);
         if (!lease.IsOk)
         {
             return lease.Cause;

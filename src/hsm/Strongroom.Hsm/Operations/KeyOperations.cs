@@ -266,7 +266,7 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
 
     private Outcome<WrappedKey> WrapWith(Mechanism mechanism, CallingInstance caller, in MechanismCall call, ObjectHandle wrappingKey, ObjectHandle handle)
     {
-        Outcome<KeyLease> wrapping = ring.Use(wrappingKey, Use.Wrap, caller, call.Number);
+        Outcome<KeyLease> wrapping = ring.UseWith(wrappingKey, Use.Wrap, caller, call);
         if (!wrapping.IsOk)
         {
             return wrapping.Cause;

@@ -67,6 +67,10 @@ public static class Refusals
         Rv.KeyFunctionNotPermitted,
         "in this cluster a trusted secret key, and each key with its value, can only wrap and unwrap other keys (setting wrap-with-trusted)"
     );
+    public static readonly Cause TrustedKeyNeedsFullTag = new(
+        Rv.MechanismParamInvalid,
+        "in this cluster trusted keys need a tag of 128 bits (setting wrap-with-trusted). To unwrap older data, admins can turn short-wrap-tags on"
+    );
     public static readonly Cause TrustedKeyWrapsSafely = new(
         Rv.MechanismInvalid,
         "in this cluster trusted keys can wrap and unwrap only with AES key wrap, CKM_CLOUDHSM_AES_GCM, RSA-OAEP and CKM_RSA_AES_KEY_WRAP (setting wrap-with-trusted)"
@@ -155,6 +159,7 @@ public static class Refusals
         Rv.UserNotLoggedIn,
         "the login has ended, because it has reached the age that an admin set for this cluster (login-age): log in again"
     );
+    public static readonly Cause LoginEndedByAdmins = new(Rv.UserNotLoggedIn, "admins have ended all logins when they replaced the cluster key: log in again");
     public static readonly Cause TicketOfLostHsm = new(
         Rv.UserNotLoggedIn,
         "the login has ended, because the cluster key was replaced, or an HSM left the cluster without being erased: log in again"
@@ -295,6 +300,7 @@ public static class Refusals
         Rv.ActionProhibited,
         "no other HSM that answers has all keys of the cluster, so nothing was zeroized. Start or add another HSM. To destroy the last HSM, run strongroom hsm zeroize on its machine"
     );
+    public static readonly Cause ProgramTooOld = new(Rv.ActionProhibited, "an HSM of the cluster runs a program that can't do this: upgrade every HSM first");
     public static readonly Cause RotationTooNew = new(
         Rv.ActionProhibited,
         "an HSM of the cluster runs a program that can't replace the cluster key: upgrade every HSM first"

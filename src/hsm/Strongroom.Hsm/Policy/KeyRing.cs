@@ -257,6 +257,20 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             : Outcome.Ok;
     }
 
+    /// <summary>Returns a key that wraps, unwraps or derives with these parameters. A refusal leaves an approval unused.</summary>
+    public Outcome<KeyLease> UseWith(ObjectHandle handle, Use use, CallingInstance caller, in MechanismCall call)
+    {
+        Outcome<KeyLease> lease = Use(handle, use, caller, call.Number);
+        if (!lease.IsOk || trusted.RefuseTag(lease.Value.Object, use, call) is not { } cause)
+        {
+            return lease;
+        }
+
+        using KeyLease refused = lease.Value;
+        refused.End(cause);
+        return cause;
+    }
+
     /// <summary>Returns an object that an admin may mark as trusted. <see cref="Manage"/> checks the approvals.</summary>
     public Outcome<HsmObject> Trust(ObjectHandle handle, CallingInstance caller)
     {

@@ -35,6 +35,15 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         : item.Has(ObjectFlags.Trusted) ? Refusals.TrustedKeyWrapsSafely
         : RefuseTrustedValue(item, Refusals.TrustedKeyWrapsSafely);
 
+    /// <summary>Returns why a key can't wrap or unwrap with this tag, or null if it can. Forging short tags reveals the hash key (SP 800-38D, appendix C).</summary>
+    public Cause? RefuseTag(HsmObject item, Use use, in MechanismCall call) =>
+        settings() is { WrapWithTrusted: true } present
+        && call.Number == Pkcs11.Ckm.CloudhsmAesGcm
+        && call.Bits < 128
+        && !(use == Use.Unwrap && present.ShortWrapTags)
+            ? RefuseTrustedValue(item, Refusals.TrustedKeyNeedsFullTag)
+            : null;
+
     /// <summary>Returns why a key can't be copied or read, or null if it can.</summary>
     public Cause? RefuseCopy(HsmObject item) => settings().WrapWithTrusted ? RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps) : null;
 

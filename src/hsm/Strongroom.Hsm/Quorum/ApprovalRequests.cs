@@ -164,6 +164,32 @@ public sealed class ApprovalRequests
         return done;
     }
 
+    /// <summary>
+    /// Uses up the approval of an act that happens outside the store. Without one, it opens a request, and the refusal names that. The caller acts afterwards.
+    /// </summary>
+    public async ValueTask<Outcome> TakeAsync(string act, QuorumService service, CancellationToken cancel)
+    {
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        {
+            return away;
+        }
+
+        if (Permit(act, service) is not { } mandate)
+        {
+            Outcome<RequestInfo> opened = await OpenAsync(act, "", service, cancel);
+            return opened.IsOk
+                ? new Cause(
+                    Rv.FunctionRejected,
+                    $"request {opened.Value.Number} (code {ApprovalActs.Code(act)}) waits for {opened.Value.Missing} more admin(s)"
+                )
+                : opened.Cause;
+        }
+
+        Outcome done = await _committer.TryAsync(mandate, _ => Proposal.Write(Outcome.Ok, Change.Put(Newest, BitConverter.GetBytes(Draw()))), cancel);
+        await (done.IsOk ? RecordAsync(AuditOperation.ApproveRequest, $"used: {act}") : ValueTask.CompletedTask);
+        return done;
+    }
+
     /// <summary>Returns the permission for an act if enough admins have approved a request with it. Otherwise returns null.</summary>
     /// <param name="isFinal">False for a step that only prepares the act, or repeats it without a change. It does not use the act up.</param>
     internal Mandate? Permit(string act, QuorumService service, bool isFinal = true)

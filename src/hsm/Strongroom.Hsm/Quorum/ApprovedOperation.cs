@@ -16,4 +16,5 @@ public enum ApprovedOperation
     RotateKmsKey = 11,
     ScheduleKmsRotation = 12,
     ReplacePassword = 13,
+    EndLogins = 14,
 }

@@ -71,7 +71,10 @@ public sealed class ClusterRequests
                 ? wanted.WithoutValue()
                 : await _committer.TryAsync(
                     mandate,
-                    _ => Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, Changed(_state.Settings, changes).Value.Write())),
+                    _ =>
+                        wanted.Value is { ShortWrapTags: true } or { ApproveRights: true } && _state.Membership.WrittenForm < ClusterSettings.Form
+                            ? Proposal.Refuse<Outcome>(Refusals.ProgramTooOld)
+                            : Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, Changed(_state.Settings, changes).Value.Write())),
                     cancel
                 )
         );

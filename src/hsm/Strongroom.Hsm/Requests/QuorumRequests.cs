@@ -104,6 +104,7 @@ public sealed class QuorumRequests
             or ApprovedOperation.ScheduleKmsRotation
             or ApprovedOperation.EnrolKeyPartner
             or ApprovedOperation.RotateClusterKey
+            or ApprovedOperation.EndLogins
             or ApprovedOperation.ScheduleClusterRotation
             or ApprovedOperation.WithdrawKeyPartner => Enrolments.IsName(operation.Target)
                 ? _gate.Generate(caller, QuorumService.Cluster, null, operation with { Role = Role.None })

@@ -49,13 +49,14 @@ public sealed class RotationRequests
         );
 
     /// <summary>Begins a new epoch. For admins, with the approvals that changes of the cluster need.</summary>
+    /// <param name="endsLogins">Whether all logins end with the same commit, also the caller's.</param>
     /// <returns>The new epoch.</returns>
-    public async ValueTask<Outcome<ulong>> RotateAsync(CallingInstance caller, CancellationToken cancel)
+    public async ValueTask<Outcome<ulong>> RotateAsync(CallingInstance caller, CancellationToken cancel, bool endsLogins = false)
     {
         AuditSubject who = caller.Subject;
-        var operation = new NamedOperation(ApprovedOperation.RotateClusterKey, _keys.Cluster.Value, Role.None);
-        Outcome<ulong> done = await _gate.RunAsync(caller, Permission.RotateClusterKey, mandate => BeginAsync(mandate, cancel), operation);
-        Record(caller, who, AuditOperation.AdvanceEpoch, done.IsOk ? $"epoch {done.Value}" : null, done.Rv);
+        var operation = new NamedOperation(endsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey, _keys.Cluster.Value, Role.None);
+        Outcome<ulong> done = await _gate.RunAsync(caller, Permission.RotateClusterKey, mandate => BeginAsync(mandate, endsLogins, cancel), operation);
+        Record(caller, who, AuditOperation.AdvanceEpoch, done.IsOk ? $"epoch {done.Value}{(endsLogins ? ", which ends all logins" : "")}" : null, done.Rv);
         return done;
     }
 
@@ -113,13 +114,16 @@ public sealed class RotationRequests
     /// <inheritdoc cref="RotationWork.FollowAsync"/>
     public Task FollowAsync(CancellationToken cancel) => _work.FollowAsync(cancel);
 
-    private ValueTask<Outcome<ulong>> BeginAsync(Mandate mandate, CancellationToken cancel) =>
+    private ValueTask<Outcome<ulong>> BeginAsync(Mandate mandate, bool endsLogins, CancellationToken cancel) =>
         _store.Committer.TryAsync(
             mandate,
             view =>
-                _newKeys.IsSupported
-                    ? Proposal.Write<Outcome<ulong>>(_keys.CurrentEpoch + 1, _newKeys.Begin(view, isOrdered: true))
-                    : Proposal.Refuse<Outcome<ulong>>(Refusals.RotationTooNew),
+                !_newKeys.IsSupported ? Proposal.Refuse<Outcome<ulong>>(Refusals.RotationTooNew)
+                : endsLogins && _state.Membership.WrittenForm < ClusterSettings.Form ? Proposal.Refuse<Outcome<ulong>>(Refusals.ProgramTooOld)
+                : Proposal.Write<Outcome<ulong>>(
+                    _keys.CurrentEpoch + 1,
+                    [.. _newKeys.Begin(view, isOrdered: true), .. endsLogins ? [LoginCutoff.Put(_keys.CurrentEpoch + 1)] : Array.Empty<Change>()]
+                ),
             cancel
         );
 

@@ -12,6 +12,9 @@ internal sealed record Login(UserId User, string Name, Role Role, ulong Generati
     // Written by the one request that changes the user's credentials from this login (CallingInstance.LoginGate). Read by every thread.
     private ulong _next = Generation;
 
+    /// <summary>The <see cref="LoginCutoff"/> when the password was given. A ticket can't claim a later epoch than that of its own key.</summary>
+    public ulong Epoch { get; init; }
+
     /// <summary>Call this before the user's credentials are changed from this login. The change will then not end the login.</summary>
     public void GoOnWith(ulong generation) => Volatile.Write(ref _next, generation);
 

@@ -27,6 +27,10 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         return null;
     }
 
+    /// <summary>Returns the login of a user who has just given the password.</summary>
+    public Login Create(UserId user, string name, Role role, ulong generation) =>
+        new(user, name, role, generation, clock.Now) { Epoch = LoginCutoff.Of(state) };
+
     /// <summary>Whether a login is still valid.</summary>
     public bool IsGood(Login login) => EndOf(login) is null;
 
@@ -37,6 +41,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     public Cause? EndOf(Login login) =>
         state.Users.Find(login.User) is not { } user ? Refusals.LoginOfDeletedUser
         : !login.IsOf(user) && FormerPassword.Of(user, state, clock.Wall)?.Generation != login.Generation ? Refusals.LoginOfOldPassword
+        : login.Epoch < LoginCutoff.Of(state) ? Refusals.LoginEndedByAdmins
         : state.Settings.LoginAge is { } age && clock.Now.Since(login.PasswordGiven) >= age ? Refusals.LoginTooOld
         : null;
 

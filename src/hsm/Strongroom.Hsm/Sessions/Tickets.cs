@@ -8,7 +8,7 @@ namespace Strongroom.Hsm.Sessions;
 /// <summary>
 /// Creates and reads tickets. A ticket is a login encrypted under the cluster key. With it, a program can continue without its PIN on
 /// another HSM, or on this one after a restart. Content: <c>[1, instance, user id, role, generation, boot id, since boot (ms), wall (Unix
-/// ms), password's age at issue (ms)]</c>.
+/// ms), password's age at issue (ms), the login's epoch]</c>.
 /// A ticket is valid for one instance, which proves its key on every connection, and as long as the login is valid (<see cref="Logins"/>).
 /// </summary>
 internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView membership) : IDisposable
@@ -26,7 +26,7 @@ internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView memb
     {
         Moment now = clock.Now;
         var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(10);
+        writer.WriteStartArray(11);
         writer.WriteInt32(Format);
         writer.WriteByteString(instance.ToArray());
         writer.WriteUInt64(login.User.Value);
@@ -37,6 +37,7 @@ internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView memb
         writer.WriteInt64((long)now.SinceBoot.TotalMilliseconds);
         writer.WriteInt64(now.Wall.ToUnixTimeMilliseconds());
         writer.WriteInt64((long)now.Since(login.PasswordGiven).TotalMilliseconds);
+        writer.WriteUInt64(login.Epoch);
         writer.WriteEndArray();
         return new Ticket(_sealer.Seal(Path, 0, writer.Encode()), RenewWithin);
     }
@@ -52,7 +53,7 @@ internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView memb
         try
         {
             OpenedRecord opened = _sealer.Open(Path, ticket.ToArray());
-            return opened.Epoch >= membership.OldestTicketEpoch ? Read(instance, opened.Content) : Refusals.TicketOfLostHsm;
+            return opened.Epoch >= membership.OldestTicketEpoch ? Read(instance, opened) : Refusals.TicketOfLostHsm;
         }
         catch (Exception broken) when (broken is FormatException or CborContentException or UnknownEpochException)
         {
@@ -63,9 +64,9 @@ internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView memb
 
     public void Dispose() => _sealer.Dispose();
 
-    private Outcome<Login> Read(InstanceKey instance, ReadOnlyMemory<byte> content)
+    private Outcome<Login> Read(InstanceKey instance, OpenedRecord ticket)
     {
-        var reader = new CborReader(content, CborConformanceMode.Canonical);
+        var reader = new CborReader(ticket.Content, CborConformanceMode.Canonical);
         reader.ReadStartArray();
         if (reader.ReadInt32() != Format || new InstanceKey(reader.ReadByteString()) != instance)
         {
@@ -88,6 +89,9 @@ internal sealed class Tickets(ClusterKeys keys, Clock clock, MembershipView memb
 
         // The wall clock of another host may be slow. This must not make a login younger than the ticket states.
         TimeSpan sincePassword = passwordAge + (age > TimeSpan.Zero ? age : TimeSpan.Zero);
-        return new Login(user, name, role, generation, new Moment(now.BootId, now.SinceBoot - sincePassword, now.Wall - sincePassword));
+        return new Login(user, name, role, generation, new Moment(now.BootId, now.SinceBoot - sincePassword, now.Wall - sincePassword))
+        {
+            Epoch = reader.PeekState() == CborReaderState.EndArray ? 0 : Math.Min(reader.ReadUInt64(), ticket.Epoch),
+        };
     }
 }

@@ -140,6 +140,8 @@ internal static class ControlFunctions
         Of<ReadSharedRecordsRequest, ReadSharedRecordsReply>(async (hsm, request, cancel) => await hsm.SharedRecords.ReadAsync(request, cancel)),
         Of<WriteSharedRecordRequest, WriteSharedRecordReply>((hsm, request, cancel) => hsm.SharedRecords.WriteAsync(request, cancel)),
         Of<OpenRequestRequest, OpenRequestReply>((hsm, request, cancel) => hsm.SharedRecords.OpenRequestAsync(request, cancel)),
+        Of<AnchorTrailRequest, AnchorTrailReply>(async (hsm, request, cancel) => await hsm.Trails.AnchorAsync(request, cancel)),
+        Of<ListTrailsRequest, ListTrailsReply>(async (hsm, _, cancel) => await hsm.Trails.ListAsync(cancel)),
         Of<ChangeKmsServerRequest, ChangeKmsServerReply>(
             (hsm, request, cancel) => hsm.SharedRecords.ChangeKmsServerAsync(request, Words(request.Words), cancel)
         ),

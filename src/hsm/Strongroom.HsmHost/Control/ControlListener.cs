@@ -110,7 +110,17 @@ internal sealed class ControlListener : IAsyncDisposable
         try
         {
             await function.ServeAsync(_hsm, reader, writer, head.Id, output, stopping);
-            if (head.Function is not (Function.DescribeHsm or Function.ReadSharedRecords or Function.CountNewKeys or Function.OpenRequest))
+            if (
+                head.Function
+                is not (
+                    Function.DescribeHsm
+                    or Function.ReadSharedRecords
+                    or Function.CountNewKeys
+                    or Function.OpenRequest
+                    or Function.AnchorTrail
+                    or Function.ListTrails
+                )
+            )
             {
                 Log.ControlDone(_logger, head.Function);
             }

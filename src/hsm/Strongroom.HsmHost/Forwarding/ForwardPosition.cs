@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.Forwarding;
 
 namespace Strongroom.HsmHost.Forwarding;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit.Following;
 using Strongroom.Files;
+using Strongroom.Forwarding;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Forwarding;
@@ -119,7 +120,7 @@ internal sealed class Forwarder : IAsyncDisposable
         {
             try
             {
-                await _receiver.SendAsync(items, _stop.Token);
+                await _receiver.SendAsync([.. items.Select(ForwardedMessage.Of)], _stop.Token);
                 if (attempt > 0)
                 {
                     Log.ReceiverTakesAgain(_logger, _name, attempt);

@@ -17,7 +17,7 @@ internal sealed class Receivers : IAsyncDisposable
         [
             .. state.Hsm.Audit.Forward.Select(settings => new Forwarder(
                 settings,
-                Connect(settings),
+                settings.Connect(("strongroom-hsm", Product.Version)),
                 new LocalFeed(module, folder),
                 () => module.Audit.LastEvent,
                 ForwardPosition.FileOf(state, settings),
@@ -36,12 +36,4 @@ internal sealed class Receivers : IAsyncDisposable
             await forwarder.DisposeAsync();
         }
     }
-
-    private static IReceiver Connect(ForwardSettings settings) =>
-        settings.Kind switch
-        {
-            ForwardKind.Syslog => new SyslogReceiver(settings.EndPoint, settings.Ca),
-            ForwardKind.Otlp => new OtlpReceiver(new Uri(settings.To), settings.Ca),
-            _ => throw new StateException($"there is no kind of receiver {settings.Kind}"),
-        };
 }

@@ -59,6 +59,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         Backups = new BackupSteps(state, _running, _backups, guesses, _steps, _logger);
         Acceptance = new AcceptanceSteps(state, _running, guesses, _steps, clock, _logger);
         SharedRecords = new SharedRecordFunctions(_running);
+        Trails = new TrailFunctions(_running);
     }
 
     public UnsealingSteps Unsealing { get; }
@@ -70,6 +71,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     public ErasureSteps Erasure { get; }
     public ZeroizingSteps Zeroizing { get; }
     public SharedRecordFunctions SharedRecords { get; }
+
+    public TrailFunctions Trails { get; }
 
     /// <summary>Completes with the reason when the HSM has failed permanently.</summary>
     public Task<string> Failed => _steps.Failed;

@@ -40,6 +40,7 @@ internal sealed class RootOfTrustSteps(
                     }
 
                     guesses.Forgive();
+                    await RequireHoldersAsync(request, choice, cancel);
                     var remaining = await ChangeAsync(request, choice, change + choice, cancel);
                     Log.RootOfTrustChanged(logger, choice.ToString());
                     var warnings = remaining.Append(TpmLeftovers.RemoveUnused(state.Path)).OfType<string>();
@@ -95,6 +96,30 @@ internal sealed class RootOfTrustSteps(
         catch (TpmException refused)
         {
             throw new TpmException($"{refused.Message}. Add --shares to use the recovery shares");
+        }
+    }
+
+    // The TPM or a passphrase proves only that the caller may start the HSM. With other shares or another TPM, the caller could open its backups or its key.
+    private async Task RequireHoldersAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
+    {
+        if (
+            !request.Shares.IsEmpty
+            || !ClusterIdentity.Exists(state)
+            || trust.Current.Described is not { Shares.Set: var set } present
+            || (choice.Set?.Statement == set.Statement && (choice.Device is null || choice.Device == present.Tpm?.Device))
+        )
+        {
+            return;
+        }
+
+        var act =
+            $"change the root of trust of {state.Hsm.Hsm} to {choice}{(choice.Device is null ? "" : $", in the TPM {choice.Device}")}, without the holders of {set.Summary}";
+        var approved = running is { State: HsmState.Active, Cluster: { } cluster }
+            ? await cluster.Module.Approvals.TakeAsync(act.ReplaceLineEndings(" "), Hsm.Cluster.QuorumService.Cluster, cancel)
+            : new Cause(Rv.FunctionRejected, "the HSM does not serve");
+        if (!approved.IsOk)
+        {
+            throw new StateException($"it needs the present recovery shares (add --shares), or the admins' approval: {approved.Cause.Text}");
         }
     }
 

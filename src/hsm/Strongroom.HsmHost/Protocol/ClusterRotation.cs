@@ -11,6 +11,12 @@ internal static class ClusterRotation
         return begun.IsOk ? new RotateClusterKeyReply(begun.Value) : begun.Cause;
     }
 
+    public static async ValueTask<Outcome<EndLoginsReply>> EndLoginsAsync(Exchange exchange, EndLoginsRequest request, CancellationToken cancel)
+    {
+        var begun = await exchange.Module.Rotation.RotateAsync(exchange.Caller, cancel, endsLogins: true);
+        return begun.IsOk ? new EndLoginsReply(begun.Value) : begun.Cause;
+    }
+
     public static async ValueTask<Outcome<ScheduleClusterRotationReply>> ScheduleAsync(
         Exchange exchange,
         ScheduleClusterRotationRequest request,

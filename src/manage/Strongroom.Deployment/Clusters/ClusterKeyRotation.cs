@@ -21,6 +21,9 @@ public sealed class ClusterKeyRotation(
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan HsmsConfirmWithin = TimeSpan.FromSeconds(5);
 
+    /// <summary>Whether the rotation ends all logins.</summary>
+    public bool EndsLogins { get; init; }
+
     /// <summary>Begins a rotation, and waits until all records are encrypted under the new key.</summary>
     /// <exception cref="RefusalException">The rotation makes no progress. It continues by itself when the cause is gone.</exception>
     public async Task RunAsync(CancellationToken cancel)
@@ -34,8 +37,11 @@ public sealed class ClusterKeyRotation(
 
         progress.Done($"all records of {cluster} are encrypted under the new cluster key");
         ClusterKeyStatus.ReportOldKeys(cluster, status.Lacking, status.KeptUntil, progress);
-        progress.Line("Login tickets of the old key end within 16 minutes, unless another epoch begins first. Programs that are in use renew theirs.");
-        progress.Line("A thief can also renew a forged ticket. If the old key has leaked, change all passwords now.");
+        progress.Line(
+            EndsLogins
+                ? "All logins have ended. Restart programs that don't log in again by themselves."
+                : "Login tickets of the old key end within 16 minutes. Programs that are in use renew theirs, and so can a thief who has forged one.\nIf the old key has leaked, repeat the command with --end-logins, and change all passwords."
+        );
         progress.Note("Earlier backups still contain the keys of their time. After a theft, continue with docs/operate/incidents.md.");
     }
 
@@ -43,9 +49,13 @@ public sealed class ClusterKeyRotation(
     public async Task BeginAsync(CancellationToken cancel)
     {
         await ReadAsync(cancel);
-        await approve(new(ApprovedOperation.RotateClusterKey, cluster), async () =>
-            progress.Done($"epoch {(await admin.CallAsync<RotateClusterKeyRequest, RotateClusterKeyReply>(new(), cancel)).Epoch} has begun")
-        );
+        await approve(new(EndsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey, cluster), async () =>
+        {
+            var epoch = EndsLogins
+                ? (await admin.CallAsync<EndLoginsRequest, EndLoginsReply>(new(), cancel)).Epoch
+                : (await admin.CallAsync<RotateClusterKeyRequest, RotateClusterKeyReply>(new(), cancel)).Epoch;
+            progress.Done($"epoch {epoch} has begun");
+        });
     }
 
     /// <summary>Lets the HSMs rotate the key at an interval, without further approvals.</summary>

@@ -7,6 +7,7 @@ using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Sandbox;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
+using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Diagnosis;
 
@@ -24,6 +25,7 @@ public static class Doctor
     )
     {
         var status = File.Exists(layout.DeploymentFile) ? await new StatusReader(layout, time).ReadAsync(cancel) : null;
+        var servers = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { ChecksPolicies = true }, cancel);
         return
         [
             .. MachineChecks.Run(layout, searchPath),
@@ -36,6 +38,11 @@ public static class Doctor
                     .. await certificates.FindingsAsync(status.Hsms, time.GetUtcNow(), cancel),
                     .. await StoredBackupCheck.RunAsync(layout, cancel),
                     .. await MachineFindings.OfEtcdVersionAsync(status, cancel),
+                    .. PolicyFindings.Find(layout, servers?.IdleStatements ?? []),
+                    .. (servers?.TrailFailures ?? []).Select(failure => new DoctorFinding(
+                        failure,
+                        "Remove the cause. The servers then continue by themselves."
+                    )),
                     .. OfBackupTest(layout),
                     .. ServerPart.FindOmitted(layout),
                     .. Clock(layout),

@@ -58,6 +58,12 @@ public sealed record InitAnswers
     /// <summary>How many admins must approve changes of users or of the cluster.</summary>
     public int Approvals { get; set; } = 2;
 
+    /// <summary>Whether to turn the cluster's setting approve-rights on. Null leaves it as it is, like false.</summary>
+    public bool? ApproveRights { get; init; }
+
+    /// <summary>Whether to turn the cluster's setting wrap-with-trusted on. Null leaves it as it is, like false.</summary>
+    public bool? WrapWithTrusted { get; init; }
+
     /// <summary>The names of applications. Each application gets a crypto user. Empty: none.</summary>
     public string[]? Applications { get; init; }
 

@@ -75,12 +75,32 @@ public sealed class ProductionSetup(
             }
 
             await FinishAsync(cluster, admins, cancel);
+            await StartServersAsync(cancel);
+            await ProtectAsync(cluster, admins, cancel);
         }
         finally
         {
             CryptographicOperations.ZeroMemory(_ceremonyPassphrase);
         }
+    }
 
+    // This is the last step, because the applications' own credentials would need approvals afterwards.
+    private async Task ProtectAsync(DeployedCluster cluster, ClusterAdmins admins, CancellationToken cancel)
+    {
+        (string Name, bool? IsWanted)[] offers = [("wrap-with-trusted", answers.WrapWithTrusted), ("approve-rights", answers.ApproveRights)];
+        await using var anyone = await _clusters.ConnectAsync(cluster, cancel);
+        var present = (await anyone.CallAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), cancel)).Settings;
+        WireSetting[] missing = [.. offers.Where(offer => offer.IsWanted == true).Select(offer => new WireSetting(offer.Name, "on")).Except(present)];
+        if (missing is not [])
+        {
+            await using var admin = await admins.LoginAsync(InitAnswers.FirstAdmin, cancel);
+            await admins.ChangeAsync(admin, QuorumService.Cluster, change: null, () => admin.ChangeSettingsAsync(missing, cancel), cancel);
+            Array.ForEach(missing, setting => progress.Done($"the setting {setting.Name} is on"));
+        }
+    }
+
+    private async Task StartServersAsync(CancellationToken cancel)
+    {
         foreach (var application in answers.Kms == InitAnswers.None ? [] : answers.Applications!)
         {
             new ApplicationAccess(layout, progress, time).CreateMissing(application);

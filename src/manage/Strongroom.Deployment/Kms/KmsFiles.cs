@@ -11,7 +11,7 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Kms;
 
 /// <summary>
-/// DIR/kms: the KMS's own records, its log of calls, and its identity. The identity is an instance key, encrypted under a root key of its own. The cluster's
+/// DIR/kms: the KMS's own records, a link to the log of calls, and its identity. The identity is an instance key, encrypted under a root key of its own. The cluster's
 /// admins have enrolled it. It lets this server use KMS keys, and nothing else.
 /// </summary>
 public sealed class KmsFiles(Layout layout) : IServerIdentity
@@ -62,6 +62,9 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
                 {
                     { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new DeploymentException(
                         $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
+                    ),
+                    { Format: KmsRecord.CurrentFormat, TrailDays: < 1 or > 36500 } record => throw new DeploymentException(
+                        $"{RecordFile}: trail_days must be between 1 and 36500, not {record.TrailDays}."
                     ),
                     { Format: KmsRecord.CurrentFormat, Cluster: not null, Server: not null } record => record,
                     { Format: > KmsRecord.CurrentFormat } record => throw new DeploymentException(

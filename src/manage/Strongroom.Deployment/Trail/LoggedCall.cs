@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Deployment.Trail;
 
 /// <summary>The parts of a CloudTrail event by which calls are selected and shown. Missing parts are empty.</summary>
-/// <param name="Time">When the KMS answered.</param>
+/// <param name="Time">When the server answered.</param>
 /// <param name="Caller">The ARN of the user or of the role's session.</param>
 /// <param name="AssumedBy">The ARN of the user who assumed the role.</param>
 /// <param name="Keys">The ARNs of the keys that the call used.</param>
@@ -27,6 +27,9 @@ public sealed record LoggedCall(
     /// <summary>The user's name, or <c>ROLE/SESSION</c>.</summary>
     public string User => NameIn(Caller);
 
+    /// <summary>Whether the caller is a session of a role. Otherwise the slashes in <see cref="User"/> belong to a path.</summary>
+    public bool IsSession => Caller.Contains(":assumed-role/", StringComparison.Ordinal);
+
     /// <summary>The alias by which the request names the key. Null if it does not use an alias.</summary>
     public string? NamedAlias => ResourceOf(NamedKey) is var name && name.StartsWith(AliasPrefix, StringComparison.Ordinal) ? name : null;
 
@@ -39,13 +42,13 @@ public sealed record LoggedCall(
             var caller = call["userIdentity"];
             return new LoggedCall(
                 DateTimeOffset.Parse(Text(call["eventTime"]), CultureInfo.InvariantCulture),
-                Text(caller?["arn"] ?? caller?["invokedBy"]),
+                Text(caller?["arn"] ?? caller?["invokedBy"] ?? caller?["accessKeyId"]),
                 Text(caller?["sessionContext"]?["sourceIdentity"]),
                 Text(call["eventName"]),
                 [.. call["resources"]?.AsArray().Select(resource => Text(resource?["ARN"])) ?? []],
                 Text(call["requestParameters"]?["keyId"]),
                 Text(call["errorCode"]),
-                Text(call["requestID"])
+                Text(call["requestID"] ?? call["eventID"])
             );
         }
         catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or FormatException or ArgumentException)

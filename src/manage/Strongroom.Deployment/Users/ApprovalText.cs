@@ -31,6 +31,7 @@ public static class ApprovalText
             ApprovedOperation.ChangePassword => $"set a new password for {user}",
             ApprovedOperation.ReplacePassword when target.Split(' ') is [var name, var seconds] && uint.TryParse(seconds, out var overlap) =>
                 $"set a new password for the crypto-user {name}, and keep the present one for {(overlap % 3600 == 0 ? $"{overlap / 3600} h" : $"{overlap} s")}",
+            ApprovedOperation.EndLogins => $"replace the cluster key of {target}, and log everybody out",
             ApprovedOperation.RotateClusterKey => $"replace the cluster key of {target}",
             ApprovedOperation.ScheduleClusterRotation when target == "0" => "end the schedule that replaces the cluster key",
             ApprovedOperation.ScheduleClusterRotation => $"let the HSMs replace the cluster key every {target} days",

@@ -35,12 +35,11 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
     public static IReadOnlyList<StoredLog> OfBackupTests(Layout layout, string cluster) => KeptIn(layout.TestedBackups, cluster, isRestoreTest: true);
 
     private static StoredLog[] KeptIn(string kept, string cluster, bool isRestoreTest) =>
-        [
-            .. (Directory.Exists(kept) ? Directory.GetDirectories(kept) : [])
-                .Select(folder => Read(folder, isRestoreTest))
-                .Where(found => found?.Cluster == cluster)
-                .Select(found => found!.Value.Log),
-        ];
+        In(Directory.Exists(kept) ? Directory.GetDirectories(kept) : [], cluster, isRestoreTest);
+
+    /// <summary>Returns the logs of this cluster among these folders.</summary>
+    public static StoredLog[] In(string[] folders, string cluster, bool isRestoreTest) =>
+        [.. folders.Select(folder => Read(folder, isRestoreTest)).Where(found => found?.Cluster == cluster).Select(found => found!.Value.Log)];
 
     // Returns null if the folder has no segments.
     private static (StoredLog Log, string Cluster)? Read(string folder, bool isRestoreTest)

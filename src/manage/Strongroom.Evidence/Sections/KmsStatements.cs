@@ -1,16 +1,14 @@
-using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Kms;
-using Strongroom.Kms;
-using Strongroom.Kms.Trail;
+using Strongroom.Deployment.Trail;
+using Strongroom.Trail;
 
 namespace Strongroom.Evidence.Sections;
 
 /// <summary>
-/// Statements about who has managed KMS keys and KMIP objects. The HSMs' logs name only the KMS server. The KMS's log of calls names the caller. The id of the
-/// request connects the two.
+/// Statements about who has managed KMS keys, KMIP objects and IAM's users. The HSMs' logs name only the KMS server. The logs of calls name
+/// the caller. The id of the request connects the two.
 /// </summary>
 internal static class KmsStatements
 {
@@ -42,22 +40,35 @@ internal static class KmsStatements
         .. "KmipCreate KmipCreateKeyPair KmipRegister KmipReKey KmipActivate KmipRevoke KmipDestroy".Split(' '),
     ];
 
-    /// <summary>Returns nothing if this machine has no KMS server that uses the cluster. Adds missing calls to <paramref name="gaps"/>.</summary>
-    public static IEnumerable<EvidenceStatement> Calls(Layout layout, string cluster, LogHistory history, List<string> gaps, KmipExports exports)
+    /// <param name="kms">This machine's KMS server of the cluster, or null.</param>
+    /// <param name="gaps">Receives the parts of the period that the logs of calls do not cover.</param>
+    public static IEnumerable<EvidenceStatement> Calls(
+        KmsRecord? kms,
+        DeploymentLogs? logs,
+        LogHistory history,
+        List<string> gaps,
+        KmipExports exports,
+        DateTimeOffset now
+    )
     {
-        var files = new KmsFiles(layout);
-        return Calls(files.Read() is { } kms && kms.Cluster == cluster ? kms : null, KmsSetup.TrailIn(files.Folder), history, gaps, exports);
+        var since = history.Period.Since ?? DateTimeOffset.MinValue;
+        gaps.AddRange((logs?.Gaps ?? []).Where(gap => gap.Until >= since).Select(gap => gap.Text));
+        return Calls(kms, [.. (logs?.Folders ?? []).Select(folder => (folder, logs!.Verify(folder, since, now)))], history, gaps, exports);
     }
 
-    /// <param name="kms">This machine's KMS server, or null.</param>
-    /// <param name="folder">Its log of calls.</param>
-    /// <param name="gaps">Receives the parts of the period that the log of calls does not cover.</param>
-    internal static IEnumerable<EvidenceStatement> Calls(KmsRecord? kms, string folder, LogHistory history, List<string> gaps, KmipExports? exports = null)
+    /// <param name="logs">This machine's log is first.</param>
+    internal static IEnumerable<EvidenceStatement> Calls(
+        KmsRecord? kms,
+        (string Folder, TrailVerdict Verdict)[] logs,
+        LogHistory history,
+        List<string> gaps,
+        KmipExports? exports = null
+    )
     {
         // A KMS that is not shared has one log, even if its server was replaced by one with another name.
         gaps.AddRange(
             history
-                .KmsServers.Where(server => kms is null || (kms.IsShared && server != kms.Server))
+                .KmsServers.Where(server => kms is null || (kms.IsShared && server != kms.Server && !logs.Any(log => log.Verdict.Servers.Contains(server))))
                 .Order(StringComparer.Ordinal)
                 .Select(server => $"The KMS server {server} has used the cluster, and its log of calls is not on this machine. Collect evidence there too.")
         );
@@ -66,58 +77,37 @@ internal static class KmsStatements
             return [];
         }
 
-        var (calls, broken) = TrailFiles.Verify(folder);
-        if (broken is not null)
-        {
-            gaps.Add($"The KMS's log of calls is not intact: {broken}. Later calls are left out.");
-        }
-
         Topic[] topics = [Topic.KeyCreation, Topic.KeyExport, Topic.KeyDestruction];
         var entries = topics.SelectMany(history.InPeriod).ToLookup(entry => RequestOf(entry.Event.Detail));
-        var oldest = TrailFiles.Read(folder).Take(1).Select(Parse).Select(TimeOf).FirstOrDefault();
-        if (broken is null && FindGap(kms, folder, history, oldest) is { } gap)
+        var search = new TrailSearch(_ => true)
         {
-            gaps.Add(gap);
-        }
-
-        var verification = new EvidenceStatement(
-            $"The hash chain in the log of calls of the KMS server {kms.Server} is {(broken is null ? "intact" : "broken")}. It confirms {calls} calls"
-                + (oldest is { } time ? $" since {Period.Text(time)}." : ".")
-                + (kms.IsShared ? " Calls to KMS servers on other machines are in the logs of those machines." : ""),
-            EvidenceStatement.KmsLogged,
-            new JsonObject
-            {
-                ["server"] = kms.Server,
-                ["intact"] = broken is null,
-                ["calls"] = calls,
-                ["first"] = Period.Iso(oldest),
-            }
-        )
-        {
-            NeedsAttention = broken is not null,
+            Terms =
+            [
+                [TrailTerms.Change, TrailTerms.Of(KmipExports.EventName)],
+            ],
+            Since = history.Period.Since ?? DateTimeOffset.MinValue,
         };
-
-        // Nearly all calls only use a key. The test of the text avoids parsing them.
-        var confirmed = calls;
-        var lines = TrailFiles
-            .Read(folder)
-            .TakeWhile(_ => confirmed-- > 0)
-            .Where(line =>
-                line.Contains("\"readOnly\":false", StringComparison.Ordinal) || line.Contains($"\"{KmipExports.EventName}\"", StringComparison.Ordinal)
-            );
-        List<EvidenceStatement> statements = [verification];
-        foreach (var call in lines.Select(Parse).OfType<JsonObject>().Where(call => TimeOf(call) is { } at && history.Period.Contains(at)))
+        var calls = logs.Where(log => log.Verdict.Break is null)
+            .SelectMany(log => search.Read(log.Folder))
+            .Select(Parse)
+            .OfType<JsonObject>()
+            .Where(call => TimeOf(call) is { } at && history.Period.Contains(at))
+            .OrderBy(TimeOf);
+        var known = gaps.Count;
+        List<EvidenceStatement> statements = [.. logs.Select((log, at) => Describe(log.Folder, log.Verdict, at == 0 ? kms.Server : null, history, gaps))];
+        foreach (var call in calls)
         {
             if ((string?)call["eventName"] == KmipExports.EventName)
             {
                 exports?.Add(call, TimeOf(call)!.Value);
             }
-            else if (Shown.Contains((string?)call["eventName"]))
+            else if (Shown.Contains((string?)call["eventName"]) || (string?)call["eventSource"] == "iam.amazonaws.com")
             {
                 statements.Add(Of(call, [.. entries[(string?)call["requestID"] ?? "none"]]));
             }
         }
 
+        gaps.AddRange(gaps.Count == known && FindMissingKey(kms, logs, history) is { } gap ? [gap] : []);
         return statements;
     }
 
@@ -128,38 +118,69 @@ internal static class KmsStatements
         return Array.Find(arns, arn => arn.Contains(":kmip:", StringComparison.Ordinal)) ?? arns.FirstOrDefault();
     }
 
-    private static string? FindGap(KmsRecord kms, string folder, LogHistory history, DateTimeOffset? oldest)
+    private static EvidenceStatement Describe(string folder, TrailVerdict verdict, string? ownServer, LogHistory history, List<string> gaps)
     {
-        if (!BeginsItsChain(folder) && !(oldest <= history.Period.Since))
+        var server = ownServer ?? verdict.Newest?.Mark.Server;
+        var oldest = verdict.Break is null
+            ? TrailSearch.ReadOldest(folder) is { } line
+                ? TimeOf(Parse(line))
+                : null
+            : null;
+        if (verdict.Break is { } broken)
         {
-            return $"The KMS's calls{(oldest is { } time ? $" before {Period.Text(time)}" : "")} were deleted. Choose a later --since.";
+            gaps.Add($"The log of calls is not intact: {broken}. Its calls are left out. Choose a later --since.");
+        }
+        else if (!verdict.HasStart && !(oldest <= history.Period.Since))
+        {
+            gaps.Add($"The KMS's calls{(oldest is { } first ? $" before {Period.Text(first)}" : "")} were deleted. Choose a later --since.");
         }
 
-        // A log that was emptied, replaced or cut at its end has an intact chain. But the HSMs know when the KMS has generated keys.
-        var newest = TrailFiles.ReadNewest(folder, 1).Select(Parse).Select(TimeOf).FirstOrDefault();
-        var outside = history
-            .InPeriod(Topic.KeyCreation)
-            .Where(entry => entry.Event.Operation == AuditOperation.MakeKeyToken && (!kms.IsShared || entry.Subject.User == kms.Server))
-            .Where(entry => !(oldest - MaxDelay <= entry.Event.Time && entry.Event.Time <= newest + MaxDelay))
-            .Select(entry => (entry.Event.Time, Request: RequestOf(entry.Event.Detail)))
-            .Where(call => call.Request.Length > 0);
-        return outside
-            .Where(call => !TrailFiles.Read(folder).Any(line => line.Contains(call.Request, StringComparison.Ordinal)))
-            .Select(call => $"The KMS generated a key at {Period.Text(call.Time)}, but its log of calls does not cover that time. Choose a later --since.")
-            .FirstOrDefault();
+        return new(
+            $"The log of calls of {(server is null ? "the console" : $"the KMS server {server}")} is {(verdict.Break is null ? "intact" : "broken")}. It confirms {verdict.Calls} calls"
+                + (oldest is { } time ? $" since {Period.Text(time)}" : "")
+                + $", of which HSMs have signed {verdict.Calls - verdict.Unsigned}."
+                + (verdict.UsesDeletedUntil is { } until ? $" Uses of keys and KMIP objects until {Period.Text(until)} were deleted to make room." : ""),
+            EvidenceStatement.KmsLogged,
+            new JsonObject
+            {
+                ["server"] = server,
+                ["intact"] = verdict.Break is null,
+                ["calls"] = verdict.Calls,
+                ["first"] = Period.Iso(oldest),
+                ["head"] = verdict.Newest is { Signature.Head: var head } ? JsonNode.Parse(head.ToJson()) : null,
+            }
+        )
+        {
+            NeedsAttention = verdict.Break is not null,
+        };
     }
 
-    // The first line of each file repeats the chain's value so far. It is zero only in the first file that the KMS has ever written.
-    private static bool BeginsItsChain(string folder)
+    // A log from before the signatures may have been emptied or cut. But the HSMs know when the KMS has generated keys.
+    private static string? FindMissingKey(KmsRecord kms, (string Folder, TrailVerdict Verdict)[] logs, LogHistory history)
     {
-        if (TrailFiles.In(folder) is not [var first, ..])
-        {
-            return true;
-        }
+        var times = logs.Select(log =>
+                (Oldest: TrailSearch.ReadOldest(log.Folder), Newest: TrailSearch.All.ReadNewest(log.Folder, 1, CancellationToken.None).FirstOrDefault())
+            )
+            .Select(ends => (Oldest: TimeOf(Parse(ends.Oldest ?? "")), Newest: TimeOf(Parse(ends.Newest ?? ""))))
+            .ToArray();
+        return history
+            .InPeriod(Topic.KeyCreation)
+            .Where(entry => entry.Event.Operation == AuditOperation.MakeKeyToken && (!kms.IsShared || entry.Subject.User == kms.Server))
+            .Where(entry => !times.Any(log => log.Oldest - MaxDelay <= entry.Event.Time && entry.Event.Time <= log.Newest + MaxDelay))
+            .Select(entry => (entry.Event.Time, Request: RequestOf(entry.Event.Detail)))
+            .Where(call => call.Request.Length > 0 && !logs.Any(log => Has(log.Folder, call.Request)))
+            .Select(call => $"The KMS generated a key at {Period.Text(call.Time)}, but its log of calls does not cover that time. Choose a later --since.")
+            .FirstOrDefault();
 
-        using var file = new FileStream(first, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        using var lines = new StreamReader(first.EndsWith(".gz", StringComparison.Ordinal) ? new GZipStream(file, CompressionMode.Decompress) : file);
-        return (string?)Parse(lines.ReadLine() ?? "")?["continues"] is not { } value || !value.AsSpan().ContainsAnyExcept('0');
+        static bool Has(string folder, string request) =>
+            new TrailSearch(line => line.Contains(request, StringComparison.Ordinal))
+            {
+                Terms =
+                [
+                    [TrailTerms.Of(request)],
+                ],
+            }.ReadNewest(folder, 1, CancellationToken.None)
+                is not [];
     }
 
     // The detail of an entry is "KEY, request ID", and more text can follow.
@@ -182,11 +203,19 @@ internal static class KmsStatements
 
     private static EvidenceStatement Of(JsonObject call, AuditEntry[] entries)
     {
-        var key = ResourceOf(call) ?? (string?)call["requestParameters"]?["keyId"];
+        var key = ResourceOf(call)
+            ?? (
+                call["requestParameters"] is JsonObject named
+                    ? $"{named["keyId"] ?? named["userName"] ?? named["roleName"] ?? named["groupName"] ?? named["accessKeyId"]}"
+                    : ""
+            );
         var client = call["requestParameters"]?["clientName"] is { } name ? $" (KMIP client {name})" : "";
         var error = (string?)call["errorCode"];
-        var actor = (string?)call["eventType"] != "AwsServiceEvent" ? $"{(string?)call["userIdentity"]?["arn"]} called" : "The KMS itself performed";
-        var forKey = key is null ? "" : $" for {key}";
+        var actor =
+            (string?)call["eventType"] != "AwsServiceEvent"
+                ? $"{call["userIdentity"]?["arn"] ?? call["userIdentity"]?["invokedBy"]} called"
+                : "The KMS itself performed";
+        var forKey = key is "" ? "" : $" for {key}";
         var refusal = error is null ? "" : $" The KMS refused it with {error}.";
         return new EvidenceStatement(
             $"{Period.Text(TimeOf(call)!.Value)}: {actor} {(string?)call["eventName"]}{forKey}{client}.{refusal}",

@@ -7,12 +7,22 @@ namespace Strongroom.Evidence.Sections;
 internal static class ReportBuilder
 {
     /// <summary>Builds the report. The sections add their own gaps to <paramref name="gaps"/>.</summary>
-    public static EvidenceReport Build(Layout layout, PresentState state, LogHistory history, KeyRuleFile rules, List<string> gaps)
+    public static EvidenceReport Build(
+        Layout layout,
+        PresentState state,
+        LogHistory history,
+        Deployment.Trail.DeploymentLogs? logs,
+        KeyRuleFile rules,
+        List<string> gaps
+    )
     {
         var keys = new PresentKeyStatements(state, history, rules);
         var roots = state.Hsms.Where(hsm => hsm.Info is not null).ToDictionary(hsm => hsm.Place.Hsm, hsm => hsm.Info!.Value.RootOfTrust);
         var exports = new KmipExports();
-        EvidenceStatement[] calls = [.. KmsStatements.Calls(layout, state.Cluster, history, gaps, exports)];
+        EvidenceStatement[] calls =
+        [
+            .. KmsStatements.Calls(logs is null ? null : new Deployment.Kms.KmsFiles(layout).Read(), logs, history, gaps, exports, state.Time),
+        ];
         EvidenceSection[] sections =
         [
             new("violations", "Rules for keys and their violations", [.. keys.Violations(gaps)]),

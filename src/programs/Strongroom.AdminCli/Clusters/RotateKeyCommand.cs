@@ -6,18 +6,28 @@ namespace Strongroom.AdminCli.Clusters;
 /// <summary><c>strongroom cluster rotate-key</c> replaces the cluster key.</summary>
 internal static class RotateKeyCommand
 {
+    private static readonly Option<bool> EndLogins = new("--end-logins")
+    {
+        Description = "also end all logins at once, so that a ticket that was forged with the old key can't be renewed. Programs must log in again",
+    };
+
     public static Command Create() =>
         CommandLineOptions.Command(
             "rotate-key",
             "Replace the key that encrypts the cluster's records. The cluster keeps serving. Needs an admin.",
             "strongroom cluster rotate-key --as admin",
             RunAsync,
-            [.. Actor.Options, RotationInterval.Every, ApprovalPrompt.File]
+            [.. Actor.Options, RotationInterval.Every, EndLogins, ApprovalPrompt.File]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var isSchedule = RotationInterval.TryRead(parsed, out var days);
+        if (isSchedule && parsed.GetValue(EndLogins))
+        {
+            throw new RefusalException("--end-logins can't be used with --every: scheduled rotations log nobody out.");
+        }
+
         var cluster = new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster));
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var rotation = new ClusterKeyRotation(
@@ -27,7 +37,10 @@ internal static class RotateKeyCommand
             (change, act) => ApprovalPrompt.RunAsync(parsed, new AdminApprovals(admin, QuorumService.Cluster), change, act, cancel),
             Screen.Progress,
             TimeProvider.System
-        );
+        )
+        {
+            EndsLogins = parsed.GetValue(EndLogins),
+        };
         await (isSchedule ? rotation.ScheduleAsync(days, cancel) : rotation.RunAsync(cancel));
         return 0;
     }

@@ -13,7 +13,10 @@ internal static class SetRootOfTrustCommand
         HelpName = "HSM",
     };
     private static readonly Option<string?> Kind = RootOfTrustOptions.Kind("the present type", [.. RootsOfTrust.All.Except([RootsOfTrust.InFile])]);
-    private static readonly Option<bool> Shares = new("--shares") { Description = "allow the change with the recovery shares instead of the TPM" };
+    private static readonly Option<bool> Shares = new("--shares")
+    {
+        Description = "allow the change with the recovery shares. Without them, admins must approve other shares or another TPM",
+    };
 
     public static Command Create() =>
         CommandLineOptions.Command(

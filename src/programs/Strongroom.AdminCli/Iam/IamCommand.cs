@@ -60,20 +60,19 @@ internal static class IamCommand
 
     /// <summary>Runs a row of <see cref="IdentityOperations"/> in the account that the options name, and returns its output.</summary>
     /// <param name="input">Members that are null are left out.</param>
-    public static Task<Dictionary<string, string>> RunAsync(
+    public static async Task<Dictionary<string, string>> RunAsync(
         ParseResult parsed,
         string operation,
         CancellationToken cancel,
         params (string Name, string? Value)[] input
-    ) =>
-        new IdentityRequests(parsed.Layout(), TimeProvider.System).SendAsync(
-            new(
-                operation,
-                parsed.GetValue(Account),
-                input.Where(member => member.Value is not null).ToDictionary(member => member.Name, member => member.Value!)
-            ),
-            cancel
-        );
+    )
+    {
+        var members = input.Where(member => member.Value is not null).ToDictionary(member => member.Name, member => member.Value!);
+        Trail.CommandLog.Current?.Describe(operation, parsed.GetValue(Account), members);
+        var output = await new IdentityRequests(parsed.Layout(), TimeProvider.System).SendAsync(new(operation, parsed.GetValue(Account), members), cancel);
+        Trail.CommandLog.Current?.Answer(output);
+        return output;
+    }
 
     /// <summary>Returns the member for the user that the options name.</summary>
     public static (string, string?) UserName(ParseResult parsed) => ("UserName", parsed.GetValue(User));

@@ -12,6 +12,9 @@ internal sealed record InitQuestion(string Member, string Why, string Prompt, Fu
     /// <summary>Returns the default answer, which is used if the user only presses Enter. Returns null if there is no default.</summary>
     public Func<InitAnswers, string?> Default { get; init; } = _ => null;
 
+    /// <summary>Whether the answer may be missing. It is then asked for only in an interview that has other questions too.</summary>
+    public bool IsOptional { get; init; }
+
     /// <summary>All possible answers. Empty if there are too many to list.</summary>
     public string[] Choices { get; init; } = [];
 

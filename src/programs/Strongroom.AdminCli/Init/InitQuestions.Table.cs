@@ -171,7 +171,44 @@ internal static partial class InitQuestions
             Applies = IsS3,
             Default = _ => "amazon",
         },
+        Offer(
+            "wrap_with_trusted",
+            "Applications can export the keys that they own, unless only keys that admins trust may wrap them. Admins can change this later.",
+            "Let only trusted keys wrap sensitive keys",
+            answers => answers.WrapWithTrusted,
+            (answers, on) => answers with { WrapWithTrusted = on }
+        ),
+        Offer(
+            "approve_rights",
+            "The operator of a machine can create an access key for any user of the KMS, unless admins must approve that. Admins can change this later.",
+            "Require approvals for new credentials and rights",
+            answers => answers.ApproveRights,
+            (answers, on) => answers with { ApproveRights = on }
+        ) with
+        {
+            Applies = answers => answers.Kms != InitAnswers.None,
+        },
     ];
+
+    private static InitQuestion Offer(string member, string why, string prompt, Func<InitAnswers, bool?> read, Func<InitAnswers, bool, InitAnswers> write) =>
+        new(
+            member,
+            why,
+            prompt,
+            answers =>
+                read(answers) switch
+                {
+                    true => "yes",
+                    false => "no",
+                    null => null,
+                },
+            (answers, text) => write(answers, text == "yes")
+        )
+        {
+            IsOptional = true,
+            Choices = ["yes", "no"],
+            Default = _ => "no",
+        };
 
     private static bool IsS3(InitAnswers answers) => answers.Backups?.StartsWith("s3://", StringComparison.Ordinal) == true;
 

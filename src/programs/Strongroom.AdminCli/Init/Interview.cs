@@ -13,6 +13,7 @@ internal static class Interview
     /// <exception cref="RefusalException">An answer is not valid, or an answer is missing and there is no terminal to ask on.</exception>
     public static InitAnswers Run(InitAnswers answers, Action<InitAnswers> keep)
     {
+        var hasAsked = false;
         foreach (var question in InitQuestions.All)
         {
             if (!question.Applies(answers))
@@ -26,6 +27,11 @@ internal static class Interview
                 continue;
             }
 
+            if (question.IsOptional && !hasAsked)
+            {
+                continue;
+            }
+
             if (Console.IsInputRedirected)
             {
                 throw new RefusalException(
@@ -35,6 +41,7 @@ internal static class Interview
             }
 
             answers = question.Write(answers, Ask(question, question.Default(answers)));
+            hasAsked = true;
             keep(answers);
         }
 

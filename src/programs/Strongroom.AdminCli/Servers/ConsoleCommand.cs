@@ -101,8 +101,9 @@ internal static class ConsoleCommand
         var record = identities.Read().Record;
         var user = record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!);
         await setup.RequireServingAsync(settings, cancel);
+        var address = new LoginAddresses(layout, TimeProvider.System).Create(settings, user.Id);
         Screen.Note($"Open this address within {LoginAddresses.ValidMinutes} minutes. It logs you in once, as {user.Name}.");
-        Results.Print(parsed, "url", new LoginAddresses(layout, TimeProvider.System).Create(settings, user.Id).AbsoluteUri);
+        Results.Print(parsed, "url", address.AbsoluteUri);
         return 0;
     }
 

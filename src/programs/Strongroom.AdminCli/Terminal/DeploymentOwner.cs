@@ -17,6 +17,9 @@ internal static partial class DeploymentOwner
     private const int OffsetOfGroup = 24;
     private const string ChangedUser = "STRONGROOM_RUNS_AS_OWNER";
 
+    /// <summary>Whether root has started this command, which now runs as the owner.</summary>
+    public static bool WasRoot => Environment.GetEnvironmentVariable(ChangedUser) is not null;
+
     /// <returns>The command's exit code. Null if the command must run in this process.</returns>
     public static async Task<int?> RunAsync(ParseResult parsed, string[] arguments)
     {
@@ -57,8 +60,7 @@ internal static partial class DeploymentOwner
 
     /// <summary>Explains why root was denied access to a file. Returns null for other failures, and if root did not start this command.</summary>
     public static string? NextStepAfter(Exception failure) =>
-        Environment.GetEnvironmentVariable(ChangedUser) is not null
-        && (failure is UnauthorizedAccessException || failure.InnerException is UnauthorizedAccessException)
+        WasRoot && (failure is UnauthorizedAccessException || failure.InnerException is UnauthorizedAccessException)
             ? $"The command runs as the user {Environment.UserName}, who owns the deployment. Use a folder that this user can read and write, such as /tmp."
             : null;
 

@@ -18,11 +18,12 @@ internal static class CallFilterOptions
         Description = "only this result: ok, or an error such as AccessDenied",
         HelpName = "RESULT",
     };
+    private static readonly Option<string?> Request = new("--request") { Description = "only the call with this request id", HelpName = "ID" };
     private static readonly Option<bool> Failures = new("--failures") { Description = "only calls that were refused" };
-    private static readonly Option<string?> Since = new("--since") { Description = $"from this time on: {TypedTime.Forms}", HelpName = "TIME" };
+    public static readonly Option<string?> Since = new("--since") { Description = $"from this time on: {TypedTime.Forms}", HelpName = "TIME" };
     private static readonly Option<string?> Until = new("--until") { Description = "events before this time, in the same forms as --since", HelpName = "TIME" };
 
-    public static Option[] WithoutTimes => [User, Key, Operation, Result, Failures];
+    public static Option[] WithoutTimes => [User, Key, Operation, Result, Request, Failures];
 
     public static Option[] All => [.. WithoutTimes, Since, Until];
 
@@ -35,18 +36,11 @@ internal static class CallFilterOptions
             Key = parsed.GetValue(Key),
             Operation = parsed.GetValue(Operation)?.Replace("-", "", StringComparison.Ordinal),
             Result = parsed.GetValue(Result),
+            Request = parsed.GetValue(Request),
             OnlyFailures = parsed.GetValue(Failures),
             Since = Time(parsed, Since) ?? DateTimeOffset.MinValue,
             Until = Time(parsed, Until) ?? DateTimeOffset.MaxValue,
         };
-
-        // Only a warning, because the log also contains what the KMS does by itself.
-        string[] known = [.. ServiceModel.Kms.Operations.Keys, .. Kmip.Operations.EventNames, "DeleteKmipObject"];
-        if (filter.Operation is { } operation && !known.Contains(operation, StringComparer.OrdinalIgnoreCase))
-        {
-            var nearest = Spelling.Nearest(operation, known);
-            Screen.Warning($"The KMS API has no operation {operation}.{(nearest is null ? "" : $" Did you mean {nearest}?")}");
-        }
 
         if (filter.Key is not { } key || !LoggedCall.ResourceOf(key).StartsWith(LoggedCall.AliasPrefix, StringComparison.Ordinal))
         {
@@ -65,7 +59,17 @@ internal static class CallFilterOptions
         };
     }
 
-    private static DateTimeOffset? Time(ParseResult parsed, Option<string?> option) =>
+    /// <summary>Suggests an operation of the APIs, if a search for a similar name has found nothing.</summary>
+    public static void WarnOfMisspelling(CallFilter filter)
+    {
+        string[] known = [.. ServiceModel.Kms.Operations.Keys, .. ServiceModel.CloudHsm.Operations.Keys, .. Kmip.Operations.EventNames, "DeleteKmipObject"];
+        if (filter.Operation is { } operation && !known.Contains(operation, StringComparer.OrdinalIgnoreCase))
+        {
+            Screen.Warning($"No call has the operation {operation}.{(Spelling.Nearest(operation, known) is { } nearest ? $" Did you mean {nearest}?" : "")}");
+        }
+    }
+
+    public static DateTimeOffset? Time(ParseResult parsed, Option<string?> option) =>
         parsed.GetValue(option) is { } text
             ? TypedTime.Parse(text, TimeProvider.System.GetUtcNow())
                 ?? throw new RefusalException($"{option.Name}: {text} is not a time.", $"Write {TypedTime.Forms}.")

@@ -14,7 +14,17 @@ internal static class CallTable
         {
             return (
                 ["time", "caller", "operation", "key", "result", "request", "alias"],
-                Rows(call => [Time(call, "yyyy-MM-ddTHH:mm:ss.fffZ"), call.Caller, call.Operation, Key(call), Result(call), call.Request, Alias(call) ?? ""])
+                Rows(call =>
+                    [
+                        Time(call, "yyyy-MM-ddTHH:mm:ss.fffZ"),
+                        Printable.Text(call.Caller),
+                        call.Operation,
+                        Key(call),
+                        Result(call),
+                        call.Request,
+                        Alias(call) ?? "",
+                    ]
+                )
             );
         }
 
@@ -38,7 +48,7 @@ internal static class CallTable
             call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(Key(call)))?.Name;
 
         Cell[] Named(LoggedCall call, string timeFormat, int idLength) =>
-            [Time(call, timeFormat), call.User, call.Operation, Alias(call) ?? string.Concat(LoggedCall.IdIn(Key(call)).Take(idLength))];
+            [Time(call, timeFormat), Printable.Text(call.User), call.Operation, Alias(call) ?? string.Concat(LoggedCall.IdIn(Key(call)).Take(idLength))];
     }
 
     // A request that is refused can name a key by any text.

@@ -1,10 +1,10 @@
-using System.Text.Json.Nodes;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Trail;
-using Strongroom.Kms.Trail;
+using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Trail;
 
-/// <summary><c>strongroom trail</c> shows and checks the log of all calls to the KMS.</summary>
+/// <summary><c>strongroom trail</c> shows and checks the log of all calls and commands.</summary>
 internal static class TrailCommand
 {
     private static readonly Option<int> Lines = new("--lines", "-n")
@@ -16,39 +16,44 @@ internal static class TrailCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("trail", "Read the log of every call to the KMS, with caller, operation, key and result.")
+            new Command("trail", "Read the log of every call and of every command that changes something, with caller, operation, key and result.")
             {
                 CommandLineOptions.Command(
                     "list",
-                    "Show the newest calls. --json prints them in CloudTrail's format.",
+                    "Show the newest calls of all machines. --json prints them in CloudTrail's format.",
                     "strongroom trail list --user app --key alias/orders --since 24h",
                     ListAsync,
                     [CommandLineOptions.Directory, .. CallFilterOptions.All, Lines, CommandLineOptions.JsonLines]
                 ),
                 CommandLineOptions.Command(
                     "follow",
-                    "Print new calls in CloudTrail's format, until Ctrl-C.",
+                    "Print this machine's new calls in CloudTrail's format, until Ctrl-C.",
                     "strongroom trail follow --failures",
                     FollowAsync,
                     [CommandLineOptions.Directory, .. CallFilterOptions.WithoutTimes, CommandLineOptions.AlwaysJson]
                 ),
-                CommandLineOptions.Command(
-                    "verify",
-                    "Check the hash chain of the log, which is not signed.",
-                    "strongroom trail verify",
-                    Verify,
-                    CommandLineOptions.Directory,
-                    CommandLineOptions.Json
-                ),
+                VerifyTrailCommand.Create(),
             },
             "strongroom trail list"
         );
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (trail, aliases) = (new TrailReader(parsed.Layout()), new KeyAliases(parsed.Layout()));
+        RequireDeployment(parsed.Layout());
+        var aliases = new KeyAliases(parsed.Layout());
         var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
-        var newest = trail.ReadNewest(filter, parsed.GetValue(Lines));
+        var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(3), cancel);
+        var newest = Read(() => logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel));
+        foreach (var gap in logs.Gaps.Where(gap => gap.Until >= filter.Since))
+        {
+            Screen.Warning(gap.Text);
+        }
+
+        if (newest is [])
+        {
+            CallFilterOptions.WarnOfMisspelling(filter);
+        }
+
         if (parsed.GetValue(CommandLineOptions.JsonLines))
         {
             foreach (var line in newest)
@@ -66,37 +71,44 @@ internal static class TrailCommand
         return 0;
     }
 
-    private static async Task<int> FollowAsync(ParseResult parsed, CancellationToken cancel)
+    public static void RequireDeployment(Layout layout)
     {
-        var trail = new TrailReader(parsed.Layout());
-        trail.RequireCalls();
-        await trail.FollowAsync(await CallFilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel), Screen.Line, TimeProvider.System, cancel);
-        return 0;
+        if (!File.Exists(layout.DeploymentFile))
+        {
+            throw new RefusalException($"{layout.Root} has no deployment.", OwnCommand.In(layout, "quickstart"));
+        }
     }
 
-    private static Task<int> Verify(ParseResult parsed, CancellationToken cancel)
+    private static List<string> Read(Func<List<string>> read)
     {
-        var folder = new TrailReader(parsed.Layout()).Folder;
-        var (events, broken) = TrailFiles.Verify(folder);
-        if (parsed.GetValue(CommandLineOptions.Json))
+        try
         {
-            Results.Print(
-                new JsonObject
-                {
-                    ["intact"] = broken is null,
-                    ["verified_calls"] = events,
-                    ["fault"] = broken,
-                }
-            );
-            return Task.FromResult(broken is null ? 0 : 1);
+            return read();
+        }
+        catch (InvalidDataException damaged)
+        {
+            throw new RefusalException("A file of the log of calls is damaged.", "`strongroom trail verify` shows where.", damaged);
+        }
+    }
+
+    private static async Task<int> FollowAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var folders = new TrailFolders(parsed.Layout());
+        if (TrailPart.In(folders.Own) is [])
+        {
+            throw new RefusalException($"There are no calls in {folders.Own} yet.");
         }
 
-        if (broken is not null)
-        {
-            throw new RefusalException($"The log of calls is not intact: {broken}. The {events} calls before that are intact.");
-        }
+        var filter = await CallFilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel);
+        await LogTail.FollowAsync(() => TrailPart.In(folders.Own)[^1].File, Show, TimeProvider.System, cancel);
+        return 0;
 
-        Screen.Done($"{events} calls in {folder} are as they were written, according to the hash chain. The log is not signed");
-        return Task.FromResult(0);
+        void Show(string line)
+        {
+            if (TrailLines.IsEvent(System.Text.Encoding.UTF8.GetBytes(line)) && filter.Takes(line))
+            {
+                Screen.Line(line);
+            }
+        }
     }
 }

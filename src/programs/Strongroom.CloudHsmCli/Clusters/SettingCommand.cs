@@ -29,6 +29,11 @@ internal static class SettingCommand
                 "how long copies of the KMS records and of the cluster's store stay usable: 1d to 3650d. A deleted KMS key can be recovered from them for this long",
             HelpName = "TIME",
         },
+        Switch("--short-wrap-tags", "whether trusted keys also unwrap older data whose GCM tag has fewer than 128 bits"),
+        Switch(
+            "--approve-rights",
+            "whether new credentials and rights in the KMS need the approvals for changes of users. One person can always withdraw them"
+        ),
     ];
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)

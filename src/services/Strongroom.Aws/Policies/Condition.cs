@@ -14,6 +14,9 @@ internal sealed class Condition
     private readonly string _key;
     private readonly string[] _wanted;
 
+    // The same condition without normalising; null unless it is about an encryption context.
+    private readonly Condition? _exact;
+
     private enum Quantifier
     {
         OneValue,
@@ -23,8 +26,12 @@ internal sealed class Condition
 
     /// <exception cref="PolicyException">The operator, the key or a value is not supported.</exception>
     public Condition(string name, string key, string[] wanted)
+        : this(name, key, wanted, TypedText.Normalize) =>
+        _exact = key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase) ? new(name, key, wanted, text => text) : null;
+
+    private Condition(string name, string key, string[] wanted, Converter<string, string> normalize)
     {
-        (_key, _wanted, _isNamedByClient) = (TypedText.Normalize(key), Array.ConvertAll(wanted, TypedText.Normalize), ConditionKeys.IsNamedByClient(key));
+        (_key, _wanted, _isNamedByClient) = (normalize(key), Array.ConvertAll(wanted, normalize), ConditionKeys.IsNamedByClient(key));
         _wanted = _isNamedByClient ? _wanted : Array.ConvertAll(_wanted, Partitions.StoredIfGlobal);
         var rest = name;
         if (rest.Split(':', 2) is [var quantifier, var quantified])
@@ -67,6 +74,19 @@ internal sealed class Condition
         }
     }
 
+    public string Key => _key;
+
+    /// <summary>Whether the condition is false for every request that has no value for its key.</summary>
+    public bool NeedsValue => !Holds(new Dictionary<string, string[]>(), isDenial: false);
+
+    /// <summary>Whether AWS KMS refuses the condition, because it seems to require an entry or a tag, but holds without it.</summary>
+    public bool IsOverlyPermissive =>
+        _quantifier == Quantifier.AllValues
+        && (
+            _key.StartsWith("kms:EncryptionContext:", StringComparison.OrdinalIgnoreCase)
+            || _key.StartsWith("aws:RequestTag/", StringComparison.OrdinalIgnoreCase)
+        );
+
     /// <summary>Whether a value in the policy contains a variable.</summary>
     public bool HasVariables => Array.Exists(_wanted, Wildcards.HasVariables);
 
@@ -83,14 +103,19 @@ internal sealed class Condition
             _ => false,
         };
 
-    /// <param name="context">The request's values of condition keys.</param>
+    /// <summary>
+    /// Texts that look the same are different encryption contexts. So a Deny also applies to the other forms, and an Allow only to the form that it names.
+    /// </summary>
     /// <param name="isDenial">Whether the condition belongs to a Deny statement.</param>
-    public bool Holds(IReadOnlyDictionary<string, string[]> context, bool isDenial)
+    public bool Holds(PolicyRequest request, bool isDenial) =>
+        Holds(request.Context, isDenial) && (isDenial || _exact?.Holds(request.ExactContext, isDenial) != false);
+
+    private bool Holds(IReadOnlyDictionary<string, string[]> context, bool isDenial)
     {
         var values = context.GetValueOrDefault(_key) ?? [];
         if (_operator is null)
         {
-            return _wanted.Any(wanted => bool.Parse(wanted) == (values.Length == 0));
+            return _wanted.Any(wanted => bool.Parse(wanted) == (values.Length == 0 || values == ConditionKeys.OmittedFalse));
         }
 
         if (isDenial && Array.Exists(_wanted, wanted => Wildcards.IsAmbiguous(wanted, context)))

@@ -127,6 +127,11 @@ public static class ConditionKeys
         "kms:RecipientAttestation:",
     ];
 
+    /// <summary>
+    /// The value for a switch that a request omits. The operator Null finds no value, as in AWS. Other operators find false, which stored policies rely on.
+    /// </summary>
+    public static string[] OmittedFalse { get; } = ["false"];
+
     public static bool IsKnown(string key) => Given.Contains(key) || Absent.Contains(key) || IsNamedByClient(key) || IsOfOtherService(key);
 
     /// <summary>

@@ -20,9 +20,15 @@ public sealed class Policy
     /// <exception cref="PolicyException">The policy would not mean the same as in AWS.</exception>
     public Policy RequireNew()
     {
-        Statement.RequireVersion(_statements);
+        StatementCheck.RequireNew(_statements);
         return this;
     }
+
+    /// <inheritdoc cref="StatementCheck.FindIdle"/>
+    public IEnumerable<string> FindIdleStatements() => StatementCheck.FindIdle(_statements);
+
+    /// <summary>Whether it has a Deny statement, or else an Allow statement.</summary>
+    internal bool Has(bool denial) => Array.Exists(_statements, statement => statement.IsDenial == denial);
 
     /// <summary>Returns a policy that allows all that these policies could allow. Only for forecasts.</summary>
     internal static Policy Widen(IEnumerable<Policy> policies, Known known) =>

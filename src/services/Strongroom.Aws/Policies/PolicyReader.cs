@@ -94,6 +94,9 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
                 [.. named.EnumerateObject().Where(kind => kind.Name == "AWS").SelectMany(kind => Texts(kind.Value, kind.Name)).Select(Partitions.Stored)],
                 except
             )
+            {
+                OtherKinds = [.. named.EnumerateObject().Select(kind => kind.Name).Where(kind => kind != "AWS")],
+            }
             : new Principals(Text(named, "Principal") == "*" ? ["*"] : throw new PolicyException("""Principal is "*" or {"AWS": …}."""), except);
     }
 

@@ -14,7 +14,13 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
     /// Values of the condition keys, normalised to the Unicode form in which policies are compared. Otherwise a tag that was typed on
     /// another machine could avoid a Deny for a name that looks the same.
     /// </summary>
-    public IReadOnlyDictionary<string, string[]> Context { get; } = InOneForm(Context);
+    public IReadOnlyDictionary<string, string[]> Context => field ??= InOneForm(ExactContext);
+
+    /// <summary>The values as the request has them. Keys that the action does not have in <see cref="PolicyAction"/> are left out.</summary>
+    internal IReadOnlyDictionary<string, string[]> ExactContext { get; } =
+        Context.Count > 0 && PolicyAction.All.TryGetValue(Action, out var action) && !Context.Keys.All(action.CanHave)
+            ? Context.Where(entry => action.CanHave(entry.Key)).ToDictionary(StringComparer.OrdinalIgnoreCase)
+            : Context;
 
     /// <summary>Returns a request for policies that have neither conditions nor variables.</summary>
     public static PolicyRequest WithoutValues(string action, string resource) => new(action, resource, ReadOnlyDictionary<string, string[]>.Empty);
@@ -36,7 +42,10 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
             .GroupBy(entry => TypedText.Normalize(entry.Key), StringComparer.OrdinalIgnoreCase)
             .ToDictionary(
                 same => same.Key,
-                same => same.SelectMany(entry => entry.Value).Select(TypedText.Normalize).ToArray(),
+                same =>
+                    same.First().Value == ConditionKeys.OmittedFalse
+                        ? same.First().Value
+                        : [.. same.SelectMany(entry => entry.Value).Select(TypedText.Normalize)],
                 StringComparer.OrdinalIgnoreCase
             );
     }

@@ -5,6 +5,9 @@ namespace Strongroom.Aws.Policies;
 /// <param name="Except">True for NotPrincipal: the statement applies to all other callers.</param>
 internal sealed record Principals(string[] Names, bool Except)
 {
+    /// <summary>The members other than AWS, such as Service. They match no caller.</summary>
+    public string[] OtherKinds { get; init; } = [];
+
     /// <summary>How the statement applies to a caller.</summary>
     public enum Match
     {

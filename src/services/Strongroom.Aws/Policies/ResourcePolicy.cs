@@ -38,7 +38,7 @@ public sealed class ResourcePolicy
     /// <exception cref="PolicyException">AWS would refuse the policy.</exception>
     public ResourcePolicy RequireNew()
     {
-        Statement.RequireVersion(_statements);
+        StatementCheck.RequireNew(_statements);
         return _statements.Any(statement => statement is { IsDenial: false, Principals.Except: true })
             ? throw new PolicyException("NotPrincipal can be used only with Effect Deny. With Allow, it would allow access to everybody else.")
             : this;
@@ -64,7 +64,9 @@ public sealed class ResourcePolicy
     public static ResourcePolicy ParseNewTrust(string document) =>
         ParseTrust(document) is var trust && trust._statements.Any(statement => statement.Principals!.Except)
             ? throw new PolicyException("A trust policy can't have NotPrincipal.")
-            : trust.RequireNew();
+        : trust._statements.SelectMany(statement => statement.Principals!.OtherKinds).FirstOrDefault(kind => kind is "Federated" or "CanonicalUser") is { } kind
+            ? throw new PolicyException($"No caller is a principal of the kind {kind}. Name a user, role or account under AWS.")
+        : trust.RequireNew();
 
     /// <summary>
     /// Parses a role's trust policy, which lists the principals that may assume the role. Its statements have no resource, because they
@@ -78,6 +80,9 @@ public sealed class ResourcePolicy
             ? throw new PolicyException("A statement of a trust policy can't have Resource.")
             : AboutItself(statements);
     }
+
+    /// <inheritdoc cref="StatementCheck.FindIdle"/>
+    public IEnumerable<string> FindIdleStatements() => StatementCheck.FindIdle(_statements);
 
     /// <summary>Returns a policy that allows all that this one could allow. Only for forecasts.</summary>
     public ResourcePolicy Widen(Known known) => NeedsValues ? new(UnknownValues.Widen(_statements, known)) : this;

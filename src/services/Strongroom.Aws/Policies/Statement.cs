@@ -53,7 +53,7 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
 
         foreach (var condition in Conditions)
         {
-            if (!condition.Holds(request.Context, IsDenial))
+            if (!condition.Holds(request, IsDenial))
             {
                 return false;
             }

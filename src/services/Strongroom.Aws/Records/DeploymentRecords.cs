@@ -196,6 +196,10 @@ public sealed class DeploymentRecords(string folder)
             var after = local.Home == RecordHome.SharedKms ? before : change(before);
             return before.WritesTo(after) is not [_, ..] writes ? local
                 : local.Home == RecordHome.File ? local with { Committed = after }
+                : RightsGain.NeedsApproval(before) && RightsGain.Describe(before, writes) is not null
+                    ? throw new IdentityException(
+                        "Nothing was changed: admins must approve new credentials and rights, and the KMS does not serve. Until it does, rights can only be withdrawn."
+                    )
                 : local with { Queue = [.. local.Queue, QueuedChange.Of(before, writes)] };
         });
         return changed.Home == RecordHome.SharedKms ? null : Read();

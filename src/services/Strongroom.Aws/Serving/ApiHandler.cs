@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Logging;
 using Strongroom.Aws.Sts;
 
 namespace Strongroom.Aws.Serving;
@@ -22,7 +23,8 @@ public sealed class ApiHandler : IDisposable
         TimeProvider time,
         CallCounters? calls,
         Func<IReadOnlyList<string>>? origins,
-        UnknownCallers? unknown
+        UnknownCallers? unknown,
+        CallLog? logged = null
     )
     {
         _uses = new AccessKeyUses(identities.Records.Folder, time);
@@ -38,7 +40,10 @@ public sealed class ApiHandler : IDisposable
             calls ?? new CallCounters(),
             WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time),
             (http, call) => AnswerAsync(http, call, json, cbor, sts, log)
-        );
+        )
+        {
+            Log = logged,
+        };
         _origins = new WebOrigins(origins ?? (() => []), watched.AnswerAsync);
     }
 
@@ -70,7 +75,7 @@ public sealed class ApiHandler : IDisposable
 
     private static async Task AnswerAsync(HttpContext http, ServedCall call, JsonProtocol json, CborProtocol cbor, StsProtocol sts, ILogger log)
     {
-        var requestId = RequestId.Next();
+        var requestId = call.RequestId = RequestId.Next();
         http.Response.Headers["x-amzn-RequestId"] = requestId;
         var isCbor = CborProtocol.IsMeant(http.Request);
         try

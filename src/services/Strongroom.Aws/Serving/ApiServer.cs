@@ -38,7 +38,8 @@ public sealed class ApiServer : IAsyncDisposable
         ILoggerFactory loggers,
         TimeProvider time,
         CallCounters? calls = null,
-        Func<IReadOnlyList<string>>? origins = null
+        Func<IReadOnlyList<string>>? origins = null,
+        Logging.CallLog? logged = null
     )
     {
         if (certificate is null && !IPAddress.IsLoopback(endPoint.Address))
@@ -47,7 +48,7 @@ public sealed class ApiServer : IAsyncDisposable
         }
 
         var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
-        var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null);
+        var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null, logged);
         var proxies = new ListedProxies(identities.Records, loggers.CreateLogger("api"));
         return new ApiServer(LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers, proxies), handler, certificate is null ? "http" : "https");
     }

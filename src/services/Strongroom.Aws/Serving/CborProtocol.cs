@@ -35,25 +35,37 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             call.Operation = operation.Name;
             CheckHeaders(http.Request);
             var who = await authentication.RunAsync(http.Request, model.SigningName, mayBePresigned: false);
+            call.Identify(who);
             using var received = new ClearedBytes(who.Body);
             var (input, origin) = (CborInput.Read(who.Body, operation.Input), CallOrigin.Of(http, who.Region));
             var output = api is null
-                ? sts.Run(http, who, operation.Name, input)
-                : await CheckedCall.AnswerAsync(api, operation, input, (who.Caller, who.Identities), origin, requestId, time.GetUtcNow(), http.RequestAborted);
+                ? sts.Run(http, call, who, operation.Name, input)
+                : await CheckedCall.AnswerAsync(
+                    api,
+                    operation,
+                    input,
+                    (who.Caller, who.Identities),
+                    origin,
+                    requestId,
+                    time.GetUtcNow(),
+                    http.RequestAborted,
+                    call
+                );
             using var response = new ClearedBytes(operation.Output is null ? default : CborOutput.Bytes(output, operation.Output));
             Plaintexts.Clear(output);
             await WriteAsync(http, StatusCodes.Status200OK, response.Bytes);
         }
         catch (Exception refusal) when (refusal is AwsException or StsException or SignatureException)
         {
-            (call.Error, var status) = refusal switch
+            var (code, status) = refusal switch
             {
                 StsException own => (own.Code, own.Status),
                 SignatureException wrong when api is null => StsProtocol.ErrorOf(wrong.Problem),
                 SignatureException wrong => (JsonProtocol.CodeOf(wrong.Problem), StatusCodes.Status400BadRequest),
                 _ => (((AwsException)refusal).Code, JsonProtocol.StatusOf(model, ((AwsException)refusal).Code)),
             };
-            await WriteErrorAsync(http, status, call.Error, refusal.Message);
+            call.Refuse(code, refusal);
+            await WriteErrorAsync(http, status, code, refusal.Message);
         }
     }
 

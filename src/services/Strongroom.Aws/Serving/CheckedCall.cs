@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Logging;
 using Strongroom.Aws.Requests;
 using Strongroom.Aws.Services;
 
@@ -18,8 +20,9 @@ internal static class CheckedCall
         CallOrigin origin,
         string requestId,
         DateTimeOffset now,
-        CancellationToken cancel
-    ) => AnswerAsync(api, operation, JsonInput.Read(body, operation.Input), who, origin, requestId, now, cancel);
+        CancellationToken cancel,
+        ServedCall? served = null
+    ) => AnswerAsync(api, operation, JsonInput.Read(body, operation.Input), who, origin, requestId, now, cancel, served);
 
     /// <summary>Runs a call whose input was parsed with the operation's shape. Clears the input's plaintext afterwards.</summary>
     /// <exception cref="AwsException">The request is not valid, or the caller is not authorised.</exception>
@@ -31,13 +34,24 @@ internal static class CheckedCall
         CallOrigin origin,
         string requestId,
         DateTimeOffset now,
-        CancellationToken cancel
+        CancellationToken cancel,
+        ServedCall? served = null
     )
     {
         try
         {
             InputValidation.Check(input, operation.Input);
-            return await api.AnswerAsync(Authorize(api, operation.Name, input, who, origin, requestId, now), cancel);
+            var logged = api.LogsItself ? null : served;
+            logged?.Parameters = TrailMembers.Of(input, operation.Input);
+            if (!DelegatedCall.IsReading(operation.Name))
+            {
+                logged?.BeginChange();
+            }
+
+            var output = await api.AnswerAsync(Authorize(api, operation.Name, input, who, origin, requestId, now), cancel);
+            logged?.Response = TrailMembers.IdsIn(output);
+            served?.IsLogged = api.LogsItself;
+            return output;
         }
         finally
         {

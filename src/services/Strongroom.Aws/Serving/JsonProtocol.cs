@@ -36,7 +36,9 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
             }
 
             call.Operation = operation.Name;
-            var (caller, _, _, region, body, identities) = await authentication.RunAsync(request, api.Model.SigningName, mayBePresigned: false);
+            var who = await authentication.RunAsync(request, api.Model.SigningName, mayBePresigned: false);
+            var (caller, _, _, region, body, identities) = who;
+            call.Identify(who);
             using var received = new ClearedBytes(body);
             if (Stages.ShouldYield)
             {
@@ -51,19 +53,20 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
                 CallOrigin.Of(http, region),
                 requestId,
                 time.GetUtcNow(),
-                http.RequestAborted
+                http.RequestAborted,
+                call
             );
             await WriteAsync(http, StatusCodes.Status200OK, operation.Output is null ? null : output);
         }
         catch (SignatureException refusal)
         {
-            call.Error = CodeOf(refusal.Problem);
-            await WriteErrorAsync(http, api, call.Error, refusal.Message);
+            call.Refuse(CodeOf(refusal.Problem), refusal);
+            await WriteErrorAsync(http, api, call.Error!, refusal.Message);
         }
         catch (AwsException refusal)
         {
-            call.Error = refusal.Code;
-            await WriteErrorAsync(http, api, call.Error, refusal.Message);
+            call.Refuse(refusal.Code, refusal);
+            await WriteErrorAsync(http, api, refusal.Code, refusal.Message);
         }
     }
 

@@ -1,10 +1,14 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Logging;
+using Strongroom.Aws.Signatures;
+using Strongroom.Trail;
 
 namespace Strongroom.Aws.Serving;
 
 /// <summary>
-/// One call as the metrics describe it. The server fills in the properties while it answers. All texts come from tables, so that clients can't create metrics
-/// without limit, and none names a user or a key.
+/// One call as the metrics and the log of calls describe it. The server fills in the properties while it answers. API, operation and error come from tables,
+/// so that clients can't create metrics without limit.
 /// </summary>
 /// <param name="api">kms, cloudhsm, sts, xks, vault or kmip; unknown until a server of several APIs knows</param>
 public sealed class ServedCall(string api)
@@ -18,6 +22,64 @@ public sealed class ServedCall(string api)
 
     /// <summary>The error's code; null: none.</summary>
     public string? Error { get; set; }
+
+    public string? Message { get; set; }
+
+    /// <summary>Null until the caller has proved its identity.</summary>
+    public Caller? Caller { get; set; }
+
+    /// <summary>The ARN of a caller in AWS, on whose behalf AWS KMS calls.</summary>
+    public string? Principal { get; set; }
+
+    /// <summary>The access key that the request names, if there is no <see cref="Caller"/>.</summary>
+    public string? AccessKeyId { get; set; }
+
+    public CallOrigin Origin { get; set; }
+
+    public string? RequestId { get; set; }
+
+    /// <summary>What the log shows of the request. It contains no secret.</summary>
+    public JsonObject? Parameters { get; set; }
+
+    /// <summary>What the log shows of the answer. It contains no secret.</summary>
+    public JsonObject? Response { get; set; }
+
+    /// <summary>Whether the log needs no further event for this call.</summary>
+    public bool IsLogged { get; set; }
+
+    internal bool IsChange { get; private set; }
+
+    /// <summary>Null if the server keeps no log.</summary>
+    internal CallLog? Log { get; init; }
+
+    internal TrailPlace? Place { get; set; }
+
+    /// <summary>Call this before the call changes something or issues credentials. It does not begin if the log has no room for its event.</summary>
+    /// <exception cref="AwsException">The log can't be written.</exception>
+    public void BeginChange()
+    {
+        IsChange = true;
+        try
+        {
+            Log?.Reserve(this);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw new AwsException(AwsException.Unavailable, $"The log of calls can't be written: {failed.Message}");
+        }
+    }
+
+    /// <summary>Notes the caller of an AWS API.</summary>
+    internal void Identify(Authentication.Authenticated who) => (Caller, Origin) = (who.Caller, Origin with { Region = who.Region });
+
+    /// <summary>Notes a refusal of an AWS API.</summary>
+    internal void Refuse(string code, Exception refusal) =>
+        // The message for a wrong signature repeats the request's headers, with any session token.
+        (Error, Message, IsLogged) = (
+            code,
+            refusal is SignatureException ? refusal.Message.Split('\n')[0] : refusal.Message,
+            refusal is AwsException { IsLogged: true }
+        );
 
     // By Stopwatch.
     internal long Began { get; } = Stopwatch.GetTimestamp();

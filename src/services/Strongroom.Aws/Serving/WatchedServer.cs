@@ -1,9 +1,10 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Logging;
 
 namespace Strongroom.Aws.Serving;
 
-/// <summary>Wraps a server: counts its calls, and tells load balancers at <see cref="HealthPath"/> whether it works.</summary>
+/// <summary>Wraps a server: counts and logs its calls, and tells load balancers at <see cref="HealthPath"/> whether it works.</summary>
 /// <param name="api">of its calls, see <see cref="ServedCall.Api"/></param>
 /// <param name="health">null as a result: the server can do its work</param>
 /// <param name="answer">all other requests</param>
@@ -13,6 +14,9 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
 
     // Between two looks, an answer costs no more than the request itself.
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>Gets each call before its answer leaves. Null: calls are not logged.</summary>
+    public CallLog? Log { get; init; }
 
     /// <summary>A check for load balancers.</summary>
     public static CachedCheck<Trouble?> Check(Func<CancellationToken, Task<Trouble?>> find, TimeProvider time) =>
@@ -28,15 +32,37 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
             return;
         }
 
-        var call = new ServedCall(api);
+        var call = new ServedCall(api) { Log = Log };
         try
         {
+            if (Log is not null)
+            {
+                http.Response.OnStarting(() => LogAsync(http, call));
+            }
+
             await answer(http, call);
         }
         finally
         {
             calls.Count(call, http);
+
+            // The client may have left before the answer began.
+            await LogAsync(http, call);
         }
+    }
+
+    private Task LogAsync(HttpContext http, ServedCall call)
+    {
+        if (Log is null || (call.IsLogged && call.Place is null))
+        {
+            return Task.CompletedTask;
+        }
+
+        call.Origin = CallOrigin.Of(http, call.Origin.Region);
+        call.AccessKeyId = http.Request.Headers.Authorization.ToString().Split("Credential=") is [_, var credential]
+            ? string.Concat(credential.Split('/')[0].Take(32))
+            : null;
+        return Log.WriteAsync(call);
     }
 
     /// <summary>Answers as load balancers expect it: the status says all, and the text is for people.</summary>

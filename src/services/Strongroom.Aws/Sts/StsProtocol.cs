@@ -19,6 +19,10 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
     private const int MaxSession = 129600;
     private const int DefaultSession = 43200;
     private static readonly string[] Actions = ["GetCallerIdentity", "GetSessionToken", "AssumeRole"];
+
+    // The log must not have MFA codes, external ids or the parameters of a presigned request.
+    private static readonly string[] Logged = ["RoleArn", "RoleSessionName", "DurationSeconds"];
+
     private readonly RoleSessions _roles = new(authentication.Sessions, time);
 
     public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
@@ -36,36 +40,38 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
             }
 
             var authenticated = await authentication.RunAsync(http.Request, "sts", mayBePresigned: true);
+            call.Identify(authenticated);
             var parameters = Read(http.Request, authenticated.Body);
             var action = parameters.GetValueOrDefault("Action", "");
             call.Operation = Array.Find(Actions, known => known == action) ?? ServedCall.Unknown;
-            var result = Run(http, authenticated, parameters);
+            var result = RunLogged(http, call, authenticated, parameters);
             await StsAnswer.WriteAsync(http, action, result, requestId);
         }
         catch (StsException refusal)
         {
-            call.Error = refusal.Code;
+            call.Refuse(refusal.Code, refusal);
             await StsAnswer.WriteErrorAsync(http, requestId, refusal.Status, refusal.Code, refusal.Message);
         }
         catch (SignatureException refusal)
         {
-            (call.Error, var status) = ErrorOf(refusal.Problem);
-            await StsAnswer.WriteErrorAsync(http, requestId, status, call.Error, refusal.Message);
+            var (code, status) = ErrorOf(refusal.Problem);
+            call.Refuse(code, refusal);
+            await StsAnswer.WriteErrorAsync(http, requestId, status, code, refusal.Message);
         }
         catch (AwsException refusal)
         {
-            call.Error = refusal.Code;
+            call.Refuse(refusal.Code, refusal);
             await StsAnswer.WriteErrorAsync(http, requestId, JsonProtocol.StatusOf(null, refusal.Code), refusal.Code, refusal.Message);
         }
     }
 
     /// <summary>Runs an operation whose input another protocol has parsed.</summary>
     /// <exception cref="StsException">The request is refused.</exception>
-    public JsonObject Run(HttpContext http, Authentication.Authenticated authenticated, string operation, JsonObject input)
+    public JsonObject Run(HttpContext http, ServedCall call, Authentication.Authenticated authenticated, string operation, JsonObject input)
     {
         var parameters = input.SelectMany(member => Flatten(member.Key, member.Value!)).ToDictionary(StringComparer.Ordinal);
         (parameters["Action"], parameters["Version"]) = (operation, Version);
-        return Run(http, authenticated, parameters);
+        return RunLogged(http, call, authenticated, parameters);
     }
 
     public static (string Code, int Status) ErrorOf(SignatureProblem problem) =>
@@ -79,6 +85,31 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
             JsonArray items => items.SelectMany((item, index) => Flatten(string.Create(CultureInfo.InvariantCulture, $"{name}.member.{index + 1}"), item!)),
             _ => [(name, value.ToString())],
         };
+
+    // A session is a new credential, so its event is kept as long as changes are.
+    private JsonObject RunLogged(HttpContext http, ServedCall call, Authentication.Authenticated authenticated, Dictionary<string, string> parameters)
+    {
+        call.Parameters = new(
+            Logged
+                .Where(parameters.ContainsKey)
+                .Select(name =>
+                    KeyValuePair.Create($"{char.ToLowerInvariant(name[0])}{name[1..]}", (JsonNode?)string.Concat(parameters[name].EnumerateRunes().Take(600)))
+                )
+        );
+        if (call.Operation is "GetSessionToken" or "AssumeRole")
+        {
+            call.BeginChange();
+        }
+
+        var result = Run(http, authenticated, parameters);
+        call.Response = result["Credentials"] is { } issued
+            ? new()
+            {
+                ["credentials"] = new JsonObject { ["accessKeyId"] = issued["AccessKeyId"]!.DeepClone(), ["expiration"] = issued["Expiration"]!.DeepClone() },
+            }
+            : null;
+        return result;
+    }
 
     private JsonObject Run(HttpContext http, Authentication.Authenticated authenticated, Dictionary<string, string> parameters) =>
         (parameters.GetValueOrDefault("Action", ""), parameters.GetValueOrDefault("Version")) switch

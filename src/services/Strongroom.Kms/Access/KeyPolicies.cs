@@ -34,6 +34,16 @@ internal static class KeyPolicies
         return key with { Policy = document, PrincipalIds = call.Rights.IdsOf(ResourcePolicy.Parse(document, ResourcePolicy.MaxKeyPolicyLength)) };
     }
 
+    /// <summary>Describes the first statements that can never apply. Policies that many keys have are named once.</summary>
+    public static string[] FindIdleStatements(KmsState state) =>
+        [
+            .. state
+                .Keys.Where(key => key.Record.Service is null)
+                .DistinctBy(key => key.Record.Policy)
+                .SelectMany(key => key.Policy.FindIdleStatements().Select(idle => $"the policy of {key.Arn}: {idle}"))
+                .Take(100),
+        ];
+
     /// <summary>Returns the policy as clients see it. It names principals that no longer exist by their unique ids.</summary>
     public static string Show(AwsCall call, KeyRecord key) => call.Rights.Show(key.Policy, key.PrincipalIds);
 

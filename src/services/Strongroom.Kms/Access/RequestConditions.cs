@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Strongroom.Aws.Policies;
 using Strongroom.Kms.Grants;
 
 namespace Strongroom.Kms.Access;
@@ -41,12 +42,12 @@ internal static class RequestConditions
         ["ScheduleKeyDeletion"] = ("kms:ScheduleKeyDeletionPendingWindowInDays", ["30"]),
         ["EnableKeyRotation"] = ("kms:RotationPeriodInDays", ["365"]),
         ["ImportKeyMaterial"] = ("kms:ExpirationModel", ["KEY_MATERIAL_EXPIRES"]),
-        ["CreateKey"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
-        ["CreateKeyWithId"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
-        ["PutKeyPolicy"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
-        ["ReplaceKeyPolicy"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
-        ["ReceiveKey"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
-        ["ReplicateKey"] = ("kms:BypassPolicyLockoutSafetyCheck", False),
+        ["CreateKey"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
+        ["CreateKeyWithId"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
+        ["PutKeyPolicy"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
+        ["ReplaceKeyPolicy"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
+        ["ReceiveKey"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
+        ["ReplicateKey"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     // Condition keys whose values belong to one KMS key and its data. Some entries are only the beginning of such names.

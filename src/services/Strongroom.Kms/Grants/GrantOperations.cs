@@ -95,17 +95,28 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         };
         var arn = state.Key(grant.KeyName)?.Arn ?? grant.Key;
         call.IsAbout(arn);
-        var mayRetire =
+        var isNamed =
             (grant.Retirer is { } retirer && call.Caller.Is(retirer) && (grant.RetirerId is null || call.Caller.Is(grant.RetirerId)))
-            || (call.Caller.Is(grant.Grantee) && GrantRules.IsFor(grant, call.Caller) && grant.Operations.Contains("RetireGrant"))
-            || grant.Retirer == $"arn:aws:iam::{call.Caller.AccountId}:root";
-        if (!mayRetire)
+            || (call.Caller.Is(grant.Grantee) && GrantRules.IsFor(grant, call.Caller) && grant.Operations.Contains("RetireGrant"));
+        if (!isNamed && call.Caller.AccountId != grant.Issuer && grant.Retirer != $"arn:aws:iam::{call.Caller.AccountId}:root")
         {
-            if (call.Caller.AccountId != grant.Issuer)
-            {
-                throw call.Rights.Denied("kms:RetireGrant", arn, "because no resource-based policy allows the kms:RetireGrant action");
-            }
+            throw call.Rights.Denied("kms:RetireGrant", arn, "because no resource-based policy allows the kms:RetireGrant action");
+        }
 
+        if (state.Key(grant.KeyName) is { } retired)
+        {
+            RequestConditions.AddKey(call, retired.Record);
+        }
+
+        if ((grant.ContextEquals ?? grant.ContextSubset) is { } constraint)
+        {
+            call.Rights.Context["kms:GrantConstraintType"] = [grant.ContextEquals is null ? "EncryptionContextSubset" : "EncryptionContextEquals"];
+            RequestConditions.AddContext(call, constraint);
+        }
+
+        // An account must delegate this to its users. A principal that the grant names needs no policy, but a denial takes precedence.
+        if (!isNamed || call.Rights.Decide("kms:RetireGrant", arn) == Aws.Policies.Decision.Denied)
+        {
             call.Rights.Require("kms:RetireGrant", arn);
         }
 

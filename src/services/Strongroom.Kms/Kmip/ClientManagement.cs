@@ -2,11 +2,12 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Kmip;
 using Strongroom.Kms.Access;
+using Strongroom.Kms.Machines;
 
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>The operations of the KMS API that create, renew, revoke and list KMIP's clients.</summary>
-internal sealed class ClientManagement(RecordStore records, KeyAccess access, TimeProvider time)
+internal sealed class ClientManagement(RecordStore records, KeyAccess access, RightsApproval rights, TimeProvider time)
 {
     private const int MaxClientsOfAccount = 10_000,
         MaxCertificates = 4;
@@ -30,6 +31,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ti
             []
         );
         var certificate = ReadCertificate(call);
+        await rights.RequireAsync($"create the KMIP client {wanted.Name} for {user.Arn}, with the scope {wanted.Scope} in {call.Region}", cancel);
         return Show(
             call,
             await records.ChangeInTurnAsync(
@@ -62,6 +64,9 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ti
     {
         call.Rights.Require("kms:RenewKmipClient", "*");
         var certificate = ReadCertificate(call);
+        var present = Find(call, path => records.State.Kmip.Clients.FirstOrDefault(client => client.Path == path));
+        RequireCredential(call, present.UserArn);
+        await rights.RequireAsync($"create another certificate for the KMIP client {present.Name} of {present.UserArn} in {call.Region}", cancel);
         return Show(
             call,
             await records.ChangeInTurnAsync(

@@ -23,6 +23,10 @@ internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : I
                 ? new(CommitOutcome.Away, kms.Status.Text)
                 : new(await sync.CommitAsync(version, writes, cancel) ? CommitOutcome.Committed : CommitOutcome.Outdated);
         }
+        catch (AwsException refusal) when (refusal.Code == RightsApproval.Refused)
+        {
+            return new(CommitOutcome.Failed, refusal.Message);
+        }
         catch (Exception failed) when (IsFailure(failed))
         {
             var cause = KmsErrors.CauseOf(failed).TrimEnd('.');

@@ -10,7 +10,7 @@ namespace Strongroom.Kms.Machines;
 /// in three cases: the machine's first import, changes that were queued, and a store that went back.
 /// </summary>
 #pragma warning disable CA1001 // Disposing the semaphore would leave its waiters waiting forever, and it holds no handle.
-internal sealed class RecordSync(RecordStore store, DeploymentRecords records, IMachine? machine, TimeProvider time, ILogger log)
+internal sealed class RecordSync(RecordStore store, DeploymentRecords records, RightsApproval rights, IMachine? machine, TimeProvider time, ILogger log)
 #pragma warning restore CA1001
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200),
@@ -60,6 +60,9 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
                 Background.RepeatAsync(Interval, TimeProvider.System, cancel => RunStepAsync(SyncAsync, cancel), stop)
             ),
             ("looking for other machines", stop => Background.RepeatAfterPauseAsync(MachinesEvery, TimeProvider.System, LookAtMachinesAsync, stop)),
+            ("following the setting approve-rights", stop =>
+                Background.RepeatAsync(PrepareEvery, TimeProvider.System, cancel => RunStepAsync(FollowRightsAsync, cancel), stop)
+            ),
             ("preparing the import", stop => Background.RepeatAfterPauseAsync(PrepareEvery, TimeProvider.System, PrepareImportAsync, stop)),
         ];
 
@@ -87,6 +90,8 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
                 return writes is [];
             }
 
+            var act = RightsGain.Describe(stored.Head is null ? local.WithQueue() : stored.Records, writes);
+            await (act is null ? Task.CompletedTask : rights.RequireAsync(act, cancel));
             var isCommitted = await WithLimitAsync(
                 limit =>
                     stored.Head is null
@@ -94,6 +99,11 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
                         : _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, limit),
                 cancel
             );
+            if (!isCommitted && act is not null)
+            {
+                rights.GiveBack(act);
+            }
+
             await UpdateAfterCommitAsync();
             return isCommitted;
         }
@@ -247,7 +257,10 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
 
     private async Task<bool> ApplyAsync(StoredDeployment stored, QueuedChange change, CancellationToken cancel)
     {
-        var (fits, paths) = (change.Fits(stored.Records), string.Join(", ", change.Writes.Select(write => write.Path)));
+        var (fits, paths) = (
+            change.Fits(stored.Records) && !await LacksApprovalAsync(stored, change, cancel),
+            string.Join(", ", change.Writes.Select(write => write.Path))
+        );
         var receipt = Receipt.Write(Receipt.QueuedChanges, change.Id, time.GetUtcNow());
         if (!await _writer.WriteAsync(stored, [.. fits ? change.Writes : [], receipt], DeploymentStage.Complete, 0, cancel))
         {
@@ -256,6 +269,22 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, I
 
         (fits ? log.QueuedChangeApplied : (Action<string>)log.QueuedChangeRefused)(paths);
         return true;
+    }
+
+    // The command may not have known yet that the setting is on.
+    private async Task<bool> LacksApprovalAsync(StoredDeployment stored, QueuedChange change, CancellationToken cancel) =>
+        RightsGain.Describe(stored.Records, change.Writes) is not null && (await rights.IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(stored.Records));
+
+    private async Task FollowRightsAsync(CancellationToken cancel)
+    {
+        if (
+            store.State.Deployment is { Head.Stage: DeploymentStage.Complete } stored
+            && await rights.IsRequiredAsync(cancel) is { } isRequired
+            && RightsApproval.Follow(stored.Records, isRequired) is [_, ..] writes
+        )
+        {
+            await WithLimitAsync(limit => _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, limit), cancel);
+        }
     }
 
     // Returns null if the copy can't be read.

@@ -14,6 +14,12 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
     /// <summary>The sequence of the KMS's newest commit. Null while the KMS does not serve.</summary>
     public ulong? Sequence { get; init; }
 
+    /// <summary>Describes the first statements of key policies that can never apply. Null if the server did not look for them.</summary>
+    public string[]? IdleStatements { get; init; }
+
+    /// <summary>The jobs of the log of calls that fail now, each with its cause.</summary>
+    public string[]? TrailFailures { get; init; }
+
     /// <summary>Why the request was not carried out; null if it was.</summary>
     public string? Failure { get; init; }
 }

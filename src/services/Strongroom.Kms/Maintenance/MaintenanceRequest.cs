@@ -17,4 +17,7 @@ public sealed record MaintenanceRequest
 
     /// <summary>The sequence for <see cref="MaintenanceReport.NewKeys"/>.</summary>
     public ulong? CountKeysAfter { get; init; }
+
+    /// <summary>Whether to fill <see cref="MaintenanceReport.IdleStatements"/>.</summary>
+    public bool ChecksPolicies { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Kms.Access;
 
 namespace Strongroom.Kms.Maintenance;
 
@@ -19,8 +20,8 @@ public static class MaintenanceSocket
         (await Calls.AskAsync(path, request, cancel)).Answer;
 
     /// <param name="folder">See <see cref="KmsSetup.Folder"/>.</param>
-    public static Task AnswerAsync(KmsServer kms, string folder, Socket connection, CancellationToken stop) =>
-        Calls.AnswerAsync(connection, (request, cancel) => Task.Run(() => Answer(kms, folder, request), cancel), stop);
+    public static Task AnswerAsync(KmsServer kms, string folder, Func<string[]> trailFailures, Socket connection, CancellationToken stop) =>
+        Calls.AnswerAsync(connection, (request, cancel) => Task.Run(() => Answer(kms, folder, request) with { TrailFailures = trailFailures() }, cancel), stop);
 
     private static MaintenanceReport Answer(KmsServer kms, string folder, MaintenanceRequest request)
     {
@@ -49,7 +50,7 @@ public static class MaintenanceSocket
                 setAside.Forget(paths);
             }
 
-            if (request with { CountKeysAfter = null } != new MaintenanceRequest())
+            if (request with { CountKeysAfter = null, ChecksPolicies = false } != new MaintenanceRequest())
             {
                 kms.Wake();
             }
@@ -60,6 +61,7 @@ public static class MaintenanceSocket
             {
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
                 Sequence = kms.Sequence,
+                IdleStatements = request.ChecksPolicies && kms.State is { } state ? KeyPolicies.FindIdleStatements(state) : null,
             };
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or IdentityException)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Strongroom.Kms.Kmip;
+using Strongroom.Trail;
 
 namespace Strongroom.Kms.Trail;
 
@@ -34,7 +35,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
             JsonText.Bytes(
                 new JsonObject
                 {
-                    ["eventVersion"] = TrailEvent.Version,
+                    ["eventVersion"] = Aws.Logging.CallLog.Version,
                     ["userIdentity"] = new JsonObject { ["accountId"] = key.Account, ["invokedBy"] = Service },
                     ["eventTime"] = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
                     ["eventSource"] = "kms.amazonaws.com",

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json;
+using Strongroom.Aws.Logging;
 using Strongroom.Aws.Services;
 using KmipTable = Strongroom.Kmip.Operations;
 
@@ -12,11 +13,6 @@ namespace Strongroom.Kms.Trail;
 /// </summary>
 internal static class TrailEvent
 {
-    /// <summary>The bytes that are reserved for an event's answer or error before the call runs.</summary>
-    public const int MaxOutcomeLength = 8192;
-
-    public const string Version = "1.11";
-
     // CloudTrail's limit.
     private const int MaxUserAgentLength = 1024;
 
@@ -84,7 +80,7 @@ internal static class TrailEvent
         {
             output.ResetWrittenCount();
             json.Reset();
-            WriteCaller(json, call.Caller, call.Region);
+            LoggedCaller.Write(json, call.Caller, call.Region);
             json.Flush();
             _last = (call.Caller, call.Region, output.WrittenSpan.ToArray());
         }
@@ -92,7 +88,7 @@ internal static class TrailEvent
         output.ResetWrittenCount();
         json.Reset();
         json.WriteStartObject();
-        json.WriteString("eventVersion"u8, Version);
+        json.WriteString("eventVersion"u8, CallLog.Version);
         json.WritePropertyName("userIdentity"u8);
         json.WriteRawValue(_last.Json, skipInputValidation: true);
         WriteTime(json, time);
@@ -139,51 +135,6 @@ internal static class TrailEvent
         time.UtcDateTime.TryFormat(text, out _, "O", CultureInfo.InvariantCulture);
         text[^5] = 'Z';
         json.WriteString("eventTime"u8, text[..^4]);
-    }
-
-    private static void WriteCaller(Utf8JsonWriter json, Caller caller, string region)
-    {
-        json.WriteStartObject();
-        json.WriteString("type"u8, caller.RoleArn is null ? "IAMUser"u8 : "AssumedRole"u8);
-        json.WriteString("principalId"u8, caller.UserId);
-        json.WriteString("arn"u8, Partitions.Shown(caller.Arn, region));
-        json.WriteString("accountId"u8, caller.AccountId);
-        if (caller.AccessKeyId is not null)
-        {
-            json.WriteString("accessKeyId"u8, caller.AccessKeyId);
-        }
-
-        if (caller.RoleArn is null)
-        {
-            json.WriteString("userName"u8, NameIn(caller.Arn));
-        }
-        else
-        {
-            WriteSession(json, caller, region);
-        }
-
-        json.WriteEndObject();
-    }
-
-    private static ReadOnlySpan<char> NameIn(string arn) => arn.AsSpan(arn.LastIndexOf('/') + 1);
-
-    // The caller can choose any name for its session. So the log also contains the role, and who assumed it.
-    private static void WriteSession(Utf8JsonWriter json, Caller caller, string region)
-    {
-        json.WriteStartObject("sessionContext");
-        json.WriteStartObject("sessionIssuer");
-        json.WriteString("type", "Role");
-        json.WriteString("principalId", caller.PrincipalId);
-        json.WriteString("arn", Partitions.Shown(caller.PrincipalArn, region));
-        json.WriteString("accountId", caller.AccountId);
-        json.WriteString("userName", NameIn(caller.PrincipalArn));
-        json.WriteEndObject();
-        if (caller.TakenOnBy is not null)
-        {
-            json.WriteString("sourceIdentity", Partitions.Shown(caller.TakenOnBy, region));
-        }
-
-        json.WriteEndObject();
     }
 
     private static void WriteRequest(Utf8JsonWriter json, JsonObject input, Operation operation)

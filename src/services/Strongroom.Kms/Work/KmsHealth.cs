@@ -2,7 +2,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.Files;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Stores;
-using Strongroom.Kms.Trail;
+using Strongroom.Trail;
 
 namespace Strongroom.Kms.Work;
 
@@ -74,9 +74,9 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
                 return "the disk is full, or the quota used up";
             }
 
-            if (TrailFiles.In(trailFolder) is [.., var newest] && !newest.EndsWith(TrailFiles.Compressed, StringComparison.Ordinal))
+            if (TrailPart.In(trailFolder) is [.., { Form: PartForm.Plain } newest])
             {
-                using var file = File.OpenHandle(newest, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+                using var file = File.OpenHandle(newest.File, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
             }
 
             return null;

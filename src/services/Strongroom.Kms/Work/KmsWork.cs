@@ -25,7 +25,6 @@ internal sealed class KmsWork(
     OwnEvents events,
     PassedTime passed,
     TimeProvider time,
-    TrailKeeping trail,
     ILogger log
 )
 {
@@ -108,7 +107,6 @@ internal sealed class KmsWork(
 
         await TryAsync("new epoch of the HSMs", () => renewal.RunAsync(isAsked, cancel));
         await TryAsync("last uses", () => uses.WriteAsync(records, cancel));
-        await TryAsync("log of calls", () => Task.Run(trail.Run, cancel));
     }
 
     // Returns null if the object was restored meanwhile.

@@ -1,48 +1,72 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Deployment.Kms;
-using Strongroom.Kms;
-using Strongroom.Kms.Trail;
+using Strongroom.Deployment.Trail;
+using Strongroom.Trail;
 using Strongroom.WebConsole;
 
 namespace Strongroom.ServiceHost.ConsoleApis;
 
-/// <summary>Searches and verifies the KMS's log of calls together with the console's own log.</summary>
+/// <summary>Searches and verifies the logs of calls of all machines.</summary>
 internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, TimeProvider time)
 {
     private const int MaxEvents = 20_000;
 
     private readonly TrailVerification _verification = new(Path.Combine(files.Folder, "verification.json"));
 
-    public string OwnTrail { get; } = Path.Combine(files.Folder, "trail");
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    private string[] Folders => [KmsSetup.TrailIn(new KmsFiles(layout).Folder), OwnTrail];
-
-    /// <summary>Returns the newest matching events of each log. Callers see the calls of their own account, and other accounts' calls about its keys.</summary>
-    public Task<JsonObject> LookUpAsync(AwsCall call, CancellationToken cancel)
+    /// <summary>Callers see the calls of their own account, and other accounts' calls about its keys. The first account also sees those without an account.</summary>
+    public async Task<JsonObject> LookUpAsync(AwsCall call, CancellationToken cancel)
     {
         var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MaxEvents);
         var (user, key, action, show, account) = (Wanted("User"), Wanted("Key"), Wanted("Action"), Wanted("Show"), call.Caller.AccountId);
         var request = Wanted("Request");
         var (from, until) = (Moment("From") ?? DateTimeOffset.MinValue, Moment("Until") ?? DateTimeOffset.MaxValue);
 
-        // Most lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
+        ulong[][] terms =
+        [
+            .. new[] { user, key, request }.Where(IsWhole).Select(text => new[] { TrailTerms.Of(text) }),
+            .. show is "changes" or "refused"
+                ?
+                [
+                    [show == "changes" ? TrailTerms.Change : TrailTerms.Failure],
+                ]
+                : Array.Empty<ulong[]>(),
+        ];
+
+        // Most other lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
         string[] needed =
         [
-            .. new[] { user.Split(':')[^1], key, action, account, request }.Where(text =>
+            .. new[] { user.Split(':')[^1], key, action, request }.Where(text =>
                 text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/' or ':')
             ),
-            show == "changes" ? "\"readOnly\":false"
-            : show == "refused" ? "\"errorCode\""
-            : "",
         ];
-        var events = Folders.SelectMany(folder =>
-            TrailFiles.ReadNewest(folder, limit, Takes, day => day >= DayOf(from).AddDays(from == DateTimeOffset.MinValue ? 0 : -1) && day <= DayOf(until))
+        var logs = await DeploymentLogs.FetchAsync(layout, Patience, cancel);
+        var events = logs.ReadNewest(
+            new TrailSearch(Takes)
+            {
+                Terms = terms,
+                Since = from,
+                Until = until,
+            },
+            Takes,
+            limit,
+            cancel
         );
-        return Task.FromResult(
-            new JsonObject { ["Events"] = Members.Array(events.Select(line => JsonNode.Parse(line)!)), ["Verification"] = _verification.Last }
-        );
+        return new JsonObject
+        {
+            ["Events"] = Members.Array(events.Select(line => JsonNode.Parse(line)!)),
+            ["Verification"] = _verification.Last,
+            ["Gaps"] = Members.Array(logs.Gaps.Where(gap => gap.Until >= from).Select(gap => (JsonNode)gap.Text)),
+        };
+
+        // The index finds whole names and ids. A search for a piece of one reads all events.
+        bool IsWhole(string text) =>
+            text.StartsWith("arn:", StringComparison.Ordinal)
+            || Guid.TryParseExact(text, "D", out _)
+            || (text.StartsWith("mrk-", StringComparison.Ordinal) && text.Length == 36)
+            || (text == user && call.Rights.FindUser(account, user) is not null);
 
         string Wanted(string name) => call.Input.OptionalText(name) ?? "";
 
@@ -60,8 +84,11 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
             return DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var at)
                 && at >= from
                 && at < until
-                && ($"{logged["recipientAccountId"]}" == account || resources.Any(arn => arn.Split(':').ElementAtOrDefault(4) == account))
-                && IsUser($"{logged["userIdentity"]?["arn"]}", user)
+                && (
+                    ($"{logged["recipientAccountId"]}" is { Length: > 0 } recipient ? recipient : call.Rights.FirstAccount) == account
+                    || resources.Any(arn => arn.Split(':').ElementAtOrDefault(4) == account)
+                )
+                && IsUser($"{logged["userIdentity"]?["arn"] ?? logged["userIdentity"]?["invokedBy"]}", user)
                 && Has(logged["requestID"], request)
                 && Has(logged["eventName"], action)
                 && (Has(logged["requestParameters"], key) || resources.Any(arn => arn.Contains(key, StringComparison.OrdinalIgnoreCase)))
@@ -77,15 +104,14 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
         }
     }
 
-    public JsonObject Verify() => _verification.Run(Folders[0], OwnTrail, time.GetUtcNow());
+    public async Task<JsonObject> VerifyAsync(CancellationToken cancel) =>
+        _verification.Run(await DeploymentLogs.FetchAsync(layout, Patience, cancel), time.GetUtcNow());
 
     // The ARN of bob must not find bobby.
     private static bool IsUser(string arn, string wanted) =>
         wanted.StartsWith("arn:", StringComparison.Ordinal)
             ? Partitions.Stored(arn) == Partitions.Stored(wanted)
             : arn.Contains(wanted, StringComparison.OrdinalIgnoreCase);
-
-    private static DateOnly DayOf(DateTimeOffset moment) => DateOnly.FromDateTime(moment.UtcDateTime);
 
     private static bool Has(JsonNode? value, string text) =>
         text.Length == 0

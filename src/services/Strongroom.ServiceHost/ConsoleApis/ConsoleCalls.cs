@@ -4,10 +4,10 @@ using Strongroom.Aws;
 using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Iam;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Kms;
-using Strongroom.Kms.Trail;
 using Strongroom.WebConsole;
 using Strongroom.WebConsole.Logins;
 
@@ -18,7 +18,7 @@ namespace Strongroom.ServiceHost.ConsoleApis;
 /// and the acts of the console itself.
 /// </summary>
 /// <param name="served">Returns the APIs that the endpoint serves now.</param>
-internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> served, CallCounters calls, ILogger log, TimeProvider time)
+internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> served, CallCounters calls, CallLog trail, ILogger log, TimeProvider time)
 {
     private readonly ConsoleFiles _files = new(layout);
     private readonly LoadHistory _load = new(layout, calls, time);
@@ -31,7 +31,6 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
         DelegatedCall call,
         IAwsApi api,
         (Caller Caller, KnownIdentities Identities) who,
-        SeparateTrail trail,
         Func<Task<ActOutcome?>> letAct
     )
     {
@@ -60,12 +59,12 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
         var identities = endpoint.Identities;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var activity = new ActivityOperations(layout, _files, time);
-        using var trail = new SeparateTrail(activity.OwnTrail, time);
+
         var own = new Lazy<IAwsApi[]>(() => OwnApis(identities, activity));
         var sampling = _load.RunAsync(ending.Token);
         try
         {
-            await DelegationSocket.ServeAsync(_files.Socket, (call, letAct, cancel) => AnswerAsync(call, identities, own, trail, letAct, cancel), stop);
+            await DelegationSocket.ServeAsync(_files.Socket, (call, letAct, cancel) => AnswerAsync(call, identities, own, letAct, cancel), stop);
             return true;
         }
         finally
@@ -100,7 +99,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
             new ConsoleApi("strongroom")
                 .With("DescribeDeployment", "", _ => "*", new DeploymentReport(layout, _load, time).WriteAsync)
                 .With("ListRegions", "", null, call => KnownRegions.Write(layout, served().OfType<KmsServer>(), call.Caller.AccountId))
-                .With("VerifyTrail", "", _ => "*", _ => activity.Verify())
+                .With("VerifyTrail", "", _ => "*", (_, cancel) => activity.VerifyAsync(cancel))
                 // Sessions are in the console's memory, so only these permissions are checked here.
                 .With("ListSessions", "", _ => "*", _ => [])
                 .With("EndSession", "", _ => "*", _ => []),
@@ -111,7 +110,6 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
         DelegatedCall call,
         IdentityStore identities,
         Lazy<IAwsApi[]> own,
-        SeparateTrail trail,
         Func<Task<ActOutcome?>> letAct,
         CancellationToken cancel
     )
@@ -143,7 +141,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
                 return call.Api == "kms" ? answer : answer with { Request = "" };
             }
 
-            return await RunLoggedAsync(call, api, (caller, known), trail, letAct);
+            return await RunLoggedAsync(call, api, (caller, known), letAct);
         }
         catch (AwsException away)
         {

@@ -5,7 +5,7 @@ using Strongroom.Aws.Delegation;
 
 namespace Strongroom.ServiceHost.ConsoleApis;
 
-/// <summary>An event of the console's log. All texts that a person can choose are cut, because nothing deletes this log's old files.</summary>
+/// <summary>An event of the console. All texts that a person can choose are cut, because management events are kept for long.</summary>
 internal sealed class ConsoleEvent(DelegatedCall call, Caller caller)
 {
     // In characters. An accepted policy is logged whole. A person needs no permission to cause a refusal, so its parameters get much less.

@@ -46,7 +46,6 @@ internal sealed class KmsConfiguration(Layout layout)
             Quotas = made.Quotas ?? [],
             AttestationAuthorities = made.AttestationAuthorities,
             Proxies = ProxiesOf(made),
-            MaxTrailBytes = (long)(made.TrailGigabytes ?? 16) << 30,
         };
     }
 

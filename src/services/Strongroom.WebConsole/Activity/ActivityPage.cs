@@ -169,7 +169,7 @@ internal static class ActivityPage
             : last.Flag("LacksOldest")
                 ? Notice(
                     "warn",
-                    $"<p>Verified on {time}: the newest {count} calls are intact. Older calls were deleted. If the KMS did that because its log was full, DIR/servers.log says so.</p>"
+                    $"<p>Verified on {time}: the newest {count} calls are intact. Older calls were deleted, or were on a machine that is gone. To see which, run: strongroom trail verify</p>"
                 )
             : Notice("good", $"<p>Verified on {time}: all {count} calls are unchanged.</p>");
     }

@@ -103,6 +103,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
             }
         );
         Verification = found[nameof(Verification)];
+        Gaps.AddRange(found.Items(nameof(Gaps)).Select(gap => new RefusedException($"{gap}")));
         return found.Items("Events").Select(TimelineEvent.OfCall);
     }
 

@@ -98,6 +98,24 @@ public sealed class TrustedWrappingTests
         }
     }
 
+    [Theory]
+    [InlineData(Use.Wrap, 128, false, true)]
+    [InlineData(Use.Unwrap, 128, false, true)]
+    [InlineData(Use.Wrap, 96, false, false)]
+    [InlineData(Use.Unwrap, 120, false, false)]
+    [InlineData(Use.Unwrap, 32, false, false)]
+    [InlineData(Use.Unwrap, 96, true, true)]
+    [InlineData(Use.Wrap, 96, true, false)]
+    public void Trusted_key_takes_short_tags_only_to_unwrap_and_only_if_admins_permit_it(Use use, ulong bits, bool arePermitted, bool isTaken)
+    {
+        using var world = new PolicyWorld { Settings = ClusterSettings.Default with { WrapWithTrusted = true, ShortWrapTags = arePermitted } };
+        Cause? Ask(ObjectFlags flags) =>
+            Release(world.Ring.UseWith(world.AddKey(ObjectClass.SecretKey, flags).Handle, use, world["owner"], new MechanismCall(CloudHsmGcm, Bits: bits)));
+
+        Assert.Null(Ask(Untrusted));
+        Assert.Equal(isTaken ? null : Refusals.TrustedKeyNeedsFullTag, Ask(Everything));
+    }
+
     [Fact]
     public void Trusted_secret_key_cannot_be_copied_and_unwrapped_keys_are_sensitive()
     {

@@ -141,6 +141,26 @@ public sealed class RotationTests
     }
 
     [Fact]
+    public async Task Rotation_that_ends_logins_ends_renewed_tickets_too()
+    {
+        await using TestHsm hsm = await StartAsync();
+        TestInstance alice = await hsm.UserAsync("alice");
+        await RotateAsync(hsm);
+        byte[] renewed = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
+
+        TestInstance admin = await hsm.AdminAsync();
+        Assert.True((await hsm.Module.Rotation.RotateAsync(admin.Caller, Cancel, endsLogins: true)).IsOk);
+        Assert.False(hsm.Module.Logins.RenewTicket(alice.Caller).IsOk);
+        Assert.False(hsm.Module.Logins.RenewTicket(admin.Caller).IsOk);
+        TestInstance bob = await hsm.UserAsync("bob");
+        byte[] later = hsm.Module.Logins.RenewTicket(bob.Caller).Value.Sealed.ToArray();
+
+        await hsm.RestartAsync();
+        Assert.False(alice.Attach(hsm.Module, renewed).LoggedIn);
+        Assert.True(bob.Attach(hsm.Module, later).LoggedIn);
+    }
+
+    [Fact]
     public async Task Rotation_is_refused_until_every_HSM_is_upgraded()
     {
         await using TestHsm hsm = await TestHsm.StartAsync();

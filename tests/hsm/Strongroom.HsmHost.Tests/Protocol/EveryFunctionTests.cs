@@ -141,6 +141,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.GetSettings, In, Ok, Ok, (hsm, _, _) => AskAsync<GetSettingsRequest, GetSettingsReply>(hsm, new())),
         (Function.SetSettings, In, Ok, In, (hsm, _, _) => AskAsync<SetSettingsRequest, SetSettingsReply>(hsm, new(true))),
         (Function.RotateClusterKey, In, Ok, In, (hsm, _, _) => AskAsync<RotateClusterKeyRequest, RotateClusterKeyReply>(hsm, new())),
+        (Function.PermitRights, In, In, In, (hsm, _, _) => AskAsync<PermitRightsRequest, PermitRightsReply>(hsm, new(""))),
         (Function.ScheduleClusterRotation, In, Bad, In, (hsm, _, _) => AskAsync<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>(hsm, new(3651))),
         (Function.ListRequests, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ListRequestsRequest, ListRequestsReply>(hsm, new())),
         (Function.ApproveRequest, Bad, Bad, Bad, (hsm, _, _) => AskAsync<ApproveRequestRequest, ApproveRequestReply>(hsm, new("", "admin", new byte[64], ""))),
@@ -275,6 +276,8 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
             AskAsync<LoginRequest, LoginReply>(hsm, new((ulong)UserType.User, "nobody-of-this-name:wrong-password"u8.ToArray()))
         ),
         (Function.Logout, In, Ok, Ok, (hsm, _, _) => AskAsync<LogoutRequest, LogoutReply>(hsm, new())),
+        // This would end the logins of the whole test, so everybody asks after the logout. RotationTests has the admin.
+        (Function.EndLogins, In, In, In, (hsm, _, _) => AskAsync<EndLoginsRequest, EndLoginsReply>(hsm, new())),
         (Function.CloseAllSessions, Ok, Ok, Ok, (hsm, _, _) => AskAsync<CloseAllSessionsRequest, CloseAllSessionsReply>(hsm, new())),
     ];
 

@@ -6,6 +6,7 @@ using Strongroom.Deployment.Kms;
 using Strongroom.Evidence;
 using Strongroom.Evidence.Gathering;
 using Strongroom.Evidence.Sections;
+using Strongroom.Trail;
 using static Strongroom.Manage.Tests.Evidence.WrittenLog;
 
 namespace Strongroom.Manage.Tests.Evidence;
@@ -89,7 +90,7 @@ public sealed class CoverageTests : IDisposable
         WriteCalls(isCut, days.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(day => (Number(day), "Encrypt")));
         var gaps = new List<string>();
 
-        KmsStatements.Calls(server is null ? null : new KmsRecord(1, "cluster", server) { IsShared = true }, _calls.Path, History(present), gaps);
+        KmsStatements.Calls(server is null ? null : new KmsRecord(1, "cluster", server) { IsShared = true }, Logs(), History(present), gaps);
 
         AssertGap(gap, gaps);
     }
@@ -102,7 +103,7 @@ public sealed class CoverageTests : IDisposable
     {
         WriteCalls(isCut: false, [(12, name)]);
 
-        var statements = KmsStatements.Calls(new KmsRecord(1, "cluster", "kms-a"), _calls.Path, History("1 Start"), []);
+        var statements = KmsStatements.Calls(new KmsRecord(1, "cluster", "kms-a"), Logs(), History("1 Start"), []);
 
         Assert.EndsWith($"The KMS itself performed {name}.", statements.Last().Text, StringComparison.Ordinal);
     }
@@ -186,6 +187,8 @@ public sealed class CoverageTests : IDisposable
         );
 
     // A log whose earlier files were deleted continues from a value that is not zero.
+    private (string, TrailVerdict)[] Logs() => [(_calls.Path, TrailVerifier.Run(_calls.Path, new([])))];
+
     private void WriteCalls(bool isCut, IEnumerable<(double Day, string Name)> calls)
     {
         var chain = Enumerable.Repeat((byte)(isCut ? 1 : 0), 32).ToArray();

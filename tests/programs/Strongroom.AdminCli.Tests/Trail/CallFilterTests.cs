@@ -58,8 +58,6 @@ public sealed class CallFilterTests
         Assert.True(new CallFilter { Since = Noon }.Takes(Refused));
         Assert.False(new CallFilter { Since = Noon.AddMilliseconds(1) }.Takes(Refused));
         Assert.False(new CallFilter { Until = Noon }.Takes(Refused));
-        var filter = new CallFilter { Since = Noon, Until = Noon.AddHours(1) };
-        Assert.Equal([23, 24, 25], Enumerable.Range(20, 10).Where(day => filter.Includes(new DateOnly(2026, 11, day))));
     }
 
     [Theory]

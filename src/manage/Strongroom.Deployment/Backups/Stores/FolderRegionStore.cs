@@ -22,6 +22,22 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
         DiskSync.Directory(folder);
     }
 
+    /// <summary>Creates a folder in the store, with its parents. They get the store's mode, so that the same machines can use them.</summary>
+    public void CreateFolders(params string[] names)
+    {
+        var path = Mounted;
+        foreach (var name in names)
+        {
+            if (!Directory.Exists(path = Path.Combine(path, name)))
+            {
+                var mode = File.GetUnixFileMode(folder);
+                Directory.CreateDirectory(path);
+                TrySetMode(() => File.SetUnixFileMode(path, mode & ~UnixFileMode.SetGroup));
+                DiskSync.DirectoryOf(path);
+            }
+        }
+    }
+
     public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<StoredFile>>([
             .. from file in new DirectoryInfo(Mounted).EnumerateFiles()
@@ -87,14 +103,20 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
     public void Dispose() { }
 
     // Machines with different user ids share a folder through its group. The mode is set explicitly, because the service's umask removes the group's rights.
-    private void LetGroupRead(FileStream file)
-    {
-        try
+    private void LetGroupRead(FileStream file) =>
+        TrySetMode(() =>
         {
             if (File.GetUnixFileMode(folder).HasFlag(UnixFileMode.GroupWrite))
             {
                 File.SetUnixFileMode(file.SafeFileHandle, PrivateFile.OwnerOnly | UnixFileMode.GroupRead);
             }
+        });
+
+    private static void TrySetMode(Action set)
+    {
+        try
+        {
+            set();
         }
         catch (UnauthorizedAccessException)
         {

@@ -1,14 +1,12 @@
-using Strongroom.Audit.Following;
-
-namespace Strongroom.HsmHost.Forwarding;
+namespace Strongroom.Forwarding;
 
 /// <summary>A server to which events are forwarded.</summary>
-internal interface IReceiver : IAsyncDisposable
+public interface IReceiver : IAsyncDisposable
 {
     /// <summary>
     /// Sends events and heads in order. Completes when the receiver has acknowledged them. In protocols without acknowledgements, it
     /// completes when they are sent.
     /// </summary>
     /// <exception cref="IOException">The receiver did not accept the items. They will be sent again.</exception>
-    Task SendAsync(IReadOnlyList<FollowedItem> items, CancellationToken cancel);
+    Task SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel);
 }

@@ -1,10 +1,9 @@
 using System.Buffers;
-using Strongroom.Aws.Serving;
 
-namespace Strongroom.Kms.Trail;
+namespace Strongroom.Trail;
 
 /// <summary>Lets calls that end at the same time share one write to the log. Appending a few lines takes hardly longer than appending one.</summary>
-internal sealed class TrailQueue(TrailLog log)
+public sealed class TrailQueue(TrailLog log)
 {
     private readonly Lock _lock = new();
 
@@ -15,10 +14,10 @@ internal sealed class TrailQueue(TrailLog log)
     /// <summary>Appends an event. The kernel has the event when the task completes.</summary>
     /// <param name="json">A JSON object in one line. It is copied.</param>
     /// <exception cref="IOException">There is no space, or the file is gone. Then the call must fail.</exception>
-    public Task AppendAsync(ReadOnlySpan<byte> json)
+    /// <param name="areOthersBusy">Whether other calls run, which could share the write.</param>
+    public Task AppendAsync(ReadOnlySpan<byte> json, bool areOthersBusy)
     {
-        // There is no other call that could share the write.
-        if (!Stages.ShouldYield)
+        if (!areOthersBusy)
         {
             log.Append(json, [json.Length]);
             return Task.CompletedTask;

@@ -1,7 +1,7 @@
-namespace Strongroom.Kms.Trail;
+namespace Strongroom.Trail;
 
 /// <summary>Space that is reserved in the log of calls for the event of one call. Dispose it when the call has ended.</summary>
-internal sealed class TrailPlace(TrailLog log, long bytes) : IDisposable
+public sealed class TrailPlace(TrailLog log, long bytes) : IDisposable
 {
     private long _bytes = bytes;
 

@@ -2,10 +2,10 @@ using System.Buffers;
 using System.Text;
 using Strongroom.Files;
 
-namespace Strongroom.Kms.Trail;
+namespace Strongroom.Trail;
 
 /// <summary>Writes the log of calls. The kernel has an event before the caller gets the answer. So the event survives if this process stops.</summary>
-internal sealed class TrailLog : IDisposable
+public sealed class TrailLog : IDisposable
 {
     private const long RoomStep = 1 << 20;
 
@@ -31,16 +31,51 @@ internal sealed class TrailLog : IDisposable
     {
         (_folder, _maxPart, _time) = (folder, maxPart, time);
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        while (TrailFiles.In(folder) is [.., var newest] && TrailFiles.Parse(newest) is { } known)
+        while (TrailPart.In(folder) is [.., var newest])
         {
-            (_day, _part) = known;
-            if (Continue(newest))
+            (_day, _part) = (newest.Day, newest.Number);
+
+            // Only finished parts get another form. So the part after this one is missing, and the chain must not look complete here.
+            if (newest.Form != PartForm.Plain || Continue(newest.File))
             {
                 return;
             }
 
             // The disk was full when this part was begun, or the process stopped at that moment. Without its first line, the part would break the chain.
-            File.Delete(newest);
+            File.Delete(newest.File);
+        }
+    }
+
+    public string Folder => _folder;
+
+    /// <summary>Continues in a new part, because the present one was deleted or cut.</summary>
+    public void BeginPart()
+    {
+        lock (_lock)
+        {
+            Directory.CreateDirectory(_folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Begin(DateOnly.FromDateTime(_time.GetUtcNow().UtcDateTime));
+        }
+    }
+
+    /// <summary>Whether the next events go into this part, unless it is full.</summary>
+    internal bool IsWriting(TrailPart part)
+    {
+        lock (_lock)
+        {
+            return (_day, _part) == (part.Day, part.Number);
+        }
+    }
+
+    /// <summary>Whether somebody has deleted the file that gets the next events.</summary>
+    public bool IsDeleted
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _file is not null && !File.Exists(_file.Name);
+            }
         }
     }
 
@@ -120,6 +155,23 @@ internal sealed class TrailLog : IDisposable
         }
     }
 
+    /// <summary>Makes the events in the present part durable.</summary>
+    public void Sync()
+    {
+        string? path;
+        lock (_lock)
+        {
+            path = _file?.Name;
+        }
+
+        // With a handle of its own, calls need not wait for the disk.
+        if (path is not null && File.Exists(path))
+        {
+            using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            DiskSync.File(file, path);
+        }
+    }
+
     public void Dispose()
     {
         lock (_lock)
@@ -193,13 +245,13 @@ internal sealed class TrailLog : IDisposable
     private void Begin(DateOnly today)
     {
         var (day, part) = today > _day ? (today, 1) : (_day, _part + 1);
-        var path = Path.Combine(_folder, TrailFiles.Name(day, part));
+        var path = new TrailPart(_folder, day, part, PartForm.Plain).File;
         var file = Open(path);
         try
         {
             if (file.Length == 0)
             {
-                file.Write(Encoding.UTF8.GetBytes(TrailFiles.BeginningOf(_chain.Last) + "\n"));
+                file.Write(TrailLines.Continuing(Encoding.ASCII.GetBytes(_chain.Last)));
             }
 
             if (_promised > 0)
@@ -223,13 +275,6 @@ internal sealed class TrailLog : IDisposable
     // Returns false if the part has no complete line. Then it contains no events.
     private bool Continue(string newest)
     {
-        if (newest.EndsWith(TrailFiles.Compressed, StringComparison.Ordinal))
-        {
-            // Only finished parts are compressed. The part after this one is missing, and with it the last value of the chain. So the chain must
-            // not look complete here.
-            return true;
-        }
-
         var file = Open(newest);
         var (line, end) = LastLine(file);
         if (end == 0)
@@ -240,7 +285,7 @@ internal sealed class TrailLog : IDisposable
 
         file.SetLength(end);
         file.Seek(end, SeekOrigin.Begin);
-        if (TrailFiles.ValueOf(line) is { } value)
+        if (TrailLines.ValueOf(line) is { IsEmpty: false } value)
         {
             _chain.Continue(value);
         }
@@ -250,7 +295,7 @@ internal sealed class TrailLog : IDisposable
     }
 
     // Returns the last complete line, and the position of its end. It searches from the end, because a part can be large.
-    private static (string Line, long End) LastLine(FileStream file)
+    private static (byte[] Line, long End) LastLine(FileStream file)
     {
         for (var size = 64 * 1024L; ; size *= 4)
         {
@@ -262,7 +307,7 @@ internal sealed class TrailLog : IDisposable
             var begin = end < 0 ? -1 : tail.AsSpan(0, end).LastIndexOf((byte)'\n');
             if (begin >= 0 || start == 0)
             {
-                return end < 0 ? ("", 0) : (Encoding.UTF8.GetString(tail.AsSpan((begin + 1)..end)), start + end + 1);
+                return end < 0 ? ([], 0) : (tail[(begin + 1)..end], start + end + 1);
             }
         }
     }

@@ -1,8 +1,7 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using System.Text;
 
-namespace Strongroom.Kms.Trail;
+namespace Strongroom.Trail;
 
 /// <summary>
 /// The hash chain that shows whether lines of the log were changed, removed or added. Each line ends with a value. The value is the
@@ -22,20 +21,28 @@ internal sealed class TrailChain
     public Span<byte> Value => _hashed.AsSpan(0, HashSize);
 
     /// <summary>The characters between a line's own text and its value.</summary>
-    public static string Separator => ",\"chain\":\"";
+    public static ReadOnlySpan<byte> Separator => ",\"chain\":\""u8;
 
     /// <summary>How many bytes a line has in addition to its event.</summary>
     public static int AddedLength => Separator.Length + (2 * HashSize) + 2;
 
     /// <summary>Continues after a line whose value is known.</summary>
-    public void Continue(string value) => Convert.FromHexString(value).CopyTo(_hashed, 0);
+    public void Continue(ReadOnlySpan<byte> value) => Convert.FromHexString(value, Value, out _, out _);
 
-    /// <summary>Returns the value of the next line.</summary>
-    /// <param name="text">The line up to <see cref="Separator"/>.</param>
-    public string Next(ReadOnlySpan<byte> text)
+    /// <summary>Takes the next line, and returns whether it has the right value.</summary>
+    public bool Follows(ReadOnlySpan<byte> line)
     {
+        var text = TrailLines.TextOf(line);
         Advance(text);
-        return Last;
+        return !text.IsEmpty && Is(TrailLines.ValueOf(line));
+    }
+
+    /// <summary>Whether these hexadecimal digits are the value of the newest line.</summary>
+    public bool Is(ReadOnlySpan<byte> digits)
+    {
+        Span<byte> own = stackalloc byte[2 * HashSize];
+        Convert.TryToHexStringLower(Value, own, out _);
+        return own.SequenceEqual(digits);
     }
 
     /// <summary>Writes the next line, with its value and its line feed.</summary>
@@ -44,7 +51,7 @@ internal sealed class TrailChain
     {
         Advance(text);
         lines.Write(text);
-        Encoding.UTF8.GetBytes(Separator, lines);
+        lines.Write(Separator);
         Convert.TryToHexStringLower(Value, lines.GetSpan(2 * HashSize), out var digits);
         lines.Advance(digits);
         lines.Write("\"}\n"u8);
@@ -63,13 +70,4 @@ internal sealed class TrailChain
         SHA256.HashData(_hashed.AsSpan(0, length), value);
         value.CopyTo(_hashed);
     }
-
-    /// <summary>Splits a line into its text and its value; null if the line has no value.</summary>
-    public static (byte[] Text, string Value)? Split(string line) =>
-        line.LastIndexOf(Separator, StringComparison.Ordinal) is >= 0 and var at
-        && line[(at + Separator.Length)..] is { Length: (2 * HashSize) + 2 } end
-        && end.EndsWith("\"}", StringComparison.Ordinal)
-        && end[..^2].All(char.IsAsciiHexDigitLower)
-            ? (Encoding.UTF8.GetBytes(line[..at]), end[..^2])
-            : null;
 }

@@ -4,11 +4,8 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
-using Strongroom.Audit;
-using Strongroom.Audit.Exports;
-using Strongroom.Audit.Following;
 
-namespace Strongroom.HsmHost.Forwarding;
+namespace Strongroom.Forwarding;
 
 /// <summary>
 /// Sends events as syslog messages (RFC 5424) over TLS (RFC 5425). The facility is 13 (log audit), the message's id is the operation, and
@@ -19,14 +16,12 @@ namespace Strongroom.HsmHost.Forwarding;
 internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
 {
     private const int Facility = 13;
-    private const int Critical = 2;
-    private const int Warning = 4;
-    private const int Informational = 6;
+
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private SslStream? _stream;
 
-    public async Task SendAsync(IReadOnlyList<FollowedItem> items, CancellationToken cancel)
+    public async Task SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
         var bytes = new MemoryStream();
         foreach (var item in items)
@@ -65,34 +60,11 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     }
 
     /// <summary>Returns a message without its length.</summary>
-    internal static string Message(FollowedItem item) =>
-        item switch
-        {
-            { Entry: { } entry } => Message(
-                Severity(entry),
-                entry.Event.Time,
-                entry.Log.Hsm,
-                entry.Log.Reboot,
-                entry.Event.Operation.ToString(),
-                JsonLines.ToText(entry)
-            ),
-            { Head: { } head } => Message(Informational, head.Time, head.Hsm, head.Reboot, "Head", head.ToJson()),
-            _ => throw new ArgumentException("an item is an event or a head", nameof(item)),
-        };
-
-    private static string Message(int severity, DateTimeOffset time, string hsm, uint reboot, string id, string text) =>
+    private static string Message(ForwardedMessage item) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"<{(Facility * 8) + severity}>1 {time.UtcDateTime:yyyy-MM-ddTHH:mm:ss.ffffffZ} {hsm} strongroom {reboot} {id} - {text}"
+            $"<{(Facility * 8) + (int)item.Severity}>1 {item.Time.UtcDateTime:yyyy-MM-ddTHH:mm:ss.ffffffZ} {item.Source} strongroom {item.Reboot} {item.Operation} - {item.Json}"
         );
-
-    private static int Severity(AuditEntry entry) =>
-        entry.Event switch
-        {
-            { Operation: AuditOperation.AuditAlarm or AuditOperation.AuditRefusals or AuditOperation.AuditRecovery } => Critical,
-            { Result: not 0 } => Warning,
-            _ => Informational,
-        };
 
     // Syslog receivers never send data. So if a read completes, the connection has ended. This is detected before the next batch is
     // written.

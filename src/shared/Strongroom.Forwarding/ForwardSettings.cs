@@ -2,10 +2,10 @@ using System.Net;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 
-namespace Strongroom.HsmHost.State;
+namespace Strongroom.Forwarding;
 
 /// <summary>The protocols for forwarding events to another machine.</summary>
-internal enum ForwardKind
+public enum ForwardKind
 {
     /// <summary>Messages as in RFC 5424 over TLS (RFC 5425).</summary>
     Syslog,
@@ -15,7 +15,7 @@ internal enum ForwardKind
 }
 
 /// <summary>A receiver of the audit log: an element of "audit.forward" in hsm.json.</summary>
-internal sealed partial record ForwardSettings
+public sealed partial record ForwardSettings
 {
     /// <summary>The name of the receiver in metrics and files.</summary>
     [JsonPropertyName("name")]
@@ -32,10 +32,19 @@ internal sealed partial record ForwardSettings
     [JsonPropertyName("ca")]
     public string? Ca { get; set; }
 
+    /// <summary>Whether the receiver also gets the servers' log of calls.</summary>
+    [JsonPropertyName("calls")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Calls { get; set; }
+
     /// <summary>Only for syslog: the receiver's port, and its name, which its certificate must contain.</summary>
     [JsonIgnore]
     public DnsEndPoint EndPoint =>
         new(To[..To.LastIndexOf(':')].Trim('[', ']'), int.Parse(To.AsSpan(To.LastIndexOf(':') + 1), System.Globalization.CultureInfo.InvariantCulture));
+
+    /// <param name="service">The name and version of the program that sends.</param>
+    public IReceiver Connect((string Name, string Version) service) =>
+        Kind == ForwardKind.Syslog ? new SyslogReceiver(EndPoint, Ca) : new OtlpReceiver(new Uri(To), Ca, service);
 
     /// <summary>Returns why these settings are not valid, or null if they are.</summary>
     public string? Check() =>

@@ -1,13 +1,37 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Strongroom.Aws.Services;
 
-namespace Strongroom.Kms.Trail;
+namespace Strongroom.Aws.Logging;
 
 /// <summary>Writes the members of a request or response for the log. Blobs and members that the model marks as sensitive are omitted at every level.</summary>
-internal static class TrailMembers
+public static class TrailMembers
 {
     // Omitted from responses. The event has the long ones as parameters of the request, and CloudTrail has no grant tokens.
     private static readonly string[] NotRepeated = ["Description", "GrantToken", "LostNames", "Names", "Policy", "ReplicaPolicy", "ReplicaTags"];
+
+    /// <summary>Returns the members of a request as the log shows them.</summary>
+    public static JsonObject Of(JsonObject input, Shape shape)
+    {
+        using var bytes = new MemoryStream();
+        using (var json = new Utf8JsonWriter(bytes))
+        {
+            json.WriteStartObject();
+            Write(json, input, shape, isResponse: false);
+            json.WriteEndObject();
+        }
+
+        return JsonNode.Parse(bytes.ToArray())!.AsObject();
+    }
+
+    /// <summary>Returns the ids of what an answer of the CloudHSM API describes. Its other members can be long, or contain an activation code.</summary>
+    public static JsonObject IdsIn(JsonObject output) =>
+        new(
+            from member in output
+            let id = (member.Value as JsonObject)?[$"{member.Key}Id"]
+            where id is not null
+            select KeyValuePair.Create($"{char.ToLowerInvariant(member.Key[0])}{member.Key[1..]}Id", (JsonNode?)id.DeepClone())
+        );
 
     /// <summary>Writes the members into the current object. Their names begin with a small letter, as in CloudTrail.</summary>
     /// <param name="members">A structure.</param>

@@ -4,10 +4,8 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Strongroom.Audit;
-using Strongroom.Audit.Exports;
-using Strongroom.Audit.Following;
 
-namespace Strongroom.HsmHost.Forwarding;
+namespace Strongroom.Forwarding;
 
 /// <summary>
 /// Sends events as OpenTelemetry log records over OTLP/HTTP with JSON (OpenTelemetry protocol 1.x). Each event is a record. Its body is the
@@ -20,11 +18,12 @@ internal sealed class OtlpReceiver : IReceiver
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private readonly Uri _to;
+    private readonly (string Name, string Version) _service;
     private readonly HttpClient _http;
 
-    public OtlpReceiver(Uri to, string? caFile)
+    public OtlpReceiver(Uri to, string? caFile, (string Name, string Version) service)
     {
-        _to = to;
+        (_to, _service) = (to, service);
         var handler = new SocketsHttpHandler
         {
             UseProxy = false,
@@ -34,7 +33,7 @@ internal sealed class OtlpReceiver : IReceiver
         _http = new HttpClient(handler) { Timeout = MaxWait };
     }
 
-    public async Task SendAsync(IReadOnlyList<FollowedItem> items, CancellationToken cancel)
+    public async Task SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
         using var content = new ByteArrayContent(Body(items).ToArray());
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
@@ -59,7 +58,7 @@ internal sealed class OtlpReceiver : IReceiver
     }
 
     /// <summary>Returns an ExportLogsServiceRequest in JSON.</summary>
-    internal static ReadOnlySpan<byte> Body(IReadOnlyList<FollowedItem> items)
+    private ReadOnlySpan<byte> Body(IReadOnlyList<ForwardedMessage> items)
     {
         var buffer = new ArrayBufferWriter<byte>(items.Count * 1024);
         using var json = new Utf8JsonWriter(buffer);
@@ -67,7 +66,7 @@ internal sealed class OtlpReceiver : IReceiver
         json.WriteStartArray("resourceLogs");
         json.WriteStartObject();
         json.WriteStartObject("resource");
-        Attributes(json, [("service.name", "strongroom-hsm"), ("service.version", Product.Version), ("service.instance.id", Hsm(items[0]))]);
+        Attributes(json, [("service.name", _service.Name), ("service.version", _service.Version), ("service.instance.id", items[0].Source)]);
         json.WriteEndObject();
         json.WriteStartArray("scopeLogs");
         json.WriteStartObject();
@@ -90,16 +89,9 @@ internal sealed class OtlpReceiver : IReceiver
         return buffer.WrittenSpan;
     }
 
-    private static string Hsm(FollowedItem item) => item.Entry?.Log.Hsm ?? item.Head!.Hsm;
-
-    private static void Record(Utf8JsonWriter json, FollowedItem item)
+    private static void Record(Utf8JsonWriter json, ForwardedMessage item)
     {
-        var (time, severity, operation, fields) = item switch
-        {
-            { Entry: { } entry } => (entry.Event.Time, entry.Event.Result == 0 ? Info : Warn, entry.Event.Operation.ToString(), JsonLines.ToText(entry)),
-            { Head: { } head } => (head.Time, Info, "Head", head.ToJson()),
-            _ => throw new ArgumentException("an item is an event or a head", nameof(item)),
-        };
+        var (time, severity, operation, fields) = (item.Time, item.Severity == Severity.Informational ? Info : Warn, item.Operation, item.Json);
         json.WriteStartObject();
         json.WriteString("timeUnixNano", string.Create(CultureInfo.InvariantCulture, $"{AuditTime.ToMicroseconds(time)}000"));
         json.WriteNumber("severityNumber", severity);

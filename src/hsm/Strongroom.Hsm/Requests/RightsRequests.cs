@@ -1,0 +1,25 @@
+using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Implements the setting approve-rights. The HSM counts the approvals. The KMS server enforces the answer, because it stores the rights.</summary>
+public sealed class RightsRequests
+{
+    private readonly ClusterView _state;
+    private readonly KeyTokenRing _ring;
+    private readonly ApprovalRequests _requests;
+
+    internal RightsRequests(ClusterView state, KeyTokenRing ring, ApprovalRequests requests) => (_state, _ring, _requests) = (state, ring, requests);
+
+    /// <summary>Permits a KMS server to give out a right once, or opens a request for it.</summary>
+    /// <param name="act">Describes the right. Empty only asks for the setting.</param>
+    /// <returns>Whether the setting is on.</returns>
+    public async ValueTask<Outcome<bool>> PermitAsync(CallingInstance caller, string act, CancellationToken cancel) =>
+        _ring.Admit(caller) is { IsOk: false } refusal ? refusal.Cause
+        : !_state.Settings.ApproveRights || act is "" ? _state.Settings.ApproveRights
+        // The prefix keeps a server from using up the approval of another kind of act.
+        : await _requests.TakeAsync($"in the KMS, {act.ReplaceLineEndings(" ")}", QuorumService.User, cancel) is { IsOk: false } waiting ? waiting.Cause
+        : true;
+}

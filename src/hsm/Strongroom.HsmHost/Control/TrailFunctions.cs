@@ -1,0 +1,47 @@
+using Strongroom.Audit;
+using Strongroom.HsmHost.Lifecycle;
+
+namespace Strongroom.HsmHost.Control;
+
+/// <summary>Signs and lists the anchors of the servers' logs of calls. These are not steps of the life cycle, so they don't wait for a backup.</summary>
+internal sealed class TrailFunctions(RunningHsm running)
+{
+    // A refusal would write a line into the log at each attempt, so the reply has the cause.
+    public async Task<AnchorTrailReply> AnchorAsync(AnchorTrailRequest request, CancellationToken cancel)
+    {
+        if (running is not { State: HsmState.Active, Cluster: { } cluster, Identity: { } identity })
+        {
+            return new(NotServing(), default, "");
+        }
+
+        var added = await cluster.Module.TrailAnchors.AddAsync(request.Log, request.Machine, request.Mark.ToArray(), cancel);
+        if (!added.IsOk)
+        {
+            return new(added.Cause.Text, default, "");
+        }
+
+        var (anchor, id) = (added.Value, cluster.Identity.Cluster.Value);
+        var signature = identity.AuditSigner.Sign(AuditHead.SignedBytes(id, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time));
+        return new("", anchor.Previous.ToArray(), new AuditHead(id, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time, signature).ToJson());
+    }
+
+    public async Task<ListTrailsReply> ListAsync(CancellationToken cancel) =>
+        running is not { State: HsmState.Active, Cluster.Module: var module } ? new(NotServing(), [])
+        : await module.FindStoreTroubleAsync(cancel) is not null ? new("the HSM can't read the cluster's store", [])
+        : new(
+            "",
+            [
+                .. module.TrailAnchors.All.Select(anchor => new WireTrailAnchor(
+                    anchor.Log,
+                    anchor.Machine,
+                    anchor.Hsm,
+                    module.Membership.Members.Any(member => member.Hsm == anchor.Hsm),
+                    anchor.Sequence,
+                    (ulong)anchor.Time.ToUnixTimeSeconds(),
+                    anchor.Chain.ToArray()
+                )),
+            ]
+        );
+
+    private string NotServing() => $"the HSM is {running.State.ToString().ToLowerInvariant()}";
+}

@@ -1,0 +1,47 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Diagnosis;
+
+/// <summary>Names the statements of stored policies that can never apply.</summary>
+internal static class PolicyFindings
+{
+    private const int MaxShown = 20;
+
+    /// <param name="ofKeys">The KMS's own findings.</param>
+    public static IEnumerable<DoctorFinding> Find(Layout layout, string[] ofKeys)
+    {
+        string[] all = [.. OfIdentities(new EndpointFiles(layout)), .. ofKeys];
+        return all.Take(MaxShown)
+            .Concat(all.Length > MaxShown ? [$"at least {all.Length - MaxShown} more statements never apply"] : [])
+            .Select(text => new DoctorFinding(Printable.Text(text), "Correct or delete the statement. If it is a Deny, check who can do what it names."));
+    }
+
+    private static string[] OfIdentities(EndpointFiles endpoint)
+    {
+        try
+        {
+            return endpoint.Exist && endpoint.Identities.Read().Record is var all
+                ?
+                [
+                    .. all.Users.SelectMany(user => Of(user.Arn, user.Policies)),
+                    .. all.AllGroups().SelectMany(group => Of($"the group {group.Name}", group.Policies)),
+                    .. all.AllRoles().SelectMany(role => Of(role.Arn, role.Policies)),
+                    .. all.AllRoles()
+                        .SelectMany(role =>
+                            ResourcePolicy.ParseTrust(role.Trust).FindIdleStatements().Select(idle => $"the trust policy of {role.Arn}: {idle}")
+                        ),
+                ]
+                : [];
+        }
+        catch (Exception unreadable) when (unreadable is IdentityException or PolicyException or IOException or UnauthorizedAccessException)
+        {
+            return []; // The endpoint's state has the cause.
+        }
+    }
+
+    private static IEnumerable<string> Of(string owner, UserPolicy[] policies) =>
+        policies.SelectMany(policy => Policy.Parse(policy.Document).FindIdleStatements().Select(idle => $"the policy {policy.Name} of {owner}: {idle}"));
+}

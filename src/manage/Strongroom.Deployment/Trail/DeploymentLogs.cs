@@ -1,0 +1,180 @@
+using Strongroom.Audit;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Trail;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Trail;
+
+/// <summary>Finds the logs of calls of all machines, and says which calls this machine can't show.</summary>
+public sealed class DeploymentLogs
+{
+    private readonly Layout _layout;
+    private readonly TrailFolders _folders;
+    private readonly TrailAnchoring _anchoring;
+    private readonly List<Gap> _gaps = [];
+    private WireTrailAnchor[]? _anchors;
+
+    private DeploymentLogs(Layout layout) => (_layout, _folders, _anchoring) = (layout, new(layout), new(layout));
+
+    /// <param name="Until">The time of the newest call that is known to be missing.</param>
+    /// <param name="IsOfLostMachine">Whether the log's machine has left the cluster, so that waiting or repairing does not help.</param>
+    public sealed record Gap(string Text, DateTimeOffset Until, bool IsOfLostMachine = false);
+
+    public IReadOnlyList<Gap> Gaps => _gaps;
+
+    /// <summary>Why the cluster's anchors are not known; null if they are.</summary>
+    public string? Unanchored => _anchors is null ? _anchoring.Cause : null;
+
+    /// <summary>This machine's log is first.</summary>
+    public string[] Folders =>
+        [
+            _folders.Own,
+            .. Directory.Exists(_folders.Copies)
+                ? Directory.GetDirectories(_folders.Copies, TrailLink.IdPrefix + "*").Order(StringComparer.Ordinal).ToArray()
+                : [],
+            .. Directory.Exists(_folders.OfConsole) ? [_folders.OfConsole] : Array.Empty<string>(),
+        ];
+
+    /// <summary>Updates this machine's copies of the other logs.</summary>
+    /// <param name="patience">How long to wait for marks that the cluster knows, but that have not reached the store yet.</param>
+    public static async Task<DeploymentLogs> FetchAsync(Layout layout, TimeSpan patience, CancellationToken cancel)
+    {
+        var logs = new DeploymentLogs(layout);
+        logs._anchors = await logs._anchoring.ListAsync(cancel);
+        await logs.CatchUpAsync(patience, cancel);
+        return logs;
+    }
+
+    /// <summary>Fetches the audit logs of HSMs that can't be asked themselves. Returns their folders.</summary>
+    /// <exception cref="IOException">The store can't be read.</exception>
+    public static async Task<string[]> FetchAuditLogsAsync(Layout layout, string cluster, IReadOnlyCollection<string> except, CancellationToken cancel)
+    {
+        if (LogStore.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster)) is not { } store)
+        {
+            return [];
+        }
+
+        var copies = new TrailFolders(layout).Copies;
+        string[] hsms = [.. (await store.ListSourcesAsync(cancel)).Where(source => !TrailLink.IsLogId(source)).Except(except)];
+        foreach (var hsm in hsms)
+        {
+            await new LogFetcher(store, copies).FetchAsync(hsm, cancel);
+        }
+
+        return Array.ConvertAll(hsms, hsm => Path.Combine(copies, hsm));
+    }
+
+    /// <summary>Returns the newest events of all logs that match, oldest first.</summary>
+    /// <param name="takes">The search's own test, for the events of commands that are not in the log yet.</param>
+    public List<string> ReadNewest(TrailSearch search, Func<string, bool> takes, int count, CancellationToken cancel)
+    {
+        var waiting = new CommandEvents(_layout).Read().Select(one => (Id: $"{one.Event["eventID"]}", Line: one.Event.ToJsonString())).ToArray();
+        List<string>[] found = [.. Folders.Select(folder => search.ReadNewest(folder, count, cancel))];
+        var commands = waiting
+            .Where(one => takes(one.Line) && !found[0].Exists(line => line.Contains(one.Id, StringComparison.Ordinal)))
+            .Select(one => one.Line);
+        return [.. found.SelectMany(lines => lines).Concat(commands).OrderBy(TimeOf, StringComparer.Ordinal).TakeLast(count)];
+    }
+
+    /// <summary>Verifies one of the <see cref="Folders"/>.</summary>
+    public TrailVerdict Verify(string folder, DateTimeOffset since, DateTimeOffset now)
+    {
+        var newest = FindSigned(folder);
+        var anchor = _anchors?.Where(one => one.Log == newest?.Mark.Log).Cast<WireTrailAnchor?>().FirstOrDefault();
+
+        // A copy that is behind is a gap, and not a break.
+        var isDue = folder == _folders.Own || anchor?.Sequence <= newest?.Signature!.Head.Sequence;
+        var trust = new TrailTrust(_anchoring.ReadTrusted())
+        {
+            Anchor =
+                anchor is { } known && isDue && (ulong)Math.Max(0, since.ToUnixTimeSeconds()) <= known.Time
+                    ? (known.Sequence, AuditDigest.From(known.Chain.Span))
+                    : null,
+            ExpiredBefore = now - _folders.Retention + TimeSpan.FromHours(1),
+            Since = since,
+        };
+        return TrailVerifier.Run(folder, trust);
+    }
+
+    internal static SignedMark? FindSigned(string folder)
+    {
+        try
+        {
+            return MarkFile.FindSigned(folder);
+        }
+        catch (InvalidDataException)
+        {
+            return null; // The verification names the line.
+        }
+    }
+
+    // All events write their time in one form, so the texts can be compared.
+    private static string TimeOf(string line) =>
+        line.IndexOf("\"eventTime\":\"", StringComparison.Ordinal) is >= 0 and var at ? line.Substring(at, Math.Min(37, line.Length - at)) : "";
+
+    private async Task CatchUpAsync(TimeSpan patience, CancellationToken cancel)
+    {
+        var own = FindSigned(_folders.Own)?.Mark.Log ?? TrailPart.In(_folders.Own).Select(FirstLogOf).FirstOrDefault();
+        var others = Array.FindAll(_anchors ?? [], anchor => anchor.Log != own);
+        if (others is [] && !_anchoring.HasOtherMachines)
+        {
+            return;
+        }
+
+        var cause = await TryFetchAsync(own, cancel);
+        for (var poll = new PollTimer(patience); cause is null && others.Any(anchor => anchor.IsMember && IsBehind(anchor)) && !poll.IsOver; )
+        {
+            await Task.Delay(TimeSpan.FromSeconds(0.5), cancel);
+            cause = await TryFetchAsync(own, cancel);
+        }
+
+        _gaps.AddRange(others.Where(IsBehind).Select(anchor => GapOf(anchor, cause)));
+        if (_anchoring.HasOtherMachines && (_anchors is null || (cause is not null && _gaps is [])))
+        {
+            _gaps.Add(new($"Calls to the servers of other machines may be missing: {cause ?? _anchoring.Cause}.", DateTimeOffset.MaxValue));
+        }
+
+        static string? FirstLogOf(TrailPart part) =>
+            File.Exists(part.Marks) && File.ReadLines(part.Marks).FirstOrDefault()?.Split('"') is [_, "log", _, var id, ..] ? id : null;
+    }
+
+    private bool IsBehind(WireTrailAnchor anchor) => !(CopyOf(anchor)?.Sequence >= anchor.Sequence);
+
+    private AuditHead? CopyOf(WireTrailAnchor anchor) => FindSigned(Path.Combine(_folders.Copies, anchor.Log))?.Signature!.Head;
+
+    private Gap GapOf(WireTrailAnchor anchor, string? cause)
+    {
+        var until = DateTimeOffset.FromUnixTimeSeconds((long)anchor.Time + 1);
+        var from = CopyOf(anchor) is { } head ? $"from {head.Time:u} " : "";
+        return new(
+            $"The calls to the servers of the machine {Printable.Text(anchor.Machine)} {from}until {until:u} are missing: {cause ?? "they have not reached the store for backups"}.",
+            until,
+            !anchor.IsMember
+        );
+    }
+
+    /// <summary>Fetches all logs of calls except this machine's. Returns why that has failed, or null.</summary>
+    internal static async Task<string?> TryFetchAsync(Layout layout, string? own, CancellationToken cancel)
+    {
+        try
+        {
+            if (LogStore.Of(layout, new TrailAnchoring(layout).Cluster) is not { } store)
+            {
+                return "machines exchange their logs through the store for backups, and there is none. Choose one with `strongroom backup region store`";
+            }
+
+            foreach (var source in (await store.ListSourcesAsync(cancel)).Where(source => TrailLink.IsLogId(source) && source != own))
+            {
+                await new LogFetcher(store, new TrailFolders(layout).Copies).FetchAsync(source, cancel);
+            }
+
+            return null;
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or DeploymentException)
+        {
+            return failed.Message.TrimEnd('.');
+        }
+    }
+
+    private Task<string?> TryFetchAsync(string? own, CancellationToken cancel) => TryFetchAsync(_layout, own, cancel);
+}

@@ -1,0 +1,68 @@
+using Strongroom.Audit;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Trail;
+
+/// <summary>Sends this machine's log of calls and the audit logs of its HSMs to the store for backups. One loop uses this class.</summary>
+internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isExpired)
+{
+    private readonly Dictionary<string, LogShipper> _shippers = [];
+
+    /// <summary>Sends the log up to its newest mark, so the store has only lines that are durable here.</summary>
+    public async Task SendCallsAsync(CancellationToken cancel)
+    {
+        var folder = new TrailFolders(layout).Own;
+        if (LogStore.Of(layout, new TrailAnchoring(layout).Cluster) is not { } store || MarkFile.FindSigned(folder) is not { Mark.Log: var id })
+        {
+            return;
+        }
+
+        List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
+        foreach (var part in TrailPart.In(folder).Where(part => File.Exists(part.Marks)))
+        {
+            // This length is read first, so that it includes no mark of lines that are not sent.
+            var marks = new FileInfo(part.Marks).Length;
+            files.AddRange(
+                part.Form == PartForm.Plain ? [(part.File, MarkFile.ReadLast(part)?.Mark.Bytes ?? 0)]
+                : part.Form == PartForm.Gone ? []
+                : File.Exists(part.Index) ? [(part.File, null), (part.Index, null)]
+                : [(part.File, null)]
+            );
+            files.Add((part.Marks, marks));
+        }
+
+        await SendAsync(store, id, files, cancel);
+    }
+
+    public async Task SendAuditLogsAsync(CancellationToken cancel)
+    {
+        var deployment = DeploymentFile.Read(layout);
+        foreach (var hsm in deployment.Hsms)
+        {
+            var folder = Path.Combine(layout.Hsm(hsm.Id), "audit");
+            var certificates = Path.Combine(folder, LogFiles.Certificates);
+            if (File.Exists(certificates) && LogStore.Of(layout, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster)) is { } store)
+            {
+                var segments = LogFiles
+                    .Segments(folder)
+                    .Select(segment => (segment.Path, segment.Compressed ? (long?)null : new FileInfo(segment.Path).Length));
+                await SendAsync(store, hsm.Hsm, [(certificates, null), .. segments], cancel);
+            }
+        }
+    }
+
+    private async Task SendAsync(LogStore store, string source, List<(string, long?)> files, CancellationToken cancel)
+    {
+        var shipper = _shippers.Remove(source, out var known) && known.Store.Record == store.Record ? known : new LogShipper(store, source);
+        try
+        {
+            await shipper.RunAsync(files, isExpired, cancel);
+        }
+        catch (FileNotFoundException)
+        {
+            // A file got its next form meanwhile. The next round sends that.
+        }
+
+        _shippers[source] = shipper;
+    }
+}

@@ -1,0 +1,95 @@
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Audit;
+using Strongroom.Client;
+using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Kms;
+using Strongroom.Trail;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Trail;
+
+/// <summary>Asks this machine's HSMs about the anchors of the logs of calls. They are in the KMS's cluster, or else in the first one.</summary>
+internal sealed class TrailAnchoring(Layout layout)
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+
+    /// <summary>Why the last question got no answer.</summary>
+    public string Cause { get; private set; } = "this machine has no HSM";
+
+    public DeployedCluster? Cluster =>
+        DeploymentFile.Read(layout).Clusters is var all && new KmsFiles(layout).Read() is { } kms
+            ? Array.Find(all, cluster => cluster.Cluster == kms.Cluster)
+            : all.FirstOrDefault();
+
+    public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, Hsms) is not [];
+
+    private HsmRecord[] Hsms => Cluster is { } cluster ? new ClusterControl(layout).Hsms(cluster) : [];
+
+    /// <returns>Null if no HSM can sign now.</returns>
+    public Task<MarkSignature?> SignAsync(string folder, TrailMark mark, CancellationToken cancel) =>
+        AskAsync(
+            async (hsm, control, limit) =>
+            {
+                if (Path.Combine(folder, $"{hsm.Hsm}.crt") is var copy && !File.Exists(copy))
+                {
+                    PrivateFile.Write(copy, await File.ReadAllTextAsync(CertificateOf(hsm), limit));
+                }
+
+                var reply = await control.AnchorTrailAsync(new(mark.Log, mark.Machine, mark.Hash().ToArray()), limit);
+                return (
+                    reply.Cause,
+                    reply.Cause is "" ? new MarkSignature(AuditDigest.From(reply.Previous.Span), hsm.Hsm, AuditHead.FromJson(reply.Head)) : null
+                );
+            },
+            cancel
+        );
+
+    /// <returns>Null if no HSM can tell.</returns>
+    public Task<WireTrailAnchor[]?> ListAsync(CancellationToken cancel) =>
+        AskAsync(
+            async (_, control, limit) => await control.ListTrailsAsync(limit) is var reply && reply.Cause is "" ? ("", reply.Anchors) : (reply.Cause, null),
+            cancel
+        );
+
+    /// <summary>Returns the owner's roots that this machine knows, and the certificates of its HSMs.</summary>
+    public X509Certificate2Collection ReadTrusted()
+    {
+        var (hsms, trusted) = (DeploymentFile.Read(layout).Hsms, new X509Certificate2Collection());
+        var roots = hsms.Select(hsm => layout.Hsm(hsm.Id)).Append(layout.Ceremony).Select(folder => CeremonyRoots.RootCertificateFile(folder, RootKind.Owner));
+        foreach (var file in roots.Concat(hsms.Select(CertificateOf)).Where(File.Exists))
+        {
+            trusted.ImportFromPemFile(file);
+        }
+
+        return trusted;
+    }
+
+    private string CertificateOf(HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "owner-hardware.crt");
+
+    private async Task<T?> AskAsync<T>(Func<HsmRecord, ControlClient, CancellationToken, Task<(string Cause, T? Answer)>> ask, CancellationToken cancel)
+        where T : class
+    {
+        foreach (var hsm in Hsms.Where(hsm => layout.HasJoined(hsm.Id)))
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            limit.CancelAfter(AnswerWithin);
+            try
+            {
+                await using var control = new ControlClient(layout.ControlSocket(hsm.Id));
+                (Cause, var answer) = await ask(hsm, control, limit.Token);
+                if (answer is not null)
+                {
+                    return answer;
+                }
+            }
+            catch (Exception silent)
+                when (silent is HsmRefusedException or HsmUnreachableException or OperationCanceledException && !cancel.IsCancellationRequested)
+            {
+                Cause = silent is HsmRefusedException ? $"{hsm.Hsm} runs an earlier release" : $"{hsm.Hsm} does not answer";
+            }
+        }
+
+        return null;
+    }
+}

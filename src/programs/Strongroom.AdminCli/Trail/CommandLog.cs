@@ -1,0 +1,128 @@
+using System.CommandLine.Parsing;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Logging;
+using Strongroom.Deployment.Trail;
+
+namespace Strongroom.AdminCli.Trail;
+
+/// <summary>Logs the command of this process, with its options, its person and its outcome. Only the listed commands are not logged.</summary>
+internal sealed class CommandLog : IDisposable
+{
+    private const int MaxText = 8192;
+
+    // These change nothing, or are processes that log what they do.
+    private static readonly string[] Unlogged = ["status", "ready", "doctor", "logs", "usage", "trail", "config", "supervise", "serve", "dev", "console run"];
+    private static readonly string[] Reading = ["list", "describe", "show", "get", "csr", "certificates", "epochs", "servers", "partners", "snippet"];
+
+    // The only option whose value is a secret.
+    private const string Token = "--token";
+
+    private readonly Layout _layout;
+    private readonly JsonObject _event;
+    private FileStream? _file;
+
+    private CommandLog(Layout layout, JsonObject logged) => (_layout, _event) = (layout, logged);
+
+    /// <summary>Null while no logged command runs.</summary>
+    public static CommandLog? Current { get; private set; }
+
+    // The kernel keeps the id with which a person has logged in, also through sudo and su.
+    private static string Person =>
+        File.Exists("/proc/self/loginuid") && File.ReadAllText("/proc/self/loginuid") is var id && id != $"{uint.MaxValue}"
+            ? File.ReadLines("/etc/passwd").Select(line => line.Split(':')).FirstOrDefault(user => user.ElementAtOrDefault(2) == id)?[0] ?? $"uid-{id}"
+            : Environment.GetEnvironmentVariable("SUDO_USER") ?? (DeploymentOwner.WasRoot ? "root" : Environment.UserName);
+
+    public static bool IsLogged(string command) =>
+        !Unlogged.Any(name => $"{command} ".StartsWith($"{name} ", StringComparison.Ordinal)) && !Reading.Contains(command.Split(' ')[^1].Split('-')[0]);
+
+    public static CommandLog? Begin(ParseResult parsed)
+    {
+        var name = CalledCommand.NameOf(parsed.CommandResult);
+        if (
+            parsed.Action != parsed.CommandResult.Command.Action
+            || !parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory)
+            || !IsLogged(name)
+        )
+        {
+            return null;
+        }
+
+        var logged = CallLog.EventOf(Person, "Command", NameOf(name), [], TimeProvider.System.GetUtcNow());
+        logged["additionalEventData"] = new JsonObject
+        {
+            ["command"] = Cut($"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd()),
+            ["machine"] = Environment.MachineName,
+        };
+        (logged["errorCode"], logged["errorMessage"]) = ("OutcomeUnknown", "The command was interrupted.");
+        Current = new(parsed.Layout(), logged);
+        Current.Write();
+        return Current;
+    }
+
+    /// <summary>Gives the event the name and the members of the IAM operation that the command runs.</summary>
+    public void Describe(string operation, string? account, Dictionary<string, string> input)
+    {
+        (_event["eventSource"], _event["eventName"], _event["recipientAccountId"]) = ("iam.amazonaws.com", operation, Cut(account ?? ""));
+        _event["requestParameters"] = MembersOf(input);
+    }
+
+    public void Answer(Dictionary<string, string> output) =>
+        _event["responseElements"] = MembersOf(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
+
+    /// <summary>Call this when the command has ended by itself. Its error is left out, because that can repeat a mistyped secret.</summary>
+    public void End(int exitCode)
+    {
+        _event.Remove("errorMessage");
+        _event["errorCode"] = "CommandFailed";
+        if (exitCode == 0)
+        {
+            _event.Remove("errorCode");
+        }
+
+        Write();
+    }
+
+    public void Dispose() => _file?.Dispose();
+
+    private static string NameOf(string command) => string.Concat(command.Split(' ', '-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
+
+    private static string Cut(string text) => string.Concat(text.EnumerateRunes().Take(MaxText));
+
+    private static JsonObject MembersOf(IEnumerable<KeyValuePair<string, string>> members) =>
+        new(members.Select(member => KeyValuePair.Create(char.ToLowerInvariant(member.Key[0]) + member.Key[1..], (JsonNode?)Cut(member.Value))));
+
+    private static IEnumerable<string> WordsOf(CommandResult command) =>
+        command.Children.SelectMany(child =>
+            child switch
+            {
+                OptionResult { Implicit: true } => [],
+                OptionResult { Option.Name: Token } => [Token, "…"],
+                OptionResult { Tokens.Count: 0 } flag => [flag.Option.Name],
+                OptionResult option => option.Tokens.SelectMany(value => new[] { option.Option.Name, ShellWord.Quote(value.Value) }),
+                _ => child.Tokens.Select(value => ShellWord.Quote(value.Value)),
+            }
+        );
+
+    // A full disk must not keep anybody from stopping or repairing a deployment. `init` and its like create DIR, so they are logged when they end.
+    private void Write()
+    {
+        try
+        {
+            if (_file is not null)
+            {
+                CommandEvents.Write(_file, _event);
+            }
+            else if (File.Exists(_layout.DeploymentFile))
+            {
+                _file = new CommandEvents(_layout).Begin(_event);
+            }
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            if (_event["errorCode"] is null)
+            {
+                Screen.Warning($"This command is not in the log of calls: {failed.Message}");
+            }
+        }
+    }
+}

@@ -1,0 +1,161 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Policies;
+using Strongroom.Aws.Records;
+
+namespace Strongroom.Aws.Identities;
+
+/// <summary>
+/// Describes the credentials and rights that a change of the deployment's records gives out. The text has no random parts, so a repeated command gets
+/// the same one, and finds the admins' approval of it.
+/// </summary>
+public static class RightsGain
+{
+    /// <summary>The <see cref="Setting"/> in which the KMS repeats the cluster's setting, for commands that run while it is stopped.</summary>
+    public const string SettingName = "approve-rights";
+
+    private const int MaxLength = 3800;
+
+    // Writing these gives nobody the use of a key. A console login is set up only with an address, which needs the approval. All other kinds need one.
+    private static readonly string[] Harmless =
+    [
+        "accounts",
+        "users",
+        "roles",
+        "groups",
+        "session-keys",
+        "services",
+        "imports",
+        "queued-changes",
+        "awaited-imports",
+        "servers",
+        "set-aside",
+        "vault-secrets",
+        "console-logins",
+        "machines",
+    ];
+
+    public static bool NeedsApproval(RecordSet records) => records.Find(Setting.Kind, SettingName) is not null;
+
+    /// <returns>One line; null if the writes only withdraw rights, or concern none.</returns>
+    public static string? Describe(RecordSet before, RecordWrite[] writes)
+    {
+        var after = before.Apply(writes);
+        string[] gains =
+        [
+            .. after.SharesIdentities(before) ? [] : OfIdentities(before.Identities(), after.Identities()),
+            .. writes.Select(OfOther).OfType<string>(),
+        ];
+        var text = string.Join("; ", gains);
+        return gains is [] ? null
+            : Encoding.UTF8.GetByteCount(text) <= MaxLength ? text
+            : $"{string.Concat(text.EnumerateRunes().Take(MaxLength / 4))}… (all of it has the SHA-256 {Hash(text)})";
+
+        string? OfOther(RecordWrite write)
+        {
+            var folder = write.Path.Split('/')[0];
+            if (write.Path == $"{Setting.Kind.Folder}/{SettingName}")
+            {
+                return "change this server's copy of the setting approve-rights";
+            }
+
+            if (write.Content is null || Harmless.Contains(folder))
+            {
+                return null;
+            }
+
+            var (old, now) = (before.ContentOf(write.Path) is { } content ? JsonNode.Parse(content) : null, JsonNode.Parse(write.Content)!);
+            return folder switch
+            {
+                "vault-tokens" => $"create the Vault token {now["Name"]} for {UserOf(now["UserId"])}",
+                "console-addresses" => $"create an address that logs {UserOf(now["user_id"])} in to the console",
+                "xks-stores" => OfKeyStore(old, now),
+                "settings" => $"{now["name"]}" == Setting.Proxies ? $"believe the callers' addresses that these proxies name: {now["value"]}" : null,
+                "shared-settings" => ProviderIn(now) is { } provider && !JsonNode.DeepEquals(provider, ProviderIn(old))
+                    ? $"let {provider["issuer"]} log people in to the console (SHA-256 of the settings: {Hash(provider.ToJsonString())})"
+                    : null,
+                _ => $"write {write.Path}",
+            };
+        }
+
+        string UserOf(JsonNode? id) => Array.Find(after.Identities()?.Users ?? [], user => user.Id == $"{id}")?.Arn ?? $"{id}";
+    }
+
+    private static string? OfKeyStore(JsonNode? old, JsonNode now)
+    {
+        var (credentials, keys, principals) = (Added("Credentials"), Added("Keys"), Added("Principals"));
+        var isWider = old?["Principals"] is JsonArray { Count: > 0 } && (principals > 0 || now["Principals"] is JsonArray { Count: 0 });
+        return credentials + keys > 0 || isWider
+            ? $"let the external key store {now["Path"]} use the keys {now["Keys"]!.ToJsonString()} for the callers {now["Principals"]!.ToJsonString()}, with {credentials} new credential(s)"
+            : null;
+
+        int Added(string member) => now[member]!.AsArray().Count(item => old?[member]?.AsArray().Any(other => JsonNode.DeepEquals(item, other)) != true);
+    }
+
+    private static IEnumerable<string> OfIdentities(IdentityRecord? before, IdentityRecord? after)
+    {
+        var (users, roles) = ((before?.Users ?? []).ToDictionary(user => user.Id), (before?.AllRoles() ?? []).ToDictionary(role => role.Id));
+        var (oldGroups, newGroups) = (PoliciesByMember(before), PoliciesByMember(after));
+        List<(string Change, string Holder)> gains = [];
+        foreach (var user in after?.Users ?? [])
+        {
+            var old = users.GetValueOrDefault(user.Id);
+            foreach (var key in user.Keys.Where(key => !key.IsDisabled && old?.Keys.Contains(key) != true))
+            {
+                gains.Add((old?.Keys.Any(other => other.Id == key.Id) == true ? $"enable the access key {key.Id} of" : "create an access key for", user.Arn));
+            }
+
+            Compare(
+                user.Arn,
+                old is null ? [] : [.. old.Policies, .. oldGroups[(old.Account, old.Name)]],
+                [.. user.Policies, .. newGroups[(user.Account, user.Name)]]
+            );
+        }
+
+        foreach (var role in after?.AllRoles() ?? [])
+        {
+            var old = roles.GetValueOrDefault(role.Id);
+            if (
+                old is null
+                || old.Trust != role.Trust
+                || old.LongestSession < role.LongestSession
+                || (role.TrustedIds ?? []).Except(old.TrustedIds ?? []).Any()
+            )
+            {
+                gains.Add(($"set the trust policy {Compact(role.Trust)}, with sessions of up to {role.LongestSession} s, of", role.Arn));
+            }
+
+            Compare(role.Arn, old?.Policies ?? [], role.Policies);
+        }
+
+        return gains.GroupBy(gain => gain.Change, gain => gain.Holder).Select(same => $"{same.Key} {string.Join(", ", same)}");
+
+        // Removing a Deny gives a right too.
+        void Compare(string holder, UserPolicy[] old, UserPolicy[] now)
+        {
+            var (had, has) = (old.Select(policy => policy.Document).ToArray(), now.Select(policy => policy.Document).ToArray());
+            gains.AddRange(
+                has.Except(had).Where(policy => Policy.Parse(policy).Has(denial: false)).Select(policy => ($"give the policy {Compact(policy)} to", holder))
+            );
+            gains.AddRange(
+                had.Except(has).Where(policy => Policy.Parse(policy).Has(denial: true)).Select(policy => ($"take the policy {Compact(policy)} from", holder))
+            );
+        }
+    }
+
+    private static ILookup<(string Account, string Name), UserPolicy> PoliciesByMember(IdentityRecord? record) =>
+        (
+            from @group in record?.AllGroups() ?? []
+            from member in @group.Members
+            from policy in @group.Policies
+            select (@group.Account, member, policy)
+        ).ToLookup(one => (one.Account, one.member), one => one.policy);
+
+    private static JsonNode? ProviderIn(JsonNode? shared) =>
+        (string?)shared?["name"] == "console" && (string?)shared["json"] is { } json ? JsonNode.Parse(json)?["provider"] : null;
+
+    private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private static string Compact(string policy) => JsonNode.Parse(policy)!.ToJsonString();
+}

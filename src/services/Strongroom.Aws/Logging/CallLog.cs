@@ -1,0 +1,179 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Serving;
+using Strongroom.Trail;
+
+namespace Strongroom.Aws.Logging;
+
+/// <summary>This machine's log of calls, which all its servers write. Each method throws <see cref="IOException"/> if the log can't be written.</summary>
+/// <param name="prepare">Returns the log's folder. It is called until the log has opened.</param>
+public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposable
+{
+    /// <summary>The bytes that are reserved for an event's answer or error before the call runs.</summary>
+    public const int MaxOutcomeLength = 8192;
+
+    /// <summary>The size after which the log continues in another part. A search reads the newest part whole.</summary>
+    public const long PartBytes = 64 << 20;
+
+    public const string Version = "1.11";
+
+    // Strangers must not fill the disk. After this many of their calls, one is logged each second.
+    private const int MaxStrangers = 100;
+
+    private const int MaxText = 1024;
+
+    // Guards the fields below.
+    private readonly Lock _lock = new();
+    private (TrailLog Log, TrailQueue Queue)? _open;
+    private long _strangersUntil = long.MinValue,
+        _unlogged;
+
+    public TrailLog Open() => Opened().Log;
+
+    /// <summary>Runs a call and logs it. The call does not begin if there is no room for its event.</summary>
+    /// <param name="call">Adds its outcome to the event.</param>
+    public async Task<T> RunAsync<T>(JsonObject logged, Func<Task<T>> call)
+    {
+        using var place = Open().Promise(JsonText.Bytes(logged).Length + MaxOutcomeLength);
+        var result = await call();
+        place.Append(JsonText.Bytes(logged));
+        return result;
+    }
+
+    public void Append(JsonObject logged)
+    {
+        var bytes = JsonText.Bytes(logged);
+        Open().Append(bytes, [bytes.Length]);
+    }
+
+    /// <summary>Returns an event that no API's caller has caused.</summary>
+    /// <param name="actor">A person, or the part of Strongroom that has acted.</param>
+    public static JsonObject EventOf(string actor, string type, string name, JsonObject parameters, DateTimeOffset now) =>
+        new()
+        {
+            ["eventVersion"] = Version,
+            ["userIdentity"] = new JsonObject { ["invokedBy"] = actor },
+            ["eventTime"] = TimeText(now),
+            ["eventSource"] = "strongroom",
+            ["eventName"] = name,
+            ["requestParameters"] = parameters,
+            ["eventID"] = RequestId.Next(),
+            ["readOnly"] = false,
+            ["eventType"] = type,
+            ["recipientAccountId"] = "",
+        };
+
+    /// <summary>Reserves room for the event of a call that is about to change something.</summary>
+    public void Reserve(ServedCall call) => call.Place = Open().Promise(Write(call, unlogged: 0).Length + MaxOutcomeLength);
+
+    /// <summary>Logs a call once, unless its API has logged it. A call without a caller is logged only if it was refused, and at a bounded rate.</summary>
+    public async Task WriteAsync(ServedCall call)
+    {
+        using var place = call.Place;
+        var (wasLogged, unlogged) = (call.IsLogged, 0L);
+        (call.IsLogged, call.Place) = (true, null);
+        if (wasLogged || (call is { Caller: null, Principal: null } && (call.Error is null || !AdmitsStranger(out unlogged))))
+        {
+            return;
+        }
+
+        try
+        {
+            place?.Append(Write(call, unlogged));
+            await (place is null ? Opened().Queue.AppendAsync(Write(call, unlogged), Stages.ShouldYield) : Task.CompletedTask);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException && call.Error is not null)
+        {
+            // The call is refused anyway, and its own error says more.
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _open?.Log.Dispose();
+        }
+    }
+
+    private static string TimeText(DateTimeOffset now) => now.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    private static void WriteText(Utf8JsonWriter json, string name, string? text)
+    {
+        if (text is not null)
+        {
+            json.WriteString(name, text.Length > MaxText ? text[..(char.IsLowSurrogate(text[MaxText]) ? MaxText - 1 : MaxText)] : text);
+        }
+    }
+
+    private (TrailLog Log, TrailQueue Queue) Opened()
+    {
+        lock (_lock)
+        {
+            return _open ??= new TrailLog(prepare(), PartBytes, time) is var log ? (log, new TrailQueue(log)) : default;
+        }
+    }
+
+    private bool AdmitsStranger(out long unlogged)
+    {
+        lock (_lock)
+        {
+            var now = time.GetTimestamp() / time.TimestampFrequency;
+            var isAdmitted = _strangersUntil < now + MaxStrangers;
+            (unlogged, _unlogged) = isAdmitted ? (_unlogged, 0) : (0L, _unlogged + 1);
+            _strangersUntil = isAdmitted ? Math.Max(_strangersUntil, now) + 1 : _strangersUntil;
+            return isAdmitted;
+        }
+    }
+
+    private byte[] Write(ServedCall call, long unlogged)
+    {
+        using var bytes = new MemoryStream(1024);
+        using var json = new Utf8JsonWriter(bytes);
+        var (id, region) = (call.RequestId ?? RequestId.Next(), call.Origin.Region ?? "");
+        json.WriteStartObject();
+        json.WriteString("eventVersion", Version);
+        json.WritePropertyName("userIdentity");
+        if (call.Caller is { } caller)
+        {
+            LoggedCaller.Write(json, caller, region);
+        }
+        else
+        {
+            json.WriteStartObject();
+            json.WriteString("type", call.Principal is null ? "Unknown" : "AWSAccount");
+            WriteText(json, "arn", call.Principal);
+            WriteText(json, "accessKeyId", call.AccessKeyId);
+            json.WriteEndObject();
+        }
+
+        json.WriteString("eventTime", TimeText(time.GetUtcNow()));
+        json.WriteString("eventSource", call.Api is "kms" or "sts" or "cloudhsm" ? $"{call.Api}.amazonaws.com" : $"{call.Api}.strongroom");
+        json.WriteString("eventName", call.Operation);
+        json.WriteString("awsRegion", region);
+        WriteText(json, "sourceIPAddress", call.Origin.Address);
+        WriteText(json, "userAgent", call.Origin.UserAgent);
+        WriteText(json, "errorCode", call.Error);
+        WriteText(json, "errorMessage", call.Error is null ? null : call.Message);
+        json.WritePropertyName("requestParameters");
+        (call.Parameters ?? []).WriteTo(json);
+        json.WritePropertyName("responseElements");
+        (call.Response ?? []).WriteTo(json);
+        if (unlogged > 0)
+        {
+            json.WriteStartObject("additionalEventData");
+            json.WriteNumber("refusalsNotLogged", unlogged);
+            json.WriteEndObject();
+        }
+
+        json.WriteString("requestID", id);
+        json.WriteString("eventID", id);
+        json.WriteBoolean("readOnly", !call.IsChange);
+        json.WriteString("eventType", "AwsApiCall");
+        json.WriteString("recipientAccountId", call.Caller?.AccountId ?? "");
+        json.WriteEndObject();
+        json.Flush();
+        return bytes.ToArray();
+    }
+}

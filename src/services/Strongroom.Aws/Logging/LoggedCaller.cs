@@ -1,0 +1,52 @@
+using System.Text.Json;
+
+namespace Strongroom.Aws.Logging;
+
+/// <summary>Writes the member userIdentity of an event.</summary>
+public static class LoggedCaller
+{
+    public static void Write(Utf8JsonWriter json, Caller caller, string region)
+    {
+        json.WriteStartObject();
+        json.WriteString("type"u8, caller.RoleArn is null ? "IAMUser"u8 : "AssumedRole"u8);
+        json.WriteString("principalId"u8, caller.UserId);
+        json.WriteString("arn"u8, Partitions.Shown(caller.Arn, region));
+        json.WriteString("accountId"u8, caller.AccountId);
+        if (caller.AccessKeyId is not null)
+        {
+            json.WriteString("accessKeyId"u8, caller.AccessKeyId);
+        }
+
+        if (caller.RoleArn is null)
+        {
+            json.WriteString("userName"u8, NameIn(caller.Arn));
+        }
+        else
+        {
+            WriteSession(json, caller, region);
+        }
+
+        json.WriteEndObject();
+    }
+
+    private static ReadOnlySpan<char> NameIn(string arn) => arn.AsSpan(arn.LastIndexOf('/') + 1);
+
+    // The caller can choose any name for its session. So the log also contains the role, and who assumed it.
+    private static void WriteSession(Utf8JsonWriter json, Caller caller, string region)
+    {
+        json.WriteStartObject("sessionContext");
+        json.WriteStartObject("sessionIssuer");
+        json.WriteString("type", "Role");
+        json.WriteString("principalId", caller.PrincipalId);
+        json.WriteString("arn", Partitions.Shown(caller.PrincipalArn, region));
+        json.WriteString("accountId", caller.AccountId);
+        json.WriteString("userName", NameIn(caller.PrincipalArn));
+        json.WriteEndObject();
+        if (caller.TakenOnBy is not null)
+        {
+            json.WriteString("sourceIdentity", Partitions.Shown(caller.TakenOnBy, region));
+        }
+
+        json.WriteEndObject();
+    }
+}

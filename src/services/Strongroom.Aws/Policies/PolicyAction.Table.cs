@@ -1,0 +1,104 @@
+using System.Collections.Frozen;
+
+namespace Strongroom.Aws.Policies;
+
+/// <summary>
+/// The actions that policies can name, as in AWS's Service Authorization Reference. Requests get only the condition keys of their row, and new
+/// policies are checked against the rows.
+/// </summary>
+/// <param name="Resources">The beginnings of the last part of the ARNs on which it is checked. * stands for a check without a resource.</param>
+/// <param name="Keys">The keys of its parameters. A key that no row lists, such as kms:KeySpec, can have a value in every action.</param>
+public sealed record PolicyAction(string Name, string[] Resources, string[] Keys)
+{
+    private const string Key = "key/",
+        KeyOrAlias = "key/ alias/",
+        None = "*",
+        Any = "",
+        Context = "kms:EncryptionContextKeys kms:EncryptionContext:",
+        Cipher = $"kms:EncryptionAlgorithm {Context}",
+        Recipient = "kms:RecipientAttestation:",
+        Bypass = "kms:BypassPolicyLockoutSafetyCheck",
+        ForAws = "kms:GrantIsForAWSResource";
+
+    private static readonly (string Service, string Operations, string Resources, string Keys)[] Rows =
+    [
+        ("kms", "Encrypt GenerateDataKeyWithoutPlaintext", Key, Cipher),
+        ("kms", "Decrypt GenerateDataKey", Key, $"{Cipher} {Recipient}"),
+        ("kms", "GenerateDataKeyPair", Key, $"{Cipher} {Recipient} kms:DataKeyPairSpec"),
+        ("kms", "GenerateDataKeyPairWithoutPlaintext", Key, $"{Cipher} kms:DataKeyPairSpec"),
+        ("kms", "ReEncryptFrom ReEncryptTo", Key, $"{Cipher} kms:ReEncryptOnSameKey"),
+        ("kms", "Sign Verify", Key, "kms:SigningAlgorithm kms:MessageType"),
+        ("kms", "GenerateMac VerifyMac", Key, "kms:MacAlgorithm"),
+        ("kms", "DeriveSharedSecret", Key, $"kms:KeyAgreementAlgorithm {Recipient}"),
+        ("kms", "Decapsulate", Key, Recipient),
+        ("kms", "GenerateRandom", None, Recipient),
+        ("kms", "CreateGrant", Key, $"{Context} {ForAws} kms:GrantConstraintType kms:GrantOperations kms:GranteePrincipal kms:RetiringPrincipal"),
+        ("kms", "RetireGrant", Key, $"{Context} kms:GrantConstraintType"),
+        ("kms", "ListGrants RevokeGrant", Key, ForAws),
+        ("kms", "CreateKey CreateKeyWithId", None, Bypass),
+        ("kms", "PutKeyPolicy ReplaceKeyPolicy", Key, Bypass),
+        ("kms", "ReplicateKey", Key, $"{Bypass} kms:ReplicaRegion"),
+        ("kms", "UpdatePrimaryRegion", Key, "kms:PrimaryRegion"),
+        ("kms", "GetParametersForImport", Key, "kms:WrappingAlgorithm kms:WrappingKeySpec"),
+        ("kms", "ImportKeyMaterial", Key, "kms:ExpirationModel kms:ValidTo"),
+        ("kms", "EnableKeyRotation", Key, "kms:RotationPeriodInDays"),
+        ("kms", "DisableKey", Key, "kms:TrailingDaysWithoutKeyUsage"),
+        ("kms", "ScheduleKeyDeletion", Key, "kms:TrailingDaysWithoutKeyUsage kms:ScheduleKeyDeletionPendingWindowInDays"),
+        ("kms", "Encapsulate GetPublicKey GetKeyLastUsage GetKeyPolicy ListKeyPolicies ListResourceTags UntagResource UpdateKeyDescription", Key, ""),
+        ("kms", "EnableKey CancelKeyDeletion DisableKeyRotation RotateKeyOnDemand GetKeyRotationStatus ListKeyRotations", Key, ""),
+        ("kms", "DeleteImportedKeyMaterial SynchronizeMultiRegionKey", Key, ""),
+        ("kms", "DescribeKey CreateAlias UpdateAlias DeleteAlias", KeyOrAlias, ""),
+        ("kms", "TagResource", $"{Key} {None}", ""),
+        ("kms", "ListKeys ListAliases ListRetirableGrants RestoreRecords", None, ""),
+        ("kms", "CreateCustomKeyStore UpdateCustomKeyStore DescribeCustomKeyStores ConnectCustomKeyStore DisconnectCustomKeyStore", None, ""),
+        ("kms", "DeleteCustomKeyStore CreateKmipClient RenewKmipClient RevokeKmipClient ListKmipClients", None, ""),
+        ("kms", "CreateKmipKey ListKmipObjects DestroyKmipObject RestoreKmipObject", None, ""),
+        ("kmip", "Create CreateKeyPair Register ReKey Locate Check Get GetAttributes GetAttributeList Encrypt Decrypt", Any, ""),
+        ("kmip", "AddAttribute ModifyAttribute DeleteAttribute SetAttribute Activate Revoke Destroy", Any, ""),
+        ("sts", "AssumeRole", "role/", "sts:ExternalId sts:RoleSessionName"),
+        ("cloudhsm", "CreateCluster", $"backup/ {None}", ""),
+        ("cloudhsm", "DescribeClusters", None, ""),
+        ("cloudhsm", "DescribeBackups", $"backup/ {None}", ""),
+        ("cloudhsm", "CreateHsm DeleteHsm DeleteCluster InitializeCluster ModifyCluster", "cluster/", ""),
+        ("cloudhsm", "CopyBackupToRegion DeleteBackup ModifyBackupAttributes RestoreBackup", "backup/", ""),
+        ("cloudhsm", "ListTags TagResource UntagResource GetResourcePolicy PutResourcePolicy DeleteResourcePolicy", $"cluster/ backup/ {None}", ""),
+    ];
+
+    /// <summary>By name, without regard to case.</summary>
+    public static FrozenDictionary<string, PolicyAction> All { get; } =
+        Rows.SelectMany(
+                row => row.Operations.Split(' '),
+                (row, name) => new PolicyAction($"{row.Service}:{name}", row.Resources.Split(' '), row.Keys.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            )
+            .ToFrozenDictionary(action => action.Name, StringComparer.OrdinalIgnoreCase);
+
+    private static readonly FrozenSet<string> Listed = All.Values.SelectMany(action => action.Keys).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Whether the table has every action that AWS has for the service of this action or pattern.</summary>
+    internal static bool IsComplete(string action) =>
+        action.StartsWith("kms:", StringComparison.OrdinalIgnoreCase) || action.StartsWith("kmip:", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether a request for this action can have a value for a condition key.</summary>
+    internal bool CanHave(string key)
+    {
+        // A key such as kms:EncryptionContext:team is listed up to its second colon.
+        var listed = key.IndexOf(':', key.IndexOf(':', StringComparison.Ordinal) + 1) is > 0 and var end ? key[..(end + 1)] : key;
+        return !Listed.Contains(listed) || Keys.Contains(listed, StringComparer.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Whether a resource in a policy can match one on which this action is checked. In case of doubt, it can.</summary>
+    internal bool CanBeAbout(string pattern)
+    {
+        if (Wildcards.ArnParts(pattern) is not [_, _, var service, _, _, var resource])
+        {
+            return pattern.AsSpan().ContainsAny("*?$");
+        }
+
+        var fixedPart = resource.AsSpan().IndexOfAny("*?$") is >= 0 and var at ? resource[..at] : null;
+        return (Wildcards.HasVariables(service) || Wildcards.Match(service, Name.Split(':')[0], context: null))
+            && Array.Exists(Resources, type =>
+                type != None
+                && (resource.StartsWith(type, StringComparison.Ordinal) || (fixedPart is not null && type.StartsWith(fixedPart, StringComparison.Ordinal)))
+            );
+    }
+}

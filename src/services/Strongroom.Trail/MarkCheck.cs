@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Audit;
+
+namespace Strongroom.Trail;
+
+/// <summary>Checks that the marks of a log form the chain that HSMs have signed. Each method throws <see cref="InvalidDataException"/> if they don't.</summary>
+internal sealed class MarkCheck(string folder, TrailTrust trust)
+{
+    private bool _hasAnchor;
+    private TrailMark? _waiting;
+
+    public SignedMark? Newest { get; private set; }
+
+    public HashSet<string> Servers { get; } = [];
+
+    /// <summary>Takes the marks of the next part.</summary>
+    public void Take(TrailPart part, List<SignedMark> marks)
+    {
+        foreach (var (signed, number) in marks.Select((signed, at) => (signed, at + 1)))
+        {
+            var (mark, before) = (signed.Mark, Newest?.Signature!.Head);
+            if (_waiting is not null || mark.Part != part.Name || mark.Log != (Newest?.Mark.Log ?? mark.Log))
+            {
+                throw new InvalidDataException($"{part.Marks}, mark {number}: it does not belong here, or the signature before it is missing");
+            }
+
+            Servers.Add(mark.Server);
+            if (signed.Signature is not var (previous, _, head))
+            {
+                _waiting = mark;
+                _hasAnchor |= TrailLink.Next(before?.Chain ?? default, mark.Hash()) == trust.Anchor?.Chain;
+                continue;
+            }
+
+            if (head.Hsm != mark.Log || head.Chain != TrailLink.Next(previous, mark.Hash()))
+            {
+                throw new InvalidDataException($"{part.Marks}, mark {number}: it is not the one that was signed");
+            }
+
+            // The chain goes back only if admins have accepted an older copy of the cluster's store. No later signature covers the marks before that.
+            if (before is not null && previous != before.Chain)
+            {
+                RequireSignature(
+                    head.Sequence <= before.Sequence ? Newest! : throw new InvalidDataException($"{part.Marks}, mark {number}: marks before it were removed")
+                );
+                RequireSignature(signed);
+            }
+
+            (Newest, _hasAnchor) = (signed, _hasAnchor || head.Chain == trust.Anchor?.Chain);
+        }
+
+        // The chain covers all earlier marks, so one signature for each part is enough.
+        if (Newest?.Mark.Part == part.Name)
+        {
+            RequireSignature(Newest);
+        }
+    }
+
+    public void End()
+    {
+        if (trust.Anchor is var (sequence, _) && !_hasAnchor)
+        {
+            throw new InvalidDataException(
+                Newest?.Signature!.Head.Sequence >= sequence
+                    ? $"{folder} was rewritten: its marks are not those that the cluster knows"
+                    : $"{folder} was shortened: the cluster knows {sequence} marks, and it has {Newest?.Signature!.Head.Sequence ?? 0}"
+            );
+        }
+    }
+
+    private void RequireSignature(SignedMark signed)
+    {
+        var file = Path.Combine(folder, $"{signed.Signature!.Hsm}.crt");
+        try
+        {
+            using var signer = X509Certificate2.CreateFromPem(File.ReadAllText(file));
+            if (!signed.Signature.Head.IsSignedBy(signer) || !trust.Accepts(signer))
+            {
+                throw new InvalidDataException($"the marks of {Path.Combine(folder, signed.Mark.Part)} are not signed by an HSM under the cluster's root");
+            }
+        }
+        catch (Exception unusable) when (unusable is FileNotFoundException or CryptographicException)
+        {
+            throw new InvalidDataException($"{file} is missing, or is not a certificate", unusable);
+        }
+    }
+}

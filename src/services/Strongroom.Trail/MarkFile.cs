@@ -1,0 +1,88 @@
+using System.Text;
+using System.Text.Json;
+using Strongroom.Audit;
+using Strongroom.Files;
+
+namespace Strongroom.Trail;
+
+/// <summary>A mark with its signature, which is null until an HSM has answered.</summary>
+public sealed record SignedMark(TrailMark Mark, MarkSignature? Signature);
+
+/// <summary>The marks of a part, each in one line, and its signature in the next. Each read throws <see cref="InvalidDataException"/> for a damaged line.</summary>
+public static class MarkFile
+{
+    public static List<SignedMark> Read(TrailPart part) => Read(part, TrailLines.Of);
+
+    /// <summary>Returns the part's newest mark, or null.</summary>
+    public static SignedMark? ReadLast(TrailPart part) => Read(part, content => NewestPair(TrailLines.FromEnd(content))).LastOrDefault();
+
+    /// <summary>Returns the newest signed mark in a log's folder, or null.</summary>
+    public static SignedMark? FindSigned(string folder) =>
+        TrailPart
+            .In(folder)
+            .Reverse()
+            .Select(part => ReadLast(part) is { Signature: null } ? Read(part).SkipLast(1).LastOrDefault() : ReadLast(part))
+            .FirstOrDefault(mark => mark is not null);
+
+    /// <summary>Appends a line durably, in place of one that a crash has cut off.</summary>
+    internal static void Append(TrailPart part, string line)
+    {
+        using var file = new FileStream(
+            part.Marks,
+            new FileStreamOptions
+            {
+                Mode = FileMode.OpenOrCreate,
+                Access = FileAccess.ReadWrite,
+                Share = FileShare.ReadWrite | FileShare.Delete,
+                BufferSize = 0,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            }
+        );
+        var end = file.Length;
+        for (; end > 0 && file.Seek(end - 1, SeekOrigin.Begin) >= 0 && file.ReadByte() != '\n'; end--) { }
+
+        file.SetLength(end);
+        file.Position = end;
+        file.Write(Encoding.UTF8.GetBytes(line + "\n"));
+        DiskSync.File(file.SafeFileHandle, part.Marks);
+        if (end == 0)
+        {
+            DiskSync.DirectoryOf(part.Marks);
+        }
+    }
+
+    private static bool IsSignature(ReadOnlyMemory<byte> line) => line.Span.StartsWith("{\"previous\":"u8);
+
+    private static ReadOnlyMemory<byte>[] NewestPair(IEnumerable<ReadOnlyMemory<byte>> fromEnd) =>
+        fromEnd.Take(2).ToArray() is var lines && lines is [var last, var before] ? (IsSignature(last) ? [before, last] : [last]) : lines;
+
+    private static List<SignedMark> Read(TrailPart part, Func<Stream, IEnumerable<ReadOnlyMemory<byte>>> lines)
+    {
+        List<SignedMark> marks = [];
+        try
+        {
+            using var content = (part with { Form = PartForm.Gone }).OpenFile();
+            foreach (var line in lines(content))
+            {
+                if (IsSignature(line) && marks is [.., { Signature: null } last])
+                {
+                    marks[^1] = last with { Signature = MarkSignature.Parse(line.Span) };
+                }
+                else
+                {
+                    marks.Add(new(JsonSerializer.Deserialize(line.Span, TrailJson.Default.TrailMark) ?? throw new JsonException("It is empty."), null));
+                }
+            }
+        }
+        catch (FileNotFoundException)
+        {
+            // The part has no marks yet.
+        }
+        catch (Exception damaged) when (damaged is JsonException or FormatException or ArgumentException or InvalidOperationException or AuditFormatException)
+        {
+            throw new InvalidDataException($"{part.Marks} has a damaged line", damaged);
+        }
+
+        return marks;
+    }
+}

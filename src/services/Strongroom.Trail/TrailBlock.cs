@@ -1,0 +1,128 @@
+using System.Globalization;
+using System.IO.Compression;
+
+namespace Strongroom.Trail;
+
+/// <summary>An entry of a compressed part's index. It describes one member of the gzip file, which has about a thousand lines.</summary>
+/// <param name="First">The time of its earliest event, in seconds since 1970.</param>
+/// <param name="Filter">A Bloom filter of its <see cref="TrailTerms"/>.</param>
+internal sealed record TrailBlock(long Offset, int Length, long First, long Last, byte[] Filter)
+{
+    public const int PlainBytes = 1 << 20;
+
+    // About one block in 2,000 is then read in vain.
+    private const int BitsPerTerm = 16,
+        Probes = 8;
+    private const byte Format = 1;
+
+    public static TrailBlock Of(long offset, int length, MemoryStream lines)
+    {
+        var (terms, distinct, before) = (new List<ulong>(), new HashSet<ulong>(), new List<ulong>());
+        var (first, last, second) = (long.MaxValue, long.MinValue, Array.Empty<byte>());
+        lines.Position = 0;
+        foreach (var line in TrailLines.Of(lines))
+        {
+            terms.Clear();
+            var time = TrailTerms.Collect(line.Span, terms);
+            for (var at = 0; at < terms.Count; at++)
+            {
+                // Most terms are those of the line before.
+                _ = (at < before.Count && before[at] == terms[at]) || distinct.Add(terms[at]);
+            }
+
+            (terms, before) = (before, terms);
+            if (time.Length >= 19 && !time[..19].SequenceEqual(second))
+            {
+                second = time[..19].ToArray();
+                var isTime = DateTimeOffset.TryParse(TrailLines.Text(time), CultureInfo.InvariantCulture, out var parsed);
+                (first, last) = isTime
+                    ? (Math.Min(first, parsed.ToUnixTimeSeconds()), Math.Max(last, parsed.ToUnixTimeSeconds()))
+                    : (long.MinValue, long.MaxValue);
+            }
+        }
+
+        var filter = new byte[(distinct.Count * BitsPerTerm / 8) + 8];
+        foreach (var term in distinct)
+        {
+            for (var probe = 0; probe < Probes; probe++)
+            {
+                var bit = BitOf(term, probe, filter);
+                filter[bit >> 3] |= (byte)(1 << (bit & 7));
+            }
+        }
+
+        return new(offset, length, first, last, filter);
+    }
+
+    /// <returns>Null if the part has no index, or one that does not fit its file.</returns>
+    public static List<TrailBlock>? ReadIndex(TrailPart part, long fileLength)
+    {
+        try
+        {
+            using var index = new BinaryReader(new MemoryStream(File.ReadAllBytes(part.Index)));
+            var (blocks, offset) = (new List<TrailBlock>(), 0L);
+            for (var isKnown = index.ReadByte() == Format; isKnown && index.BaseStream.Position < index.BaseStream.Length; offset += blocks[^1].Length)
+            {
+                var (length, first, last, filter) = (index.ReadInt32(), index.ReadInt64(), index.ReadInt64(), index.ReadInt32());
+                if (length <= 0 || filter <= 0 || filter > index.BaseStream.Length - index.BaseStream.Position)
+                {
+                    return null;
+                }
+
+                blocks.Add(new(offset, length, first, last, index.ReadBytes(filter)));
+            }
+
+            return offset == fileLength ? blocks : null;
+        }
+        catch (Exception unusable) when (unusable is FileNotFoundException or EndOfStreamException)
+        {
+            return null;
+        }
+    }
+
+    public static byte[] WriteIndex(List<TrailBlock> blocks)
+    {
+        using var bytes = new MemoryStream();
+        using var index = new BinaryWriter(bytes);
+        index.Write(Format);
+        foreach (var block in blocks)
+        {
+            index.Write(block.Length);
+            index.Write(block.First);
+            index.Write(block.Last);
+            index.Write(block.Filter.Length);
+            index.Write(block.Filter);
+        }
+
+        return bytes.ToArray();
+    }
+
+    public bool MayHave(ulong term) =>
+        Enumerable.Range(0, Probes).Select(probe => BitOf(term, probe, Filter)).All(bit => (Filter[bit >> 3] & (1 << (bit & 7))) != 0);
+
+    /// <exception cref="InvalidDataException">The block is damaged.</exception>
+    public MemoryStream Read(FileStream file)
+    {
+        var (compressed, lines) = (new byte[Length], new MemoryStream(PlainBytes + (PlainBytes / 8)));
+        file.Position = Offset;
+        file.ReadExactly(compressed);
+        using var gzip = new GZipStream(new MemoryStream(compressed), CompressionMode.Decompress);
+        var buffer = new byte[64 * 1024];
+        for (int read; (read = gzip.Read(buffer)) > 0; lines.Write(buffer, 0, read))
+        {
+            if (lines.Length > 32 * PlainBytes)
+            {
+                throw new InvalidDataException("A block is too long.");
+            }
+        }
+
+        lines.Position = 0;
+        return lines;
+    }
+
+    private static int BitOf(ulong term, int probe, byte[] filter)
+    {
+        var mixed = (term + ((ulong)probe * 0x9E3779B97F4A7C15)) * 0xBF58476D1CE4E5B9;
+        return (int)Math.BigMul((mixed ^ (mixed >> 31)) * 0x94D049BB133111EB, (ulong)filter.Length * 8, out _);
+    }
+}

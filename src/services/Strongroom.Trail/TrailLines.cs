@@ -1,0 +1,82 @@
+using System.Buffers;
+using System.Text;
+
+namespace Strongroom.Trail;
+
+/// <summary>Reads the lines of a part. Each is an event of CloudTrail with a value of the <see cref="TrailChain"/>, or only repeats a value.</summary>
+public static class TrailLines
+{
+    private const int HexLength = 64;
+
+    // The longest event has a request of 1 MiB, in which each byte is escaped.
+    private const int MaxLength = 16 << 20;
+
+    private static readonly SearchValues<byte> HexDigits = SearchValues.Create("0123456789abcdef"u8);
+
+    private static ReadOnlySpan<byte> Beginning => "{\"continues\":\""u8;
+
+    /// <summary>Whether a line is an event. Otherwise it only continues the chain.</summary>
+    public static bool IsEvent(ReadOnlySpan<byte> line) => !line.StartsWith(Beginning) || line.Length != Beginning.Length + HexLength + 2;
+
+    /// <summary>Whether an event is a management event. Quotation marks in callers' texts are escaped, so those can't match.</summary>
+    public static bool IsChange(ReadOnlySpan<byte> line) => line.IndexOf("\"readOnly\":false"u8) >= 0;
+
+    /// <summary>
+    /// Returns each line without its end. It is valid until the next one is read. A last line without an end is left out: it is being written, or its
+    /// writer has stopped before the caller got an answer.
+    /// </summary>
+    /// <exception cref="InvalidDataException">A line is too long, or the compressed data is damaged.</exception>
+    public static IEnumerable<ReadOnlyMemory<byte>> Of(Stream content)
+    {
+        var buffer = new byte[64 * 1024];
+        for (int kept = 0, read; (read = content.Read(buffer, kept, buffer.Length - kept)) > 0; )
+        {
+            var (start, end) = (0, kept + read);
+            for (int length; (length = buffer.AsSpan(start..end).IndexOf((byte)'\n')) >= 0; start += length + 1)
+            {
+                yield return buffer.AsMemory(start, length);
+            }
+
+            kept = end - start;
+            buffer.AsSpan(start..end).CopyTo(buffer);
+            if (kept == buffer.Length)
+            {
+                Array.Resize(ref buffer, kept < MaxLength ? 2 * kept : throw new InvalidDataException($"A line has more than {MaxLength} bytes."));
+            }
+        }
+    }
+
+    /// <summary>Like <see cref="Of"/>, but the newest line is first.</summary>
+    internal static IEnumerable<ReadOnlyMemory<byte>> FromEnd(Stream content)
+    {
+        var kept = Array.Empty<byte>(); // the end of a line that begins before the data read so far
+        for (var (position, size) = (content.Length, 64 * 1024); position > 0; size = Math.Min(2 * size, 1 << 20))
+        {
+            var length = (int)Math.Min(size, position);
+            var buffer = GC.AllocateUninitializedArray<byte>(length + kept.Length);
+            content.Position = position -= length;
+            content.ReadAtLeast(buffer.AsSpan(0, length), length, throwOnEndOfStream: false);
+            kept.CopyTo(buffer, length);
+            var end = buffer.AsSpan().LastIndexOf((byte)'\n');
+            for (int begin; end >= 0 && ((begin = buffer.AsSpan(0, end).LastIndexOf((byte)'\n')) >= 0 || position == 0); end = begin)
+            {
+                yield return buffer.AsMemory(begin + 1, end - begin - 1);
+            }
+
+            kept = end < MaxLength ? buffer[..(end + 1)] : throw new InvalidDataException($"A line has more than {MaxLength} bytes.");
+        }
+    }
+
+    /// <summary>Returns the value that a line ends with, in hexadecimal digits. Empty if it has none.</summary>
+    internal static ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> line) =>
+        line.Length >= HexLength + 2 && line.EndsWith("\"}"u8) && line[^(HexLength + 2)..^2] is var value && !value.ContainsAnyExcept(HexDigits) ? value : [];
+
+    /// <summary>Returns an event's text before its value. Empty if it has no value.</summary>
+    internal static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> line) =>
+        !ValueOf(line).IsEmpty && line[..^(HexLength + 2)] is var front && front.EndsWith(TrailChain.Separator) ? front[..^TrailChain.Separator.Length] : [];
+
+    /// <summary>Returns the line that continues the chain from a value, with its line feed.</summary>
+    internal static byte[] Continuing(ReadOnlySpan<byte> value) => [.. Beginning, .. value, .. "\"}\n"u8];
+
+    internal static string Text(ReadOnlySpan<byte> line) => Encoding.UTF8.GetString(line);
+}

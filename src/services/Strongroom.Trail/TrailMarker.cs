@@ -1,0 +1,144 @@
+using System.Security.Cryptography;
+using Strongroom.Audit;
+using Strongroom.Files;
+
+namespace Strongroom.Trail;
+
+/// <summary>
+/// Marks the new lines of a log, and has the marks signed. Lines and mark are durable before an HSM gets the mark. So after a crash, the log has all that
+/// the cluster knows of, and at most one mark waits for its signature. One loop uses this class.
+/// </summary>
+/// <param name="sign">Returns the signature of a mark; null if no HSM can sign now.</param>
+public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken, Task<MarkSignature?>> sign, TimeProvider time)
+{
+    // Each mark is a commit in the cluster's store. So only management events are marked at once.
+    private static readonly TimeSpan UsesWait = TimeSpan.FromSeconds(15);
+
+    // Parts before this one need no more marks. _read describes its lines that were read, and _marked those that are marked.
+    private TrailPart? _part;
+    private TrailMark? _read,
+        _marked;
+    private bool _isSigned;
+    private long _markedAt = time.GetTimestamp();
+
+    public required Func<(string Machine, string Server)> Writer { get; init; }
+
+    /// <param name="isLast">Whether the server stops, so that nothing may wait.</param>
+    public async Task RunAsync(bool isLast, CancellationToken cancel)
+    {
+        if (log.IsDeleted)
+        {
+            log.BeginPart();
+        }
+
+        while (_part is not null || Resume())
+        {
+            // A part gets no more lines when the next one exists, so this is asked before it is read.
+            var next = Successor(_part!);
+            if (!await SignAsync(cancel))
+            {
+                return;
+            }
+
+            var read = _read = _part!.Use(Scan);
+            if (read.Bytes > _marked!.Bytes && (next is not null || isLast || read.Changes != _marked.Changes || time.GetElapsedTime(_markedAt) >= UsesWait))
+            {
+                var (machine, server) = Writer();
+                Mark(read with { Machine = machine, Server = server });
+                if (!await SignAsync(cancel))
+                {
+                    return;
+                }
+            }
+
+            if (next is null)
+            {
+                return;
+            }
+
+            Begin(next, read.Log);
+            cancel.ThrowIfCancellationRequested();
+        }
+    }
+
+    private static SignedMark? ReadLast(TrailPart part)
+    {
+        try
+        {
+            return MarkFile.ReadLast(part);
+        }
+        catch (InvalidDataException)
+        {
+            return null; // The verification reports it. Later calls must still be signed.
+        }
+    }
+
+    // A log can have many thousand parts, so the folder is listed only if the writer has left this part.
+    private TrailPart? Successor(TrailPart part) =>
+        log.IsWriting(part) ? null : Array.Find(TrailPart.In(log.Folder), other => (other.Day, other.Number).CompareTo((part.Day, part.Number)) > 0);
+
+    private bool Resume()
+    {
+        var parts = TrailPart.In(log.Folder);
+        if (parts.Reverse().Select(part => (part, Last: ReadLast(part))).FirstOrDefault(one => one.Last is not null) is ({ } marked, { } last))
+        {
+            (_part, _read, _marked, _isSigned) = (marked, last.Mark, last.Mark, last.Signature is not null);
+        }
+        else if (parts is [var first, ..])
+        {
+            Begin(first, TrailLink.IdPrefix + RandomNumberGenerator.GetHexString(16, lowercase: true));
+        }
+
+        return _part is not null;
+    }
+
+    private void Begin(TrailPart part, string id) => (_part, _isSigned, _read) = (part, true, _marked = new(id, "", "", part.Name, 0, 0, "", ""));
+
+    private TrailMark Scan(TrailPart part)
+    {
+        var (bytes, calls, changes, chain) = (_read!.Bytes, _read.Calls, _read.Changes, new byte[64]);
+        if (part.Form > PartForm.Compressed)
+        {
+            return _read;
+        }
+
+        using var content = part.Open(bytes);
+        if (part.Form == PartForm.Plain && content.Length < bytes && log.IsWriting(part))
+        {
+            log.BeginPart(); // The part was cut, which its marks show.
+        }
+
+        foreach (var line in TrailLines.Of(content))
+        {
+            bytes += line.Length + 1;
+            calls += TrailLines.IsEvent(line.Span) ? 1 : 0;
+            changes = TrailLines.IsChange(line.Span) ? TrailMark.AddChange(changes, line.Span) : changes;
+            TrailLines.ValueOf(line.Span).CopyTo(chain);
+        }
+
+        return bytes == _read.Bytes ? _read : _read with { Bytes = bytes, Calls = calls, Chain = TrailLines.Text(chain), Changes = changes };
+    }
+
+    private void Mark(TrailMark mark)
+    {
+        _part!.Use(part =>
+        {
+            using var file = part.OpenFile();
+            DiskSync.File(file.SafeFileHandle, part.File);
+            return true;
+        });
+        MarkFile.Append(_part, mark.Text);
+        (_marked, _isSigned, _markedAt) = (mark, false, time.GetTimestamp());
+    }
+
+    private async Task<bool> SignAsync(CancellationToken cancel)
+    {
+        if (!_isSigned && await sign(_marked!, cancel) is { } signature)
+        {
+            MarkFile.Append(_part!, signature.Text);
+            _isSigned = true;
+        }
+
+        return _isSigned;
+    }
+}

@@ -1,0 +1,90 @@
+using System.Globalization;
+using System.IO.Compression;
+
+namespace Strongroom.Trail;
+
+/// <summary>The forms that a part has, one after the other.</summary>
+public enum PartForm
+{
+    /// <summary>The lines as they were written.</summary>
+    Plain,
+
+    /// <summary>The same lines, compressed.</summary>
+    Compressed,
+
+    /// <summary>Only the changes, each after a line that continues the chain.</summary>
+    Changes,
+
+    /// <summary>Only its marks are left.</summary>
+    Gone,
+}
+
+/// <summary>A part of a log of calls. Each day has one or more, numbered from 1. docs/reference/kms-formats.md describes their files.</summary>
+public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm Form)
+{
+    private static readonly string[] Endings = [".jsonl", ".jsonl.gz", ".changes.gz", ".marks"];
+
+    public string Name => string.Create(CultureInfo.InvariantCulture, $"{Day:yyyy-MM-dd}.{Number:0000}");
+
+    public string File => Path.Combine(Folder, Name + Endings[(int)Form]);
+
+    public string Marks => (this with { Form = PartForm.Gone }).File;
+
+    public string Index => Path.ChangeExtension(File, ".index");
+
+    /// <summary>Returns the parts in a folder, oldest first. While a part gets its next form, both files exist, and this returns the later form.</summary>
+    public static TrailPart[] In(string folder) =>
+        !Directory.Exists(folder)
+            ? []
+            :
+            [
+                .. Directory
+                    .EnumerateFiles(folder)
+                    .Select(Parse)
+                    .OfType<TrailPart>()
+                    .GroupBy(part => (part.Day, part.Number))
+                    .OrderBy(forms => forms.Key)
+                    .Select(forms => forms.MaxBy(part => part.Form == PartForm.Gone ? -1 : (int)part.Form)!),
+            ];
+
+    /// <returns>Null if the file is not a form of a part.</returns>
+    public static TrailPart? Parse(string path) =>
+        Path.GetFileName(path).Split('.', 3) is [var day, var number, var ending]
+        && Array.IndexOf(Endings, "." + ending) is >= 0 and var form
+        && DateOnly.TryParseExact(day, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
+        && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var part)
+            ? new(Path.GetDirectoryName(path)!, date, part, (PartForm)form)
+            : null;
+
+    /// <summary>Runs a function on this part. If the part has got another form since it was listed, it runs on that form.</summary>
+    public T Use<T>(Func<TrailPart, T> use)
+    {
+        try
+        {
+            return use(this);
+        }
+        catch (FileNotFoundException) when (Form != PartForm.Gone)
+        {
+            return (this with { Form = Form + 1 }).Use(use);
+        }
+    }
+
+    /// <summary>Opens the lines, and skips their first bytes.</summary>
+    public Stream Open(long offset = 0)
+    {
+        if (Form is PartForm.Gone or PartForm.Plain)
+        {
+            Stream plain = Form == PartForm.Gone ? new MemoryStream() : OpenFile();
+            plain.Position = offset;
+            return plain;
+        }
+
+        var lines = new GZipStream(OpenFile(), CompressionMode.Decompress);
+        var skipped = new byte[64 * 1024];
+        for (int read; offset > 0 && (read = lines.Read(skipped, 0, (int)Math.Min(offset, skipped.Length))) > 0; offset -= read) { }
+
+        return lines;
+    }
+
+    internal FileStream OpenFile() => new(File, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+}

@@ -1,0 +1,86 @@
+namespace Strongroom.Trail;
+
+/// <summary>
+/// The words by which events are found: the beginning of each piece of a caller, key, operation or request id, without regard to case. They are hashes, so
+/// a search must still check each event that has them.
+/// </summary>
+public static class TrailTerms
+{
+    /// <summary>The term of a refused call.</summary>
+    public const ulong Failure = 1;
+
+    /// <summary>The term of a management event.</summary>
+    public const ulong Change = 2;
+
+    /// <summary>Longer pieces are cut, so that the beginning of a key's id finds the key.</summary>
+    public const int Length = 12;
+
+    /// <summary>Returns a term that each event has in which one of the values ends like this name, id or ARN.</summary>
+    public static ulong Of(string text) => Hash(System.Text.Encoding.UTF8.GetBytes(text[(text.AsSpan().LastIndexOfAny(':', '/') + 1)..]));
+
+    /// <summary>Adds the terms of a line, and returns its eventTime.</summary>
+    /// <remarks>A caller's own JSON can add terms, but can't hide any. That is why every member with one of the names counts.</remarks>
+    internal static ReadOnlySpan<byte> Collect(ReadOnlySpan<byte> line, List<ulong> terms)
+    {
+        ReadOnlySpan<byte> time = [];
+        if (TrailLines.IsChange(line))
+        {
+            terms.Add(Change);
+        }
+
+        while (line.IndexOf("\":\""u8) is >= 0 and var at)
+        {
+            var name = line[..at];
+            line = line[(at + 3)..];
+            if (name.EndsWith("\"errorCode"u8))
+            {
+                terms.Add(Failure);
+            }
+            else if (time.IsEmpty && name.EndsWith("\"eventTime"u8))
+            {
+                time = line[..Math.Max(0, line.IndexOf((byte)'"'))];
+            }
+            else if (IsIndexed(name))
+            {
+                Add(line[..Math.Max(0, line.IndexOf((byte)'"'))], terms); // The writers escape a quotation mark as \u0022.
+            }
+        }
+
+        return time;
+    }
+
+    private static bool IsIndexed(ReadOnlySpan<byte> name) =>
+        name.Length > 0
+        && (char)name[^1] switch
+        {
+            'n' => name.EndsWith("\"arn"u8),
+            'N' => name.EndsWith("\"ARN"u8),
+            'd' => name.EndsWith("\"keyId"u8) || name.EndsWith("\"accessKeyId"u8),
+            'D' => name.EndsWith("\"requestID"u8) || name.EndsWith("\"eventID"u8),
+            'e' => name.EndsWith("\"eventName"u8),
+            'y' => name.EndsWith("\"invokedBy"u8) || name.EndsWith("\"sourceIdentity"u8),
+            _ => false,
+        };
+
+    private static void Add(ReadOnlySpan<byte> value, List<ulong> terms)
+    {
+        for (int end; (end = value.IndexOfAny((byte)':', (byte)'/')) >= 0; value = value[(end + 1)..])
+        {
+            terms.Add(Hash(value[..end]));
+        }
+
+        terms.Add(Hash(value));
+    }
+
+    // FNV-1a. It ends before the first character that JSON may escape.
+    private static ulong Hash(ReadOnlySpan<byte> piece)
+    {
+        var hash = 14695981039346656037;
+        for (var at = 0; at < piece.Length && at < Length && (char.IsAsciiLetterOrDigit((char)piece[at]) || piece[at] is (byte)'-' or (byte)'_'); at++)
+        {
+            hash = (hash ^ (byte)(piece[at] | 0x20)) * 1099511628211;
+        }
+
+        return hash;
+    }
+}

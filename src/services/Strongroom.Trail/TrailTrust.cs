@@ -1,0 +1,35 @@
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Audit;
+
+namespace Strongroom.Trail;
+
+/// <summary>What a verification knows from outside the log's folder.</summary>
+/// <param name="Certificates">The owner's roots, and certificates of HSMs that are known to belong to the cluster.</param>
+public sealed record TrailTrust(X509Certificate2Collection Certificates)
+{
+    /// <summary>The newest value of the cluster's chain for the log. Without it, a log that has lost its end together with its marks looks whole.</summary>
+    public (ulong Sequence, AuditDigest Chain)? Anchor { get; init; }
+
+    /// <summary>Parts that were signed before this time may be gone.</summary>
+    public DateTimeOffset ExpiredBefore { get; init; } = DateTimeOffset.MinValue;
+
+    /// <summary>Parts of earlier days are not read.</summary>
+    public DateTimeOffset Since { get; init; } = DateTimeOffset.MinValue;
+
+    // A log outlives the certificates of its signers, so dates don't count.
+    internal bool Accepts(X509Certificate2 signer)
+    {
+        using var chain = new X509Chain
+        {
+            ChainPolicy =
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+                DisableCertificateDownloads = true,
+                VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid | X509VerificationFlags.IgnoreNotTimeNested,
+            },
+        };
+        chain.ChainPolicy.CustomTrustStore.AddRange(Certificates);
+        return Certificates.Any(known => known.GetPublicKey().AsSpan().SequenceEqual(signer.GetPublicKey())) || chain.Build(signer);
+    }
+}

@@ -1,0 +1,171 @@
+using System.Globalization;
+using System.Text;
+
+namespace Strongroom.Trail;
+
+/// <summary>Verifies a log of calls: its hash chain, its marks and their signatures, and its indexes. It needs only the files.</summary>
+public sealed class TrailVerifier
+{
+    private readonly TrailChain _chain = new();
+    private readonly TrailTrust _trust;
+    private readonly MarkCheck _marks;
+    private TrailVerdict _verdict = new();
+    private long _calls,
+        _signed;
+
+    // Whether the chain's value before the next part is known.
+    private bool _isChained;
+
+    private TrailVerifier(string folder, TrailTrust trust) => (_trust, _marks) = (trust, new(folder, trust));
+
+    public static TrailVerdict Run(string folder, TrailTrust trust)
+    {
+        var verifier = new TrailVerifier(folder, trust);
+        var parts = TrailPart.In(folder);
+        var first = Array.FindIndex(parts, part => part.Day >= DateOnly.FromDateTime(trust.Since.UtcDateTime));
+        var (fault, at) = (default(string), first < 0 ? Math.Max(0, parts.Length - 1) : first);
+        try
+        {
+            for (; at < parts.Length; at++)
+            {
+                verifier.Take(parts[at], isFirst: at == 0, isLast: at == parts.Length - 1);
+            }
+
+            verifier._marks.End();
+        }
+        catch (Exception broken) when (broken is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            fault = broken.Message.Contains(folder, StringComparison.Ordinal)
+                ? broken.Message
+                : $"{parts[at].File} can't be read: {broken.Message.TrimEnd('.')}";
+        }
+
+        return verifier._verdict with
+        {
+            Calls = verifier._calls,
+            Unsigned = verifier._calls - verifier._signed,
+            Break = fault,
+            Newest = verifier._marks.Newest,
+            Servers = verifier._marks.Servers,
+        };
+    }
+
+    private static IEnumerable<ReadOnlyMemory<byte>> LinesOf(TrailPart part, Stream content)
+    {
+        using var file = part.Form is PartForm.Compressed or PartForm.Changes ? part.OpenFile() : null;
+        var blocks = file is null ? null : TrailBlock.ReadIndex(part, file.Length);
+        foreach (var line in blocks?.SelectMany(block => TrailLines.Of(Checked(block, block.Read(file!)))) ?? TrailLines.Of(content))
+        {
+            yield return line;
+        }
+
+        // A wrong entry would hide events from searches.
+        MemoryStream Checked(TrailBlock block, MemoryStream lines)
+        {
+            var right = TrailBlock.Of(block.Offset, block.Length, lines);
+            var isWhole = lines.Length > 0 && lines.GetBuffer()[lines.Length - 1] == '\n';
+            lines.Position = 0;
+            return isWhole && (right.First, right.Last) == (block.First, block.Last) && right.Filter.AsSpan().SequenceEqual(block.Filter)
+                ? lines
+                : throw new InvalidDataException($"{part.Index} does not describe its part. Delete it, and verify again");
+        }
+    }
+
+    private void Take(TrailPart listed, bool isFirst, bool isLast)
+    {
+        // The marks are read first, because their lines were written before them.
+        var marks = MarkFile.Read(listed);
+        var waits = _calls > _signed;
+        _marks.Take(listed, marks);
+        var signed = marks.FindLast(mark => mark.Signature is not null)?.Signature!.Head;
+        if (marks is [_, ..] && waits)
+        {
+            throw new InvalidDataException($"{listed.Marks}: the part before it has calls without a mark");
+        }
+
+        var (part, content) = listed.Use(present => (present, present.Open()));
+        using (content)
+        {
+            var isExpired = signed?.Time < _trust.ExpiredBefore;
+            if (!isExpired && (part.Form == PartForm.Gone || (isFirst && marks is [{ Signature.Head.Sequence: > 1 }, ..])) && _trust.Since < signed?.Time)
+            {
+                throw new InvalidDataException(
+                    $"{(part.Form == PartForm.Gone ? "the calls of" : "the parts before")} {Path.Combine(part.Folder, part.Name)} were deleted before their retention had ended"
+                );
+            }
+
+            if (part.Form > PartForm.Compressed && (isLast || signed is null))
+            {
+                throw new InvalidDataException($"{part.File}: its signature or the part after it is missing");
+            }
+
+            if (part.Form == PartForm.Gone)
+            {
+                _verdict = _verdict with { HasStart = false };
+            }
+            else
+            {
+                ReadLines(part, content, marks, isFirst);
+            }
+        }
+
+        if (part.Form > PartForm.Compressed)
+        {
+            _verdict = part.Form == PartForm.Changes ? _verdict with { UsesDeletedUntil = signed!.Time } : _verdict;
+            _chain.Continue(Encoding.ASCII.GetBytes(marks[^1].Mark.Chain));
+            _isChained = true;
+        }
+    }
+
+    private void ReadLines(TrailPart part, Stream content, List<SignedMark> marks, bool isFirst)
+    {
+        var (number, calls, changes, next, isWhole) = (0, 0L, "", 0, part.Form != PartForm.Changes);
+        foreach (var line in LinesOf(part, content))
+        {
+            number++;
+            if (!TrailLines.IsEvent(line.Span))
+            {
+                var value = TrailLines.ValueOf(line.Span);
+                if (value.IsEmpty || (isWhole && (number != 1 || (_isChained && !_chain.Is(value)))))
+                {
+                    throw Broken("the file does not continue the one before");
+                }
+
+                _verdict = isFirst && isWhole && value.ContainsAnyExcept((byte)'0') ? _verdict with { HasStart = false } : _verdict;
+                _chain.Continue(value);
+                _isChained = true;
+            }
+            else if (number == 1 || !_chain.Follows(line.Span) || !(isWhole || TrailLines.IsChange(line.Span)))
+            {
+                throw Broken("the line was changed, or lines before it were removed or added");
+            }
+            else
+            {
+                (calls, _calls) = (calls + 1, _calls + 1);
+                changes = TrailLines.IsChange(line.Span) ? TrailMark.AddChange(changes, line.Span) : changes;
+            }
+
+            for (; isWhole && next < marks.Count && marks[next].Mark.Calls == calls; next++)
+            {
+                if (marks[next].Mark.Chain != _chain.Last || marks[next].Mark.Changes != changes)
+                {
+                    _calls = _signed;
+                    throw Broken("the lines up to this one are not those that were signed");
+                }
+
+                _signed = marks[next].Signature is null ? _signed : _calls;
+            }
+        }
+
+        if (isWhole ? next < marks.Count : marks[^1].Mark.Changes != changes)
+        {
+            throw Broken(
+                isWhole ? $"the file was shortened: it has {calls} of {marks[^1].Mark.Calls} marked calls" : "management events were removed or added"
+            );
+        }
+
+        _signed = isWhole ? _signed : _calls;
+
+        InvalidDataException Broken(string cause) => new(string.Create(CultureInfo.InvariantCulture, $"{part.File}, line {number}: {cause}"));
+    }
+}

@@ -1,0 +1,44 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Exports;
+using Strongroom.Audit.Following;
+
+namespace Strongroom.Forwarding;
+
+/// <summary>The severities of syslog (RFC 5424, 6.2.1) that forwarded messages have.</summary>
+public enum Severity
+{
+    None = 0,
+    Critical = 2,
+    Warning = 4,
+    Informational = 6,
+}
+
+/// <summary>An event or a signed head, from an HSM's audit log or from a server's log of calls.</summary>
+/// <param name="Source">The id of the HSM, or the name of the server's machine.</param>
+/// <param name="Reboot">The number of the HSM's start; 0 for a server.</param>
+/// <param name="Json">An object with all fields.</param>
+public sealed record ForwardedMessage(DateTimeOffset Time, Severity Severity, string Source, uint Reboot, string Operation, string Json)
+{
+    public static ForwardedMessage Of(FollowedItem item) =>
+        item switch
+        {
+            { Entry: { } entry } => new(
+                entry.Event.Time,
+                SeverityOf(entry),
+                entry.Log.Hsm,
+                entry.Log.Reboot,
+                entry.Event.Operation.ToString(),
+                JsonLines.ToText(entry)
+            ),
+            { Head: { } head } => new(head.Time, Severity.Informational, head.Hsm, head.Reboot, "Head", head.ToJson()),
+            _ => throw new ArgumentException("an item is an event or a head", nameof(item)),
+        };
+
+    private static Severity SeverityOf(AuditEntry entry) =>
+        entry.Event switch
+        {
+            { Operation: AuditOperation.AuditAlarm or AuditOperation.AuditRefusals or AuditOperation.AuditRecovery } => Severity.Critical,
+            { Result: not 0 } => Severity.Warning,
+            _ => Severity.Informational,
+        };
+}

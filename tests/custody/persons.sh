@@ -1,0 +1,129 @@
+#!/usr/bin/env bash
+# persons.sh DIR SCRATCH: tries the table "What each person can do" of docs/security/threat-model.md, and then looks for each act in the log of calls.
+set -Eeuo pipefail
+here=$(dirname "$(realpath "$0")")
+export STRONGROOM_DIR=$1 AWS_EC2_METADATA_DISABLED=true
+cd "$2"
+trap 'echo "line $LINENO failed: $BASH_COMMAND"; cat said' ERR
+
+refused() { # PATTERN COMMAND…
+    if "${@:2}" >said 2>&1; then return 1; fi
+    grep -Eq -- "$1" said
+}
+eventually() {
+    for _ in {1..300}; do "$@" >said 2>&1 && return || sleep 0.2; done
+    false
+}
+approve() { # ADMIN…
+    local code admin
+    code=$(grep -oP -m 1 '(?<=\(code )[0-9-]+' said)
+    for admin; do strongroom approve --key "vault/admins/$admin.key" --key-passphrase-file "$admin.secret" --request "$code" >/dev/null; done
+}
+policy() { jq -n --arg effect "$1" '{Version: "2012-10-17", Statement: [{Effect: $effect, Action: "kms:*", Resource: "*"}]}' >"$1.json"; }
+logged() { strongroom trail list --json --lines 9999 | jq -es "any($1)"; }
+
+exec </dev/null
+for who in roots hsm admin alice bob; do openssl rand -hex 12 >"$who.secret"; done
+mkdir vault offsite
+cat >answers.json <<END
+{ "organisation": "Example", "ceremony": "vault/roots", "ceremony_passphrase_file": "roots.secret", "ca": "vault/ca", "mode": "NON_FIPS",
+  "root_of_trust": "passphrase", "hsm_passphrase_file": "hsm.secret", "hsms": ["local"], "approve_rights": true, "wrap_with_trusted": true,
+  "admins": ["admin", "alice", "bob"], "admin_keys": "vault/admins", "applications": ["web"], "kms": "local", "backups": "offsite",
+  "password_files": { "admin": "admin.secret", "alice": "alice.secret", "bob": "bob.secret" } }
+END
+strongroom init --answers answers.json >said
+# shellcheck source=/dev/null
+. "$1/env"
+policy Allow
+policy Deny
+jq -n '{Statement: {Effect: "Allow", Principal: {AWS: "*"}, Action: "sts:AssumeRole"}}' >trust.json
+{
+    strongroom vault serve
+    strongroom kmip serve
+    strongroom console enable
+    strongroom iam user create --user mallory
+    strongroom iam policy put --user web --name stop --file Deny.json
+    strongroom iam group create --group all
+    strongroom iam policy put --group all --name all --file Allow.json
+} >said
+web=$(strongroom iam key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
+
+echo "an operator gives out no right, but can withdraw each"
+strongroom iam key disable --access-key-id "$web"
+while read -ra words; do
+    refused 'Admins must approve new credentials' strongroom "${words[@]}" </dev/null
+done <<END
+iam key create --user web
+iam key enable --access-key-id $web
+iam policy put --user mallory --name all --file Allow.json
+iam policy delete --user web --name stop
+iam group add --group all --user mallory
+iam role create --role open --trust trust.json
+vault create-token --user web --name mine
+kmip create-client --user web --name mine --out mine
+endpoint proxies --allow 10.0.0.1
+console --user admin
+END
+strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret >said 2>&1 || true
+for act in 'Vault token mine for arn:.*/web' 'logs arn:.*/admin in to the console' 'proxies name: 10.0.0.1'; do grep -q "$act" said; done
+
+echo "one admin changes neither users nor protections"
+while read -ra words; do
+    refused 'approv|--as once for each admin' strongroom "${words[@]}" --as alice --as-password-file alice.secret </dev/null
+done <<END
+user create --name mine --password-file hsm.secret
+user change-password --name web --password-file hsm.secret
+user delete --name bob --role admin
+cluster rotate-key --end-logins
+kms rotate-key
+app create mine --out mine.bundle
+END
+for setting in approve-rights=off wrap-with-trusted=off short-wrap-tags=on auto-join=on; do
+    CLOUDHSM_ROLE=admin CLOUDHSM_PIN="alice:$(cat alice.secret)" refused '[Qq]uorum|approv' cloudhsm-cli cluster setting set "--${setting%=*}" "${setting#*=}"
+done
+refused 'waits for 2' strongroom iam key create --user web
+approve alice
+refused 'waits for 1' strongroom iam key create --user web
+
+echo "an approval permits one act, once"
+approve bob
+refused 'waits for 2' strongroom iam key create --user mallory
+strongroom iam key create --user web --json >access
+refused 'waits for 2' strongroom iam key create --user web
+
+echo "a stopped machine queues only withdrawals"
+strongroom stop >said
+refused 'approve' strongroom iam key create --user mallory
+strongroom iam key delete --access-key-id "$web"
+strongroom up >said 2>&1 || true
+strongroom unseal <hsm.secret >said
+eventually strongroom ready
+
+echo "each operation and each command is in the log"
+/usr/bin/python3 "$here/call_everything.py" >called
+eventually logged ".eventName == \"DeleteAccessKey\" and .requestParameters.accessKeyId == \"$web\""
+logged ".eventName == \"CreateAccessKey\" and .responseElements.accessKeyId == $(jq .access_key_id access)"
+logged '.eventName == "ClusterRotateKey" and .errorCode == "CommandFailed"'
+logged '.errorCode == "InvalidSignatureException"'
+logged '.eventSource == "vault.strongroom" and .errorCode'
+strongroom trail list --json --lines 9999 >log
+jq -r '"\(.eventSource) \(.eventName)"' log | sort -u | comm -23 <(sort called) - >said
+[ ! -s said ]
+if grep -F -e "$(jq -r .secret_access_key access)" -e "$(cat alice.secret)" log; then false; fi
+
+echo "the log is signed, has reached the store encrypted, and can't be cut"
+strongroom iam user delete --user mallory >said
+eventually sh -c 'strongroom trail verify --json | jq -e ".intact and .anchored and .unsigned_calls == 0"'
+strongroom trail verify --json | jq '.heads[0]' >head.json
+eventually sh -c 'ls offsite/logs/*/trail-*/*.marks* offsite/logs/*/hsm-*/segment*'
+if grep -r -e eventName -e mallory offsite/logs; then false; fi
+cp -r "$1/trail" copy
+verify=(strongroom trail verify --path copy --root vault/roots/owner-root.crt --head head.json)
+"${verify[@]}"
+sed -i '$d' "$(printf '%s\n' copy/*.jsonl | tail -1)"
+refused shortened "${verify[@]}"
+strongroom stop >said
+rm -r "${1:?}/trail/"*
+strongroom up >said 2>&1 || true
+strongroom unseal <hsm.secret >said
+eventually sh -c 'strongroom trail list --operation DeleteUser | grep DeleteUser'

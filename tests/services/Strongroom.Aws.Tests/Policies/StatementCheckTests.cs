@@ -1,0 +1,68 @@
+using Strongroom.Aws.Policies;
+using Strongroom.Aws.Services;
+
+namespace Strongroom.Aws.Tests.Policies;
+
+/// <summary>A new policy that would not mean what it says is refused. A stored one is still read, and its idle statements are named.</summary>
+public sealed class StatementCheckTests
+{
+    [Theory]
+    [InlineData("Deny", "kms:Decrypt", "arn:aws:kms:*:*:key/1", "", null, null)]
+    [InlineData("Deny", "kms:ReEncrypt*", "*", "", null, null)]
+    [InlineData("Deny", "s3:GetObject", "arn:aws:s3:::bucket/*", "", null, null)]
+    [InlineData("Deny", "kms:*", "arn:aws:kms:*:*:alias/orders", "", null, null)]
+    [InlineData("Deny", "kms:Decrypt", "1234abcd-12ab-34cd-56ef-1234567890ab", "", "ARN format", "is not an ARN")]
+    [InlineData("Allow", "kms:Decrypt", "alias/orders", "", "ARN format", "is not an ARN")]
+    [InlineData("Deny", "kms:Decrypt", "arn:aws:kms:*:*:alias/orders", "", "would deny nothing", "other resources")]
+    [InlineData("Allow", "kms:Decrypt", "arn:aws:kms:*:*:alias/orders", "", null, "other resources")]
+    [InlineData("Deny", "kms:CreateKey", "arn:aws:kms:*:*:key/*", "", "has no resource", "has no resource")]
+    [InlineData("Deny", "kms:Decript", "*", "", "nearest action is kms:Decrypt", "no action")]
+    [InlineData("Deny", "kms:ReEncrypt", "*", "", "Write kms:ReEncrypt*", "no action")]
+    [InlineData("Deny", "kmip:Delete", "*", "", "no action", "no action")]
+    [InlineData("Allow", "kms:Decript", "*", "", null, "no action")]
+    [InlineData("Allow", "kms:Decrypt", "*", "ForAllValues:StringEquals kms:EncryptionContext:team", "OverlyPermissiveCondition", null)]
+    [InlineData("Allow", "kms:TagResource", "*", "ForAllValues:StringEquals aws:RequestTag/team", "OverlyPermissiveCondition", null)]
+    [InlineData("Allow", "kms:Decrypt", "*", "ForAllValues:StringEquals kms:EncryptionContextKeys", null, null)]
+    [InlineData("Deny", "kms:Sign", "*", "StringEquals kms:EncryptionAlgorithm", null, "no value for kms:EncryptionAlgorithm")]
+    [InlineData("Deny", "kms:Encrypt", "*", "StringEquals kms:EncryptionAlgorithm", null, null)]
+    public void Statement_is_judged_by_the_table_of_actions(string effect, string action, string resource, string condition, string? refusal, string? idle)
+    {
+        var test = condition.Split(' ') is [var comparison, var key] ? $$$""","Condition":{"{{{comparison}}}":{"{{{key}}}":"x"}}""" : "";
+        var policy = Policy.Parse(
+            $$"""{"Version":"2012-10-17","Statement":[{"Effect":"{{effect}}","Action":"{{action}}","Resource":"{{resource}}"{{test}} }]}"""
+        );
+
+        AssertText(refusal, Record.Exception(policy.RequireNew)?.Message);
+        AssertText(idle, policy.FindIdleStatements().SingleOrDefault());
+    }
+
+    [Theory]
+    [InlineData("AWS", null)]
+    [InlineData("aws", "not a kind of principal")]
+    [InlineData("Federated", "Federated")]
+    public void Trust_policy_names_only_callers_that_can_exist(string kind, string? refusal) =>
+        AssertText(
+            refusal,
+            Record
+                .Exception(() =>
+                    ResourcePolicy.ParseNewTrust(
+                        $$"""{"Statement":{"Effect":"Allow","Principal":{"{{kind}}":"arn:aws:iam::000000000001:root"},"Action":"sts:AssumeRole"} }"""
+                    )
+                )
+                ?.Message
+        );
+
+    [Fact]
+    public void Table_has_each_operation()
+    {
+        string[] actions =
+        [
+            .. ServiceModel.Kms.Operations.Keys.Select(name => $"kms:{name}"),
+            .. ServiceModel.CloudHsm.Operations.Keys.Select(name => $"cloudhsm:{name}"),
+        ];
+        Assert.Equal(["kms:ReEncrypt"], actions.Where(action => !PolicyAction.All.ContainsKey(action)));
+    }
+
+    private static void AssertText(string? part, string? text) =>
+        Assert.True(part is null ? text is null : text?.Contains(part, StringComparison.Ordinal) == true, text);
+}
