@@ -39,7 +39,7 @@ public sealed class ReferenceTests
         (
             "programs",
             "AdminCli",
-            "Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"
+            "Audit Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"
         ),
     ];
 

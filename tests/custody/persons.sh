@@ -89,6 +89,7 @@ echo "an approval permits one act, once"
 approve bob
 refused 'waits for 2' strongroom iam key create --user mallory
 strongroom iam key create --user web --json >access
+strongroom iam key delete --access-key-id "$(jq -r .access_key_id access)"
 refused 'waits for 2' strongroom iam key create --user web
 
 echo "a stopped machine queues only withdrawals"
@@ -115,7 +116,7 @@ echo "the log is signed, has reached the store encrypted, and can't be cut"
 strongroom iam user delete --user mallory >said
 eventually sh -c 'strongroom trail verify --json | jq -e ".intact and .anchored and .unsigned_calls == 0"'
 strongroom trail verify --json | jq '.heads[0]' >head.json
-eventually sh -c 'ls offsite/logs/*/trail-*/*.marks* offsite/logs/*/hsm-*/segment*'
+eventually sh -c 'ls offsite/logs/*/trail-*/*.marks/* offsite/logs/*/hsm-*/segment*'
 if grep -r -e eventName -e mallory offsite/logs; then false; fi
 cp -r "$1/trail" copy
 verify=(strongroom trail verify --path copy --root vault/roots/owner-root.crt --head head.json)

@@ -16,6 +16,19 @@ public static class MarkFile
     /// <summary>Returns the part's newest mark, or null.</summary>
     public static SignedMark? ReadLast(TrailPart part) => Read(part, content => NewestPair(TrailLines.FromEnd(content))).LastOrDefault();
 
+    /// <summary>Also returns null for a damaged mark, which the verification reports.</summary>
+    public static SignedMark? TryReadLast(TrailPart part)
+    {
+        try
+        {
+            return ReadLast(part);
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Returns the newest signed mark in a log's folder, or null.</summary>
     public static SignedMark? FindSigned(string folder) =>
         TrailPart

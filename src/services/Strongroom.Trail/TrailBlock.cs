@@ -51,7 +51,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
             }
         }
 
-        return new(offset, length, first, last, filter);
+        return first <= last ? new(offset, length, first, last, filter) : new(offset, length, long.MinValue, long.MaxValue, filter);
     }
 
     /// <returns>Null if the part has no index, or one that does not fit its file.</returns>

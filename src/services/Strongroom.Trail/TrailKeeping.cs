@@ -7,16 +7,19 @@ namespace Strongroom.Trail;
 /// Compresses and indexes the finished parts of a log. While the log needs too much space, it deletes the uses of keys from its oldest parts. It deletes
 /// management events only because of their age.
 /// </summary>
-/// <param name="maxBytes">The maximum size of all parts that still have their uses.</param>
 /// <param name="isExpired">Whether the retention of management events is over for a part that was last marked at this time.</param>
 /// <param name="report">Gets each part from which events were deleted, in its new form.</param>
-public sealed class TrailKeeping(string folder, long maxBytes, Func<DateTimeOffset, bool> isExpired, Action<TrailPart> report)
+public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExpired, Action<TrailPart> report)
 {
     /// <summary>The days for which management events are kept, unless a setting says otherwise.</summary>
     public const int DefaultDays = 400;
 
+    // These stay as they are. A later form would replace the good copies on other machines.
+    private readonly HashSet<string> _damaged = [];
+
+    /// <param name="maxBytes">The maximum size of all parts that still have their uses.</param>
     /// <exception cref="IOException">A part can't be replaced. The remaining parts are unchanged.</exception>
-    public void Run(CancellationToken cancel)
+    public void Run(long maxBytes, CancellationToken cancel)
     {
         // Another part may begin meanwhile. The part that is the newest now is not changed in any case.
         foreach (
@@ -26,21 +29,34 @@ public sealed class TrailKeeping(string folder, long maxBytes, Func<DateTimeOffs
                 .Where(part => part.Form == PartForm.Plain || (part.Form == PartForm.Compressed && !File.Exists(part.Index)))
         )
         {
-            Rewrite(part, PartForm.Compressed, cancel);
+            TryRewrite(part, PartForm.Compressed, cancel);
         }
 
-        // Only a part whose successor is signed certainly has all its marks.
-        var parts = TrailPart.In(folder);
-        var closed = parts[..Math.Max(0, Array.FindLastIndex(parts, part => File.Exists(part.Marks)))];
-        var size = parts.Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
-        foreach (var part in closed.Where(part => part.Form == PartForm.Compressed).TakeWhile(_ => size > maxBytes))
+        var size = TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
+        foreach (var part in Closed().Where(part => part.Form == PartForm.Compressed).TakeWhile(_ => size > maxBytes))
         {
-            size -= new FileInfo(part.File).Length;
-            Rewrite(part, PartForm.Changes, cancel);
-            report(part with { Form = PartForm.Changes });
+            var length = new FileInfo(part.File).Length;
+            if (TryRewrite(part, PartForm.Changes, cancel))
+            {
+                size -= length;
+                report(part with { Form = PartForm.Changes });
+            }
         }
 
-        Expire([.. TrailPart.In(folder).Take(closed.Length).TakeWhile(IsExpired)]);
+        Expire();
+    }
+
+    /// <summary>Deletes the parts whose retention has ended. The marks of the newest one stay: their signed time shows that the log was not cut off early.</summary>
+    public void Expire()
+    {
+        TrailPart[] expired = [.. Closed().TakeWhile(IsExpired)];
+        foreach (var part in expired.Where(part => part.Form != PartForm.Gone))
+        {
+            DeleteForms(part, before: PartForm.Gone);
+            report(part with { Form = PartForm.Gone });
+        }
+
+        Array.ForEach(expired[..Math.Max(0, expired.Length - 1)], part => File.Delete(part.Marks));
     }
 
     private static void DeleteForms(TrailPart part, PartForm before)
@@ -112,17 +128,20 @@ public sealed class TrailKeeping(string folder, long maxBytes, Func<DateTimeOffs
         return block;
     }
 
-    private bool IsExpired(TrailPart part) => MarkFile.ReadLast(part) is { Signature.Head.Time: var time } && isExpired(time);
+    // Only a part whose successor is marked certainly has all its marks.
+    private TrailPart[] Closed() => TrailPart.In(folder) is var parts ? parts[..Math.Max(0, Array.FindLastIndex(parts, part => File.Exists(part.Marks)))] : [];
 
-    // The marks of the newest deleted part stay. Their signed time shows that the beginning of the log was not cut off early.
-    private void Expire(TrailPart[] expired)
+    private bool TryRewrite(TrailPart part, PartForm form, CancellationToken cancel)
     {
-        foreach (var part in expired.Where(part => part.Form != PartForm.Gone))
+        if (_damaged.Contains(part.File) || !TrailVerifier.IsWhole(part))
         {
-            DeleteForms(part, before: PartForm.Gone);
-            report(part with { Form = PartForm.Gone });
+            _damaged.Add(part.File);
+            return false;
         }
 
-        Array.ForEach(expired[..Math.Max(0, expired.Length - 1)], part => File.Delete(part.Marks));
+        Rewrite(part, form, cancel);
+        return true;
     }
+
+    private bool IsExpired(TrailPart part) => isExpired(MarkFile.TryReadLast(part)?.Signature?.Head.Time ?? part.EndOfDay);
 }

@@ -18,8 +18,11 @@ public static class TrailLines
     /// <summary>Whether a line is an event. Otherwise it only continues the chain.</summary>
     public static bool IsEvent(ReadOnlySpan<byte> line) => !line.StartsWith(Beginning) || line.Length != Beginning.Length + HexLength + 2;
 
-    /// <summary>Whether an event is a management event. Quotation marks in callers' texts are escaped, so those can't match.</summary>
-    public static bool IsChange(ReadOnlySpan<byte> line) => line.IndexOf("\"readOnly\":false"u8) >= 0;
+    /// <summary>Whether a call has tried to change something. Quotation marks in callers' texts are escaped, so those can't match.</summary>
+    public static bool IsManagement(ReadOnlySpan<byte> line) => line.IndexOf("\"readOnly\":false"u8) >= 0;
+
+    /// <summary>Whether a call may have changed something. Refused calls don't count, or a caller without rights could fill the disk with events that stay.</summary>
+    public static bool IsChange(ReadOnlySpan<byte> line) => IsManagement(line) && !IsRefusal(line[..Math.Max(0, line.IndexOf("\"requestParameters\":"u8))]);
 
     /// <summary>
     /// Returns each line without its end. It is valid until the next one is read. A last line without an end is left out: it is being written, or its
@@ -79,4 +82,10 @@ public static class TrailLines
     internal static byte[] Continuing(ReadOnlySpan<byte> value) => [.. Beginning, .. value, .. "\"}\n"u8];
 
     internal static string Text(ReadOnlySpan<byte> line) => Encoding.UTF8.GetString(line);
+
+    // The APIs write their error before the caller's members, which can have any name. After an internal error, the change may be stored.
+    private static bool IsRefusal(ReadOnlySpan<byte> front) =>
+        front.IndexOf("\"errorCode\":\""u8) is >= 0 and var at
+        && front[(at + 13)..] is var rest
+        && rest[..Math.Max(0, rest.IndexOf((byte)'"'))].IndexOf("Internal"u8) < 0;
 }

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Strongroom.Audit;
-using Strongroom.Files;
 
 namespace Strongroom.Trail;
 
@@ -40,7 +39,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
                 return;
             }
 
-            var read = _read = _part!.Use(Scan);
+            var read = _read = TryScan();
             if (read.Bytes > _marked!.Bytes && (next is not null || isLast || read.Changes != _marked.Changes || time.GetElapsedTime(_markedAt) >= UsesWait))
             {
                 var (machine, server) = Writer();
@@ -61,18 +60,6 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         }
     }
 
-    private static SignedMark? ReadLast(TrailPart part)
-    {
-        try
-        {
-            return MarkFile.ReadLast(part);
-        }
-        catch (InvalidDataException)
-        {
-            return null; // The verification reports it. Later calls must still be signed.
-        }
-    }
-
     // A log can have many thousand parts, so the folder is listed only if the writer has left this part.
     private TrailPart? Successor(TrailPart part) =>
         log.IsWriting(part) ? null : Array.Find(TrailPart.In(log.Folder), other => (other.Day, other.Number).CompareTo((part.Day, part.Number)) > 0);
@@ -80,7 +67,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     private bool Resume()
     {
         var parts = TrailPart.In(log.Folder);
-        if (parts.Reverse().Select(part => (part, Last: ReadLast(part))).FirstOrDefault(one => one.Last is not null) is ({ } marked, { } last))
+        if (parts.Reverse().Select(part => (part, Last: MarkFile.TryReadLast(part))).FirstOrDefault(one => one.Last is not null) is ({ } marked, { } last))
         {
             (_part, _read, _marked, _isSigned) = (marked, last.Mark, last.Mark, last.Signature is not null);
         }
@@ -93,6 +80,19 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     }
 
     private void Begin(TrailPart part, string id) => (_part, _isSigned, _read) = (part, true, _marked = new(id, "", "", part.Name, 0, 0, "", ""));
+
+    // The verification reports a damaged part. Later calls must still be signed.
+    private TrailMark TryScan()
+    {
+        try
+        {
+            return _part!.Use(Scan);
+        }
+        catch (InvalidDataException)
+        {
+            return _read!;
+        }
+    }
 
     private TrailMark Scan(TrailPart part)
     {
@@ -121,12 +121,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
 
     private void Mark(TrailMark mark)
     {
-        _part!.Use(part =>
-        {
-            using var file = part.OpenFile();
-            DiskSync.File(file.SafeFileHandle, part.File);
-            return true;
-        });
+        _part!.Sync();
         MarkFile.Append(_part, mark.Text);
         (_marked, _isSigned, _markedAt) = (mark, false, time.GetTimestamp());
     }

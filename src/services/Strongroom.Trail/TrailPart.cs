@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Compression;
+using Strongroom.Files;
 
 namespace Strongroom.Trail;
 
@@ -27,6 +28,8 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Day:yyyy-MM-dd}.{Number:0000}");
 
     public string File => Path.Combine(Folder, Name + Endings[(int)Form]);
+
+    public DateTimeOffset EndOfDay => new(Day, TimeOnly.MaxValue, TimeSpan.Zero);
 
     public string Marks => (this with { Form = PartForm.Gone }).File;
 
@@ -85,6 +88,15 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
 
         return lines;
     }
+
+    /// <summary>Makes its lines durable.</summary>
+    public void Sync() =>
+        Use(part =>
+        {
+            using var file = part.OpenFile();
+            DiskSync.File(file.SafeFileHandle, part.File);
+            return true;
+        });
 
     internal FileStream OpenFile() => new(File, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 }

@@ -23,7 +23,7 @@ public static class TrailTerms
     internal static ReadOnlySpan<byte> Collect(ReadOnlySpan<byte> line, List<ulong> terms)
     {
         ReadOnlySpan<byte> time = [];
-        if (TrailLines.IsChange(line))
+        if (TrailLines.IsManagement(line))
         {
             terms.Add(Change);
         }

@@ -16,6 +16,11 @@ public sealed record TrailTrust(X509Certificate2Collection Certificates)
     /// <summary>Parts of earlier days are not read.</summary>
     public DateTimeOffset Since { get; init; } = DateTimeOffset.MinValue;
 
+    internal DateOnly FirstDay => DateOnly.FromDateTime(Since.UtcDateTime);
+
+    /// <summary>Whether no part of the period can be before this one.</summary>
+    internal bool BeginsBy(TrailPart part) => part.Day < FirstDay || (part.Day == FirstDay && part.Number == 1);
+
     // A log outlives the certificates of its signers, so dates don't count.
     internal bool Accepts(X509Certificate2 signer)
     {

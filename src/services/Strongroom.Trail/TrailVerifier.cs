@@ -22,10 +22,15 @@ public sealed class TrailVerifier
     {
         var verifier = new TrailVerifier(folder, trust);
         var parts = TrailPart.In(folder);
-        var first = Array.FindIndex(parts, part => part.Day >= DateOnly.FromDateTime(trust.Since.UtcDateTime));
+        var first = Array.FindIndex(parts, part => part.Day >= trust.FirstDay);
         var (fault, at) = (default(string), first < 0 ? Math.Max(0, parts.Length - 1) : first);
         try
         {
+            while (at > 0 && !trust.BeginsBy(parts[at]) && !verifier.TryContinue(parts[at - 1], parts[at]))
+            {
+                at--;
+            }
+
             for (; at < parts.Length; at++)
             {
                 verifier.Take(parts[at], isFirst: at == 0, isLast: at == parts.Length - 1);
@@ -50,6 +55,22 @@ public sealed class TrailVerifier
         };
     }
 
+    /// <summary>Whether a form of a part has the lines that its marks describe. It checks no signature.</summary>
+    public static bool IsWhole(TrailPart part)
+    {
+        try
+        {
+            var marks = MarkFile.Read(part);
+            using var content = part.Open();
+            new TrailVerifier(part.Folder, new([])).ReadLines(part, content, marks, isFirst: false);
+            return true;
+        }
+        catch (InvalidDataException)
+        {
+            return false;
+        }
+    }
+
     private static IEnumerable<ReadOnlyMemory<byte>> LinesOf(TrailPart part, Stream content)
     {
         using var file = part.Form is PartForm.Compressed or PartForm.Changes ? part.OpenFile() : null;
@@ -71,6 +92,19 @@ public sealed class TrailVerifier
         }
     }
 
+    // Takes only the end of a part before the period, so that parts that are missing after it are noticed.
+    private bool TryContinue(TrailPart before, TrailPart next)
+    {
+        if (!File.Exists(next.Marks) || MarkFile.Read(before) is not [.., { Signature: not null } last] marks)
+        {
+            return false;
+        }
+
+        _marks.Take(before, marks);
+        _chain.Continue(Encoding.ASCII.GetBytes(last.Mark.Chain));
+        return _isChained = true;
+    }
+
     private void Take(TrailPart listed, bool isFirst, bool isLast)
     {
         // The marks are read first, because their lines were written before them.
@@ -87,7 +121,11 @@ public sealed class TrailVerifier
         using (content)
         {
             var isExpired = signed?.Time < _trust.ExpiredBefore;
-            if (!isExpired && (part.Form == PartForm.Gone || (isFirst && marks is [{ Signature.Head.Sequence: > 1 }, ..])) && _trust.Since < signed?.Time)
+            if (
+                !isExpired
+                && (part.Form == PartForm.Gone || (isFirst && !_trust.BeginsBy(part) && marks is [{ Signature.Head.Sequence: > 1 }, ..]))
+                && _trust.Since < signed?.Time
+            )
             {
                 throw new InvalidDataException(
                     $"{(part.Form == PartForm.Gone ? "the calls of" : "the parts before")} {Path.Combine(part.Folder, part.Name)} were deleted before their retention had ended"
@@ -157,7 +195,7 @@ public sealed class TrailVerifier
             }
         }
 
-        if (isWhole ? next < marks.Count : marks[^1].Mark.Changes != changes)
+        if (isWhole ? next < marks.Count : marks.LastOrDefault()?.Mark.Changes != changes)
         {
             throw Broken(
                 isWhole ? $"the file was shortened: it has {calls} of {marks[^1].Mark.Calls} marked calls" : "management events were removed or added"

@@ -89,7 +89,9 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         call.Parameters = new()
         {
             ["method"] = http.Request.Method,
-            ["path"] = string.Concat(string.Join('/', route).EnumerateRunes().Take(600)),
+
+            // Vault has older routes with a token in their path.
+            ["path"] = string.Concat(string.Join('/', route.Take(route is ["auth", ..] ? 3 : int.MaxValue)).EnumerateRunes().Take(600)),
             ["tokenName"] = token.Name,
         };
         Task<JsonObject> Ask(string operation, JsonObject input)

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -113,14 +114,14 @@ public sealed class SignedTrailTests : IDisposable
     {
         await WriteDaysAsync(4);
         List<PartForm> reported = [];
-        new TrailKeeping(_folder.Path, maxBytes: 1, _ => false, part => reported.Add(part.Form)).Run(CancellationToken.None);
+        new TrailKeeping(_folder.Path, _ => false, part => reported.Add(part.Form)).Run(maxBytes: 1, CancellationToken.None);
         Assert.Equal([PartForm.Changes, PartForm.Changes, PartForm.Changes], reported);
         Assert.Equal(Enumerable.Range(0, _written).Where(number => number % 10 == 0 || number >= 3 * PerDay), Numbers(TrailSearch.All));
         Assert.NotNull(Verify().UsesDeletedUntil);
         AssertFault(null);
 
         var ended = _time.Now.AddDays(-2.5);
-        new TrailKeeping(_folder.Path, maxBytes: 1, signed => signed < ended, _ => { }).Run(CancellationToken.None);
+        new TrailKeeping(_folder.Path, signed => signed < ended, _ => { }).Run(maxBytes: 1, CancellationToken.None);
         Assert.Equal(2 * PerDay, Numbers(TrailSearch.All).First());
         Assert.Equal((false, null), Verify(ended) is var verdict ? (verdict.HasStart, verdict.Break) : default);
         AssertFault("before their retention");
@@ -130,9 +131,45 @@ public sealed class SignedTrailTests : IDisposable
     public async Task Management_event_cannot_be_deleted_with_the_uses()
     {
         await WriteDaysAsync(2);
-        File.WriteAllText(Parts[0].File, (File.ReadAllText(Parts[0].File)).Replace("10,\"readOnly\":false", "10,\"readOnly\":true", StringComparison.Ordinal));
-        new TrailKeeping(_folder.Path, maxBytes: 1, _ => false, _ => { }).Run(CancellationToken.None);
+        new TrailKeeping(_folder.Path, _ => false, _ => { }).Run(maxBytes: 1, CancellationToken.None);
+        File.Delete(Parts[0].Index);
+        using var kept = new StreamReader(Parts[0].Open());
+        var lines = kept.ReadToEnd().Split('\n');
+        using (var gzip = new StreamWriter(new GZipStream(File.Create(Parts[0].File), CompressionMode.Compress)))
+        {
+            gzip.Write(string.Join('\n', lines[2..]));
+        }
+
         AssertFault("management events were removed");
+    }
+
+    [Theory]
+    [InlineData("""{"requestParameters":{},"readOnly":false}""", true)]
+    [InlineData("""{"requestParameters":{},"readOnly":true}""", false)]
+    [InlineData("""{"errorCode":"AccessDeniedException","errorMessage":"Internal","requestParameters":{},"readOnly":false}""", false)]
+    [InlineData("""{"errorCode":"KMSInternalException","requestParameters":{},"readOnly":false}""", true)]
+    [InlineData("""{"requestParameters":{"errorCode":"hide me"},"readOnly":false}""", true)]
+    public void Only_calls_that_may_have_changed_something_stay(string line, bool stays) =>
+        Assert.Equal(stays, TrailLines.IsChange(Encoding.UTF8.GetBytes(line)));
+
+    [Fact]
+    public async Task Damaged_part_stays_as_it_is_and_stops_nothing()
+    {
+        await WriteDaysAsync(3);
+        File.WriteAllLines(Parts[0].File, File.ReadAllLines(Parts[0].File)[..5]);
+        new TrailKeeping(_folder.Path, _ => false, _ => { }).Run(maxBytes: 1, CancellationToken.None);
+        Assert.Equal([PartForm.Plain, PartForm.Changes, PartForm.Plain], Parts.Select(part => part.Form));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public async Task Verification_of_a_period_finds_days_that_are_missing_in_it(int firstDay, bool isBroken)
+    {
+        await WriteDaysAsync(4);
+        Array.ForEach(Parts[1..3], part => Array.ForEach([part.File, part.Marks], File.Delete));
+        Assert.Equal(isBroken, TrailVerifier.Run(_folder.Path, new([_hsm]) { Since = _time.Start.AddDays(firstDay) }).Break is not null);
     }
 
     [Fact]
@@ -190,7 +227,7 @@ public sealed class SignedTrailTests : IDisposable
         void AssertTable() => Assert.All(table, row => Assert.Equal(Enumerable.Range(0, _written).Where(row.Wanted), Numbers(row.Search)));
 
         AssertTable();
-        new TrailKeeping(_folder.Path, long.MaxValue, _ => false, _ => { }).Run(CancellationToken.None);
+        new TrailKeeping(_folder.Path, _ => false, _ => { }).Run(long.MaxValue, CancellationToken.None);
         AssertTable();
 
         // The first part's content no longer matters to this search.

@@ -232,7 +232,7 @@ public sealed class TrailTests : IDisposable
 
     private string[] Names() => [.. TrailPart.In(_folder).Select(part => Path.GetFileName(part.File))];
 
-    private void Compress() => new TrailKeeping(_folder, long.MaxValue, _ => false, _ => { }).Run(CancellationToken.None);
+    private void Compress() => new TrailKeeping(_folder, _ => false, _ => { }).Run(long.MaxValue, CancellationToken.None);
 
     private (long Events, string? Break) Verify() => TrailVerifier.Run(_folder, new([])) is var verdict ? (verdict.Calls, verdict.Break) : default;
 }

@@ -15,6 +15,9 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     private const string Record = "recovery-notice";
     private const string Kind = "recovery";
 
+    // HSMs that write an earlier record format refuse tickets with a notice.
+    private const int Form = 10;
+
     // A sealed ticket is a CBOR array, which never begins with this byte.
     private const byte Mark = 0xFE;
 
@@ -29,6 +32,11 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
         if (version == 0 || (Verify(module.SharedRecords.Find(Record), above: 0) is { } known && known == (hsm, epoch)))
         {
             return;
+        }
+
+        if (module.Membership.WrittenForm < Form)
+        {
+            throw new StoreException("the notice of the recovery waits until all HSMs are upgraded");
         }
 
         var writer = new CborWriter(CborConformanceMode.Canonical);

@@ -83,7 +83,18 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
 
         if (bundle.AccessKeyId is { } id)
         {
-            AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, now + (overlap ?? TimeSpan.Zero));
+            try
+            {
+                AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, now + (overlap ?? TimeSpan.Zero));
+            }
+            catch (IdentityException refusal)
+            {
+                throw new RefusalException(
+                    $"The password of {name} is set, but its access key is not. {refusal.Message}",
+                    overlap is null ? null : "Finish this soon, because the former password ends after the overlap.",
+                    inner: refusal
+                );
+            }
         }
 
         File.Move(draft, file);

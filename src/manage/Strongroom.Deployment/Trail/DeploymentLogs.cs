@@ -13,6 +13,7 @@ public sealed class DeploymentLogs
     private readonly TrailAnchoring _anchoring;
     private readonly List<Gap> _gaps = [];
     private WireTrailAnchor[]? _anchors;
+    private string? _own;
 
     private DeploymentLogs(Layout layout) => (_layout, _folders, _anchoring) = (layout, new(layout), new(layout));
 
@@ -77,10 +78,10 @@ public sealed class DeploymentLogs
     }
 
     /// <summary>Verifies one of the <see cref="Folders"/>.</summary>
-    public TrailVerdict Verify(string folder, DateTimeOffset since, DateTimeOffset now)
+    public TrailVerdict Verify(string folder, DateTimeOffset since, DateTimeOffset now, TimeSpan? retention = null)
     {
         var newest = FindSigned(folder);
-        var anchor = _anchors?.Where(one => one.Log == newest?.Mark.Log).Cast<WireTrailAnchor?>().FirstOrDefault();
+        var anchor = _anchors?.Where(one => one.Log == (folder == _folders.Own ? _own : newest?.Mark.Log)).Cast<WireTrailAnchor?>().FirstOrDefault();
 
         // A copy that is behind is a gap, and not a break.
         var isDue = folder == _folders.Own || anchor?.Sequence <= newest?.Signature!.Head.Sequence;
@@ -90,7 +91,7 @@ public sealed class DeploymentLogs
                 anchor is { } known && isDue && (ulong)Math.Max(0, since.ToUnixTimeSeconds()) <= known.Time
                     ? (known.Sequence, AuditDigest.From(known.Chain.Span))
                     : null,
-            ExpiredBefore = now - _folders.Retention + TimeSpan.FromHours(1),
+            ExpiredBefore = now - (retention ?? _folders.Retention) + TimeSpan.FromHours(1),
             Since = since,
         };
         return TrailVerifier.Run(folder, trust);
@@ -114,7 +115,7 @@ public sealed class DeploymentLogs
 
     private async Task CatchUpAsync(TimeSpan patience, CancellationToken cancel)
     {
-        var own = FindSigned(_folders.Own)?.Mark.Log ?? TrailPart.In(_folders.Own).Select(FirstLogOf).FirstOrDefault();
+        var own = _own = FindSigned(_folders.Own)?.Mark.Log ?? TrailPart.In(_folders.Own).Select(FirstLogOf).FirstOrDefault();
         var others = Array.FindAll(_anchors ?? [], anchor => anchor.Log != own);
         if (others is [] && !_anchoring.HasOtherMachines)
         {
@@ -129,6 +130,14 @@ public sealed class DeploymentLogs
         }
 
         _gaps.AddRange(others.Where(IsBehind).Select(anchor => GapOf(anchor, cause)));
+        _gaps.AddRange(
+            _anchoring
+                .FindSilent(_anchors)
+                .Select(hsm => new Gap(
+                    $"The calls to the machine of {hsm} are missing, because its servers have not signed any. Start or upgrade them.",
+                    DateTimeOffset.MaxValue
+                ))
+        );
         if (_anchoring.HasOtherMachines && (_anchors is null || (cause is not null && _gaps is [])))
         {
             _gaps.Add(new($"Calls to the servers of other machines may be missing: {cause ?? _anchoring.Cause}.", DateTimeOffset.MaxValue));

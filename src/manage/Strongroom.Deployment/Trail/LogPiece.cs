@@ -13,9 +13,13 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
 
     public DateTimeOffset Written { get; init; }
 
+    public bool IsOfGrowingFile => Total == 0 && Length > 0;
+
+    public static bool IsName(string text) => text is [not '.', ..] && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-');
+
     public static LogPiece? Parse(StoredFile stored) =>
-        stored.Name.Split('~') is [[not '.', ..] file, var start, var size, var whole]
-        && file.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-')
+        stored.Name.Split('~') is [var file, var start, var size, var whole]
+        && IsName(file)
         && long.TryParse(start, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
         && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
         && long.TryParse(whole, NumberStyles.None, CultureInfo.InvariantCulture, out var total)
@@ -36,8 +40,13 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
         }
     }
 
-    /// <summary>Whether one file is a later form of another: compressed, or without the uses of keys.</summary>
-    public static bool Replaces(string later, string file) =>
-        later == file + ".gz"
-        || (later.Split('.', 3) is [var day, var number, "changes.gz"] && file.StartsWith($"{day}.{number}.jsonl", StringComparison.Ordinal));
+    /// <summary>Returns the length that the pieces have without a hole; null if the first piece is missing.</summary>
+    public static long? EndOf(IEnumerable<LogPiece> pieces) => From(0, pieces).LastOrDefault() is { } last ? last.Offset + last.Length : null;
+
+    /// <summary>Returns the names of the files that replace a file: compressed, or without the uses of keys.</summary>
+    public static string[] LaterForms(string file) =>
+        file.Contains(".jsonl", StringComparison.Ordinal) ? [$"{file}.gz", $"{StemOf(file)}.changes.gz"] : [$"{file}.gz"];
+
+    /// <summary>Returns the name of the part to which a file belongs.</summary>
+    public static string StemOf(string file) => string.Join('.', file.Split('.').Take(2));
 }

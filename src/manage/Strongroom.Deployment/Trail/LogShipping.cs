@@ -18,17 +18,18 @@ internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isEx
         }
 
         List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
-        foreach (var part in TrailPart.In(folder).Where(part => File.Exists(part.Marks)))
+        var marked = Array.FindAll(TrailPart.In(folder), part => File.Exists(part.Marks));
+        foreach (var part in marked)
         {
             // This length is read first, so that it includes no mark of lines that are not sent.
             var marks = new FileInfo(part.Marks).Length;
             files.AddRange(
-                part.Form == PartForm.Plain ? [(part.File, MarkFile.ReadLast(part)?.Mark.Bytes ?? 0)]
+                part.Form == PartForm.Plain ? [(part.File, MarkFile.TryReadLast(part)?.Mark.Bytes ?? 0)]
                 : part.Form == PartForm.Gone ? []
                 : File.Exists(part.Index) ? [(part.File, null), (part.Index, null)]
                 : [(part.File, null)]
             );
-            files.Add((part.Marks, marks));
+            files.Add((part.Marks, part == marked[^1] ? marks : null));
         }
 
         await SendAsync(store, id, files, cancel);

@@ -7,12 +7,13 @@ using Strongroom.Deployment.Backups.Stores;
 namespace Strongroom.Deployment.Trail;
 
 /// <summary>
-/// A cluster's logs in the store for backups. logs/CLUSTER has an empty file SOURCE.log for each HSM and each log of calls, and a folder SOURCE with its
-/// pieces. A piece is a nonce, its compressed content under AES-256-GCM, and the tag. The key comes from the region's key. Failures are IOExceptions.
+/// A cluster's logs in the store for backups. logs/CLUSTER has a folder for each HSM and each log of calls, with the pieces of its finished files. The many
+/// pieces of a growing file are in a folder below, so that listings stay short. Each folder has an empty file FOLDER.folder beside it. A piece is a nonce,
+/// its compressed content under AES-256-GCM, and the tag. The key comes from the region's key. Failures are IOExceptions.
 /// </summary>
 internal sealed class LogStore(RegionRecord record, byte[] regionKey, string cluster)
 {
-    private const string SourceEnding = ".log";
+    private const string FolderEnding = ".folder";
     private const int NonceSize = 12,
         TagSize = 16;
 
@@ -24,27 +25,41 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
             ? new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster)
             : null;
 
-    public async Task<string[]> ListSourcesAsync(CancellationToken cancel) =>
-        [
-            .. from file in await ListAsync("", cancel)
-            where file.Name.EndsWith(SourceEnding, StringComparison.Ordinal)
-            let source = file.Name[..^SourceEnding.Length]
-            where source.Length > 0 && source.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-')
-            select source,
-        ];
+    public async Task<string[]> ListSourcesAsync(CancellationToken cancel) => FoldersIn(await ListAsync("", cancel));
 
-    public async Task<List<LogPiece>> ListPiecesAsync(string source, CancellationToken cancel) =>
-        [.. (await ListAsync(source, cancel)).Select(LogPiece.Parse).OfType<LogPiece>()];
+    /// <summary>Returns the pieces of the finished files, and the names of the files that have a folder.</summary>
+    public async Task<(List<LogPiece> Pieces, string[] Growing)> ListFilesAsync(string source, CancellationToken cancel) =>
+        await ListAsync(source, cancel) is var files ? (PiecesIn(files), FoldersIn(files)) : default;
 
-    public async Task AddSourceAsync(string source, CancellationToken cancel)
+    public async Task<List<LogPiece>> ListPiecesAsync(string source, string growing, CancellationToken cancel) =>
+        PiecesIn(await ListAsync($"{source}/{growing}", cancel)).FindAll(piece => piece.File == growing && piece.IsOfGrowingFile);
+
+    /// <param name="path">A source, or a source and a growing file.</param>
+    public async Task AddFolderAsync(string[] path, bool isListed, CancellationToken cancel)
     {
         if (record.Bucket is null)
         {
-            await Task.Run(() => new FolderRegionStore(record.Store, record.IsMarked).CreateFolders("logs", cluster, source), cancel).WaitAsync(cancel);
+            await Task.Run(() => new FolderRegionStore(record.Store, record.IsMarked).CreateFolders(["logs", cluster, .. path]), cancel).WaitAsync(cancel);
         }
 
-        using var store = Open("");
-        await ((await ListSourcesAsync(cancel)).Contains(source) ? Task.CompletedTask : store.UploadAsync(source + SourceEnding, [], cancel));
+        using var store = Open(string.Join('/', path[..^1]));
+        await (isListed ? Task.CompletedTask : store.UploadAsync(path[^1] + FolderEnding, [], cancel));
+    }
+
+    /// <summary>Deletes the pieces of a growing file, and then its folder.</summary>
+    public async Task DeleteFolderAsync(string source, string growing, CancellationToken cancel)
+    {
+        foreach (var piece in await ListPiecesAsync(source, growing, cancel))
+        {
+            await DeleteAsync(source, piece, cancel);
+        }
+
+        using var store = Open(source);
+        await store.DeleteAsync(growing + FolderEnding, cancel);
+        if (record.Bucket is null && Path.Combine(record.Store, "logs", cluster, source, growing) is var folder && Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
     }
 
     public async Task PutAsync(string source, LogPiece piece, byte[] content, CancellationToken cancel)
@@ -59,7 +74,7 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         RandomNumberGenerator.Fill(stored.AsSpan(..NonceSize));
         using var cipher = CipherOf(source, piece);
         cipher.Encrypt(stored.AsSpan(..NonceSize), packed.ToArray(), stored.AsSpan(NonceSize..^TagSize), stored.AsSpan(^TagSize..));
-        using var store = Open(source);
+        using var store = Open(source, piece);
         await store.PutAsync(piece.Name, new MemoryStream(stored), cancel);
     }
 
@@ -67,7 +82,7 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
     {
         var (stored, content) = (new byte[(2 * piece.Length) + 1024], new byte[piece.Length]);
         using var target = new MemoryStream(stored);
-        using var store = Open(source);
+        using var store = Open(source, piece);
         using var cipher = CipherOf(source, piece);
         try
         {
@@ -86,9 +101,21 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
 
     public async Task DeleteAsync(string source, LogPiece piece, CancellationToken cancel)
     {
-        using var store = Open(source);
+        using var store = Open(source, piece);
         await store.DeleteAsync(piece.Name, cancel);
     }
+
+    private static List<LogPiece> PiecesIn(IEnumerable<StoredFile> files) => [.. files.Select(LogPiece.Parse).OfType<LogPiece>()];
+
+    private static string[] FoldersIn(IEnumerable<StoredFile> files) =>
+        [
+            .. files
+                .Where(file => file.Name.EndsWith(FolderEnding, StringComparison.Ordinal))
+                .Select(file => file.Name[..^FolderEnding.Length])
+                .Where(LogPiece.IsName),
+        ];
+
+    private IRegionStore Open(string source, LogPiece piece) => Open(piece.IsOfGrowingFile ? $"{source}/{piece.File}" : source);
 
     // Each piece has a key of its own, which also binds it to its place.
     private AesGcm CipherOf(string source, LogPiece piece) =>

@@ -26,6 +26,13 @@ internal sealed class TrailAnchoring(Layout layout)
 
     private HsmRecord[] Hsms => Cluster is { } cluster ? new ClusterControl(layout).Hsms(cluster) : [];
 
+    /// <summary>Returns the HSMs on other machines, if none of them has signed a log. Nothing says which of them share a machine and so a log.</summary>
+    public IEnumerable<string> FindSilent(WireTrailAnchor[]? anchors) =>
+        KnownCluster.ElsewhereOf(layout, Hsms).Select(place => place.Hsm).ToArray() is var others
+        && anchors?.Any(anchor => others.Contains(anchor.Hsm)) == false
+            ? others
+            : [];
+
     /// <returns>Null if no HSM can sign now.</returns>
     public Task<MarkSignature?> SignAsync(string folder, TrailMark mark, CancellationToken cancel) =>
         AskAsync(

@@ -9,13 +9,14 @@ public sealed class TrailFolders(Layout layout)
 {
     private const int DefaultGigabytes = 16;
 
-    private readonly string _present = Path.Combine(layout.Root, "trail");
-
     // Until 0.5.0 only the KMS had a log. Programs that read it there find a link.
     private readonly string _ofKms = KmsSetup.TrailIn(new KmsFiles(layout).Folder);
 
+    /// <summary>Where the servers write the log.</summary>
+    public string Present => Path.Combine(layout.Root, "trail");
+
     /// <summary>This machine's log.</summary>
-    public string Own => !Directory.Exists(_present) && Directory.Exists(_ofKms) ? _ofKms : _present;
+    public string Own => !Directory.Exists(Present) && Directory.Exists(_ofKms) ? _ofKms : Present;
 
     /// <summary>The unsigned log that the console had until 0.5.0.</summary>
     public string OfConsole => Path.Combine(layout.Root, "console", "trail");
@@ -33,27 +34,27 @@ public sealed class TrailFolders(Layout layout)
     /// <summary>For the servers: takes over the log of an earlier release, and returns <see cref="Own"/>.</summary>
     public string Prepare()
     {
-        if (!Path.Exists(_present) && Directory.Exists(_ofKms))
+        if (!Path.Exists(Present) && Directory.Exists(_ofKms))
         {
             try
             {
-                Directory.Move(_ofKms, new DirectoryInfo(_ofKms).LinkTarget is null ? _present : throw new IOException("It is on another disk."));
+                Directory.Move(_ofKms, new DirectoryInfo(_ofKms).LinkTarget is null ? Present : throw new IOException("It is on another disk."));
             }
             catch (IOException)
             {
-                Directory.CreateSymbolicLink(_present, Path.GetRelativePath(layout.Root, _ofKms));
+                Directory.CreateSymbolicLink(Present, Path.GetRelativePath(layout.Root, _ofKms));
             }
 
             DiskSync.Directory(layout.Root);
         }
 
-        return _present;
+        return Present;
     }
 
     /// <summary>Creates the link in the KMS's folder, as soon as there is a KMS.</summary>
     public void Link()
     {
-        if (File.Exists(layout.KmsFile) && Directory.Exists(_present) && !Path.Exists(_ofKms))
+        if (File.Exists(layout.KmsFile) && Directory.Exists(Present) && !Path.Exists(_ofKms))
         {
             Directory.CreateSymbolicLink(_ofKms, "../trail");
         }

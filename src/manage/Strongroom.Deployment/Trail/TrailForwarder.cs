@@ -65,6 +65,8 @@ internal sealed class TrailForwarder(string folder, string machine, ForwardSetti
                 await _receiver.SendAsync(messages, cancel);
             }
 
+            // After a power failure, the position must not be behind the part's end.
+            part.Sync();
             offset += lines.Sum(line => line.Length + 1L);
             PrivateFile.Write(_positionFile, string.Create(CultureInfo.InvariantCulture, $"{part.Name} {offset}"));
         }

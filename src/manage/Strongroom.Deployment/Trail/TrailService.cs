@@ -20,6 +20,8 @@ public sealed class TrailService(Layout layout, CallLog calls, ILogger log, Time
     // The last failure of each job that fails now.
     private readonly ConcurrentDictionary<string, string> _failures = [];
 
+    private readonly TaskCompletionSource _lastMark = new();
+
     // Counts the signatures, so that each is sent on at once.
     private long _signed;
 
@@ -46,9 +48,11 @@ public sealed class TrailService(Layout layout, CallLog calls, ILogger log, Time
     private async Task SignAsync(CancellationToken stop)
     {
         var (anchoring, commands, marker) = (new TrailAnchoring(layout), new CommandEvents(layout), default(TrailMarker));
+        PollTimer? silence = null;
         await RepeatAsync("signing the log of calls", Second / 2, cancel => StepAsync(isLast: false, cancel), stop);
         using var limit = new CancellationTokenSource(Second);
         await TryAsync("signing the log of calls", cancel => StepAsync(isLast: true, cancel), limit.Token);
+        _lastMark.TrySetResult();
 
         async Task StepAsync(bool isLast, CancellationToken cancel)
         {
@@ -62,17 +66,20 @@ public sealed class TrailService(Layout layout, CallLog calls, ILogger log, Time
             }
         }
 
-        async Task<MarkSignature?> SignMarkAsync(TrailMark mark, CancellationToken cancel) =>
-            await anchoring.SignAsync(calls.Open().Folder, mark, cancel) is { } signature && Interlocked.Increment(ref _signed) > 0 ? signature : null;
+        async Task<MarkSignature?> SignMarkAsync(TrailMark mark, CancellationToken cancel)
+        {
+            var signature = await anchoring.SignAsync(calls.Open().Folder, mark, cancel);
+            Interlocked.Add(ref _signed, signature is null ? 0 : 1);
+            silence = signature is null ? silence ?? new PollTimer(TimeSpan.FromMinutes(1)) : null;
+            return silence is { IsOver: true } ? throw new IOException(anchoring.Cause) : signature;
+        }
     }
 
-    private Task KeepAsync(CancellationToken stop) =>
-        RepeatAsync(
-            "compressing the log of calls",
-            3 * Second,
-            cancel => Task.Run(() => new TrailKeeping(_folders.Own, _folders.MaxBytes, IsExpired, ReportDeletion).Run(cancel), cancel),
-            stop
-        );
+    private Task KeepAsync(CancellationToken stop)
+    {
+        var keeping = new TrailKeeping(_folders.Present, IsExpired, ReportDeletion);
+        return RepeatAsync("compressing the log of calls", 3 * Second, cancel => Task.Run(() => keeping.Run(_folders.MaxBytes, cancel), cancel), stop);
+    }
 
     private bool IsExpired(DateTimeOffset written) =>
         _folders.Retention is var retention
@@ -90,11 +97,16 @@ public sealed class TrailService(Layout layout, CallLog calls, ILogger log, Time
             )
         );
 
-    private Task ShipAsync(CancellationToken stop)
+    private async Task ShipAsync(CancellationToken stop)
     {
         const string Job = "sending logs to the store for backups";
         var (shipping, sent, timer) = (new LogShipping(layout, IsExpired), 0L, new PollTimer(TimeSpan.Zero));
-        return Background.RepeatAsync(Second / 2, TimeProvider.System, StepAsync, stop);
+        await Background.RepeatAsync(Second / 2, TimeProvider.System, StepAsync, stop);
+
+        // The machine may stop for good.
+        using var last = new CancellationTokenSource(4 * Second);
+        await _lastMark.Task.WaitAsync(last.Token);
+        await TryAsync(Job, limit => SendAsync(withAuditLogs: true, limit), last.Token);
 
         // After a failure, only the timer starts the next attempt.
         Task StepAsync(CancellationToken cancel)
@@ -117,7 +129,14 @@ public sealed class TrailService(Layout layout, CallLog calls, ILogger log, Time
         Background.RepeatAfterPauseAsync(
             FetchEvery,
             TimeProvider.System,
-            cancel => DeploymentLogs.FindSigned(_folders.Own) is { Mark.Log: var own } ? DeploymentLogs.TryFetchAsync(layout, own, cancel) : Task.CompletedTask,
+            async cancel =>
+            {
+                if (DeploymentLogs.FindSigned(_folders.Own) is { Mark.Log: var own })
+                {
+                    await DeploymentLogs.TryFetchAsync(layout, own, cancel);
+                    await TryAsync("deleting old copies of logs", _ => Task.Run(() => LogFetcher.Expire(_folders.Copies, IsExpired), cancel), cancel);
+                }
+            },
             stop
         );
 

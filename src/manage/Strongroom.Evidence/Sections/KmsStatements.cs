@@ -130,6 +130,10 @@ internal static class KmsStatements
         {
             gaps.Add($"The log of calls is not intact: {broken}. Its calls are left out. Choose a later --since.");
         }
+        else if (verdict.UsesDeletedUntil is { } thinned && !(thinned < history.Period.Since) && HasKmipClients(folder))
+        {
+            gaps.Add($"The log of calls no longer says which KMIP objects were fetched until {Period.Text(thinned)}. Choose a later --since.");
+        }
         else if (!verdict.HasStart && !(oldest <= history.Period.Since))
         {
             gaps.Add($"The KMS's calls{(oldest is { } first ? $" before {Period.Text(first)}" : "")} were deleted. Choose a later --since.");
@@ -154,6 +158,16 @@ internal static class KmsStatements
             NeedsAttention = verdict.Break is not null,
         };
     }
+
+    private static bool HasKmipClients(string folder) =>
+        new TrailSearch(_ => true)
+        {
+            Terms =
+            [
+                [.. ((string[])["CreateKmipClient", "RenewKmipClient", KmipExports.EventName]).Select(TrailTerms.Of)],
+            ],
+        }.ReadNewest(folder, 1, CancellationToken.None)
+            is not [];
 
     // A log from before the signatures may have been emptied or cut. But the HSMs know when the KMS has generated keys.
     private static string? FindMissingKey(KmsRecord kms, (string Folder, TrailVerdict Verdict)[] logs, LogHistory history)

@@ -22,6 +22,12 @@ internal static class VerifyTrailCommand
         HelpName = "FILE",
     };
 
+    private static readonly Option<int?> Days = new("--days")
+    {
+        Description = "the retention under which old calls were deleted; default: trail_days, or 400 with --path",
+        HelpName = "DAYS",
+    };
+
     public static Command Create() =>
         CommandLineOptions.Command(
             "verify",
@@ -30,6 +36,7 @@ internal static class VerifyTrailCommand
             RunAsync,
             CommandLineOptions.Directory,
             CallFilterOptions.Since,
+            Days,
             Folder,
             Root,
             Head,
@@ -39,13 +46,16 @@ internal static class VerifyTrailCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (since, now) = (CallFilterOptions.Time(parsed, CallFilterOptions.Since) ?? DateTimeOffset.MinValue, TimeProvider.System.GetUtcNow());
+        TimeSpan? retention = parsed.GetValue(Days) is { } days
+            ? TimeSpan.FromDays(days is >= 1 and <= 36500 ? days : throw new RefusalException("--days must be from 1 to 36500."))
+            : null;
         if ((parsed.GetValue(Folder) ?? parsed.GetValue(Root) ?? parsed.GetValue(Head)) is not null)
         {
             var folder =
                 parsed.GetValue(Folder) is { } given && TrailPart.In(given) is not []
                     ? Path.GetFullPath(given)
                     : throw new RefusalException("--path must name a folder with a log of calls.");
-            var trust = ReadTrust(parsed) with { Since = since, ExpiredBefore = now.AddDays(-TrailKeeping.DefaultDays) };
+            var trust = ReadTrust(parsed) with { Since = since, ExpiredBefore = now - (retention ?? TimeSpan.FromDays(TrailKeeping.DefaultDays)) };
             return Report(parsed, [(folder, TrailVerifier.Run(folder, trust))], [], trust.Anchor is null ? "no --head was given" : null);
         }
 
@@ -53,7 +63,7 @@ internal static class VerifyTrailCommand
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(30), cancel);
         return Report(
             parsed,
-            [.. logs.Folders.Select(folder => (folder, logs.Verify(folder, since, now)))],
+            [.. logs.Folders.Select(folder => (folder, logs.Verify(folder, since, now, retention)))],
             [.. logs.Gaps.Where(gap => gap.Until >= since)],
             logs.Unanchored
         );

@@ -71,7 +71,9 @@ public static class RightsGain
                 "vault-tokens" => $"create the Vault token {now["Name"]} for {UserOf(now["UserId"])}",
                 "console-addresses" => $"create an address that logs {UserOf(now["user_id"])} in to the console",
                 "xks-stores" => OfKeyStore(old, now),
-                "settings" => $"{now["name"]}" == Setting.Proxies ? $"believe the callers' addresses that these proxies name: {now["value"]}" : null,
+                "settings" => $"{now["name"]}" == Setting.Proxies && $"{now["value"]}".Split(',').Except($"{old?["value"]}".Split(',')).Any()
+                    ? $"believe the callers' addresses that these proxies name: {now["value"]}"
+                    : null,
                 "shared-settings" => ProviderIn(now) is { } provider && !JsonNode.DeepEquals(provider, ProviderIn(old))
                     ? $"let {provider["issuer"]} log people in to the console (SHA-256 of the settings: {Hash(provider.ToJsonString())})"
                     : null,

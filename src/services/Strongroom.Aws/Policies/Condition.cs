@@ -108,7 +108,7 @@ internal sealed class Condition
     /// </summary>
     /// <param name="isDenial">Whether the condition belongs to a Deny statement.</param>
     public bool Holds(PolicyRequest request, bool isDenial) =>
-        Holds(request.Context, isDenial) && (isDenial || _exact?.Holds(request.ExactContext, isDenial) != false);
+        isDenial ? Holds(request.ContextOfDenials, isDenial) : Holds(request.Context, isDenial) && _exact?.Holds(request.ExactContext, isDenial) != false;
 
     private bool Holds(IReadOnlyDictionary<string, string[]> context, bool isDenial)
     {

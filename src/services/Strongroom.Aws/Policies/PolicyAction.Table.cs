@@ -74,6 +74,9 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
 
     private static readonly FrozenSet<string> Listed = All.Values.SelectMany(action => action.Keys).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>The service in the ARNs of its resources.</summary>
+    internal string OwnerOfResources => Name.Split(':')[0] is var service and not "sts" ? service : "iam";
+
     /// <summary>Whether the table has every action that AWS has for the service of this action or pattern.</summary>
     internal static bool IsComplete(string action) =>
         action.StartsWith("kms:", StringComparison.OrdinalIgnoreCase) || action.StartsWith("kmip:", StringComparison.OrdinalIgnoreCase);
@@ -95,7 +98,7 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
         }
 
         var fixedPart = resource.AsSpan().IndexOfAny("*?$") is >= 0 and var at ? resource[..at] : null;
-        return (Wildcards.HasVariables(service) || Wildcards.Match(service, Name.Split(':')[0], context: null))
+        return (Wildcards.HasVariables(service) || Wildcards.Match(service, OwnerOfResources, context: null))
             && Array.Exists(Resources, type =>
                 type != None
                 && (resource.StartsWith(type, StringComparison.Ordinal) || (fixedPart is not null && type.StartsWith(fixedPart, StringComparison.Ordinal)))

@@ -22,6 +22,14 @@ public sealed record PolicyRequest(string Action, string Resource, IReadOnlyDict
             ? Context.Where(entry => action.CanHave(entry.Key)).ToDictionary(StringComparer.OrdinalIgnoreCase)
             : Context;
 
+    /// <summary>
+    /// Also has kms:EncryptionAlgorithm in the other actions on a symmetric key, as before 0.5.0. Otherwise a stored Deny of other algorithms would lock
+    /// the key's policy.
+    /// </summary>
+    internal IReadOnlyDictionary<string, string[]> ContextOfDenials => field ??= ExactContext == Given ? Context : InOneForm(Given);
+
+    private IReadOnlyDictionary<string, string[]> Given { get; } = Context;
+
     /// <summary>Returns a request for policies that have neither conditions nor variables.</summary>
     public static PolicyRequest WithoutValues(string action, string resource) => new(action, resource, ReadOnlyDictionary<string, string[]>.Empty);
 

@@ -26,7 +26,7 @@ internal static class StatementCheck
         Array.Find(statement.Resources, IsNoArn) is { } resource ? $"Resource {resource} must be in ARN format or \"*\""
         : statement.Principals?.OtherKinds.FirstOrDefault(kind => kind is not ("Service" or "Federated" or "CanonicalUser")) is { } kind
             ? $"{kind} is not a kind of principal. Write AWS, in capitals"
-        : Array.Find(statement.Conditions, condition => condition.IsOverlyPermissive) is { } condition
+        : Array.Find(statement.Conditions, condition => condition.IsOverlyPermissive && !statement.IsDenial) is { } condition
             ? $"OverlyPermissiveCondition: ForAllValues with the single-valued condition key {condition.Key} also matches requests that lack the key. Remove ForAllValues."
         // A misspelt action is harmless only where it would allow something.
         : statement.IsDenial != statement.ExceptActions && Array.Find(statement.Actions, IsUnknown) is { } action
@@ -45,12 +45,17 @@ internal static class StatementCheck
             : named is [] ? $"there is no action {statement.Actions[0]}"
             : fitting is [] ? OtherResources(named![0])
             : Array.Find(statement.Conditions, one =>
-                one.NeedsValue && (ConditionKeys.IsAlwaysAbsent(one.Key) || fitting?.Any(action => action.CanHave(one.Key)) == false)
+                one.NeedsValue
+                && (ConditionKeys.IsAlwaysAbsent(one.Key) || (fitting?.Any(action => action.CanHave(one.Key)) == false && !IsKeptForDenials(statement, one)))
             )
                 is { } condition
                 ? $"its requests have no value for {condition.Key}"
             : null;
     }
+
+    // See PolicyRequest.ContextOfDenials.
+    private static bool IsKeptForDenials(Statement statement, Condition condition) =>
+        statement.IsDenial && condition.Key.Equals("kms:EncryptionAlgorithm", StringComparison.OrdinalIgnoreCase);
 
     // Returns null if the statement may also name actions that the table lacks.
     private static PolicyAction[]? Actions(Statement statement) =>
@@ -75,5 +80,5 @@ internal static class StatementCheck
     private static string OtherResources(PolicyAction action) =>
         action.Resources is ["*"]
             ? $"{action.Name} has no resource, and needs \"Resource\": \"*\""
-            : $"{action.Name} is checked on other resources, such as arn:aws:{action.Name.Split(':')[0]}:REGION:ACCOUNT:{action.Resources[0]}…";
+            : $"{action.Name} is checked on other resources, such as arn:aws:{action.OwnerOfResources}:REGION:ACCOUNT:{action.Resources[0]}…";
 }

@@ -249,6 +249,11 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, R
         var (id, now) = (records.Machine, time.GetUtcNow());
         var joined = RecordImport.Join(stored.Records, local, id, machine?.IsUnused(local.WithQueue()) == true, now);
         var writes = stored.Records.WritesTo(joined.Without(Receipt.AwaitedImports, awaited => awaited.Id == machine?.Server));
+        if (RightsGain.NeedsApproval(stored.Records) && RightsGain.Describe(stored.Records, writes) is { } act)
+        {
+            await rights.RequireAsync(act, cancel);
+        }
+
         if (await _writer.WriteAsync(stored, [.. writes, Receipt.Write(Receipt.Imports, id, now)], DeploymentStage.Complete, 0, cancel))
         {
             log.Imported(id, writes.Length);

@@ -51,11 +51,13 @@ public sealed class ClusterSettingsTests
                 ("revocation-within", "1s"),
                 ("auto-join", "off"),
                 ("kms-retention", "30d"),
+                ("short-wrap-tags", "off"),
+                ("approve-rights", "off"),
             ],
             hsm.Module.Cluster.ListSettings(alice.Caller).Value
         );
         Assert.Equal(
-            [("wrap-with-trusted", "off"), ("revocation-within", "1s"), ("auto-join", "off")],
+            [("wrap-with-trusted", "off"), ("revocation-within", "1s"), ("auto-join", "off"), ("approve-rights", "off")],
             hsm.Module.Cluster.ListSettings(hsm.Nobody().Caller).Value
         );
 

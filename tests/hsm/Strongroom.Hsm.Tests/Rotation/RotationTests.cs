@@ -152,12 +152,12 @@ public sealed class RotationTests
         Assert.True((await hsm.Module.Rotation.RotateAsync(admin.Caller, Cancel, endsLogins: true)).IsOk);
         Assert.False(hsm.Module.Logins.RenewTicket(alice.Caller).IsOk);
         Assert.False(hsm.Module.Logins.RenewTicket(admin.Caller).IsOk);
-        TestInstance bob = await hsm.UserAsync("bob");
-        byte[] later = hsm.Module.Logins.RenewTicket(bob.Caller).Value.Sealed.ToArray();
+        TestInstance again = await hsm.UserAsync("alice");
+        byte[] later = hsm.Module.Logins.RenewTicket(again.Caller).Value.Sealed.ToArray();
 
         await hsm.RestartAsync();
         Assert.False(alice.Attach(hsm.Module, renewed).LoggedIn);
-        Assert.True(bob.Attach(hsm.Module, later).LoggedIn);
+        Assert.True(again.Attach(hsm.Module, later).LoggedIn);
     }
 
     [Fact]

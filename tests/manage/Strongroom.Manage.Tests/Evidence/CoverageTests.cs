@@ -200,6 +200,6 @@ public sealed class CoverageTests : IDisposable
             lines.Append(text + $",\"chain\":\"{Convert.ToHexStringLower(chain)}\"}}\n");
         }
 
-        File.WriteAllText(_calls["2026-01-01.0001.jsonl"], lines.ToString());
+        File.WriteAllText(_calls["2026-01-31.0001.jsonl"], lines.ToString());
     }
 }

@@ -23,7 +23,8 @@ public sealed class StatementCheckTests
     [InlineData("Allow", "kms:Decrypt", "*", "ForAllValues:StringEquals kms:EncryptionContext:team", "OverlyPermissiveCondition", null)]
     [InlineData("Allow", "kms:TagResource", "*", "ForAllValues:StringEquals aws:RequestTag/team", "OverlyPermissiveCondition", null)]
     [InlineData("Allow", "kms:Decrypt", "*", "ForAllValues:StringEquals kms:EncryptionContextKeys", null, null)]
-    [InlineData("Deny", "kms:Sign", "*", "StringEquals kms:EncryptionAlgorithm", null, "no value for kms:EncryptionAlgorithm")]
+    [InlineData("Deny", "sts:AssumeRole", "arn:aws:iam::*:role/ops", "", null, null)]
+    [InlineData("Allow", "kms:Sign", "*", "StringEquals kms:EncryptionAlgorithm", null, "no value for kms:EncryptionAlgorithm")]
     [InlineData("Deny", "kms:Encrypt", "*", "StringEquals kms:EncryptionAlgorithm", null, null)]
     public void Statement_is_judged_by_the_table_of_actions(string effect, string action, string resource, string condition, string? refusal, string? idle)
     {
@@ -52,6 +53,21 @@ public sealed class StatementCheckTests
                 ?.Message
         );
 
+    [Theory]
+    [InlineData("Allow", "StringEquals", "kms:Encrypt", Decision.Allowed)]
+    [InlineData("Allow", "StringEquals", "kms:ScheduleKeyDeletion", Decision.NotAllowed)]
+    [InlineData("Deny", "StringNotEquals", "kms:PutKeyPolicy", Decision.NotAllowed)]
+    public void Algorithm_allows_only_its_operations_and_locks_nobody_out(string effect, string comparison, string action, Decision wanted)
+    {
+        var policy = Policy.Parse(
+            $$"""{"Statement":{"Effect":"{{effect}}","Action":"kms:*","Resource":"*","Condition":{"{{comparison}}":{"kms:EncryptionAlgorithm":"SYMMETRIC_DEFAULT"} } } }"""
+        );
+        Assert.Equal(
+            wanted,
+            Policy.Decide([policy], new(action, "*", new Dictionary<string, string[]> { ["kms:EncryptionAlgorithm"] = ["SYMMETRIC_DEFAULT"] }))
+        );
+    }
+
     [Fact]
     public void Table_has_each_operation()
     {
@@ -60,7 +76,12 @@ public sealed class StatementCheckTests
             .. ServiceModel.Kms.Operations.Keys.Select(name => $"kms:{name}"),
             .. ServiceModel.CloudHsm.Operations.Keys.Select(name => $"cloudhsm:{name}"),
         ];
-        Assert.Equal(["kms:ReEncrypt"], actions.Where(action => !PolicyAction.All.ContainsKey(action)));
+
+        // These are checked as other actions.
+        Assert.Equal(
+            ["kms:ListKeyDetails", "kms:ReceiveKey", "kms:ReEncrypt", "kms:SendKey"],
+            actions.Where(action => !PolicyAction.All.ContainsKey(action)).Order(StringComparer.OrdinalIgnoreCase)
+        );
     }
 
     private static void AssertText(string? part, string? text) =>
