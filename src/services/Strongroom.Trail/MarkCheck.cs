@@ -77,7 +77,9 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
             using var signer = X509Certificate2.CreateFromPem(File.ReadAllText(file));
             if (!signed.Signature.Head.IsSignedBy(signer) || !trust.Accepts(signer))
             {
-                throw new InvalidDataException($"the marks of {Path.Combine(folder, signed.Mark.Part)} are not signed by an HSM under the cluster's root");
+                throw new InvalidDataException(
+                    $"the marks of {Path.Combine(folder, signed.Mark.Part)} are not signed by an HSM under the cluster's root, or the root's owner-root.crt is missing in DIR/ceremony"
+                );
             }
         }
         catch (Exception unusable) when (unusable is FileNotFoundException or CryptographicException)

@@ -22,7 +22,7 @@ public sealed record TrailTrust(X509Certificate2Collection Certificates)
     internal bool BeginsBy(TrailPart part) => part.Day < FirstDay || (part.Day == FirstDay && part.Number == 1);
 
     // A log outlives the certificates of its signers, so dates don't count.
-    internal bool Accepts(X509Certificate2 signer)
+    public bool Accepts(X509Certificate2 signer)
     {
         using var chain = new X509Chain
         {

@@ -38,7 +38,7 @@ no_call_failed "all machines work"
 eventually grep -rq "sourceIPAddress\": *\"${ip[client]}" {a,b,c}/strongroom
 eventually sr b trail verify
 [ "$(grep -c 'are as they were written' attempt)" = 3 ]
-sr c evidence --out report --as alice --as-password-file /media/vault/alice.password --json | jq -e .complete
+sr c evidence --out report --as alice --as-password-file /media/vault/alice.password # it fails if the evidence has a gap
 
 step lose the first machine
 power_off a

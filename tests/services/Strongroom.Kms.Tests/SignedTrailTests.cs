@@ -133,11 +133,10 @@ public sealed class SignedTrailTests : IDisposable
         await WriteDaysAsync(2);
         new TrailKeeping(_folder.Path, _ => false, _ => { }).Run(maxBytes: 1, CancellationToken.None);
         File.Delete(Parts[0].Index);
-        using var kept = new StreamReader(Parts[0].Open());
-        var lines = kept.ReadToEnd().Split('\n');
+        using var kept = new StreamReader(new GZipStream(new MemoryStream(File.ReadAllBytes(Parts[0].File)), CompressionMode.Decompress));
         using (var gzip = new StreamWriter(new GZipStream(File.Create(Parts[0].File), CompressionMode.Compress)))
         {
-            gzip.Write(string.Join('\n', lines[2..]));
+            gzip.Write(string.Join('\n', kept.ReadToEnd().Split('\n')[2..]));
         }
 
         AssertFault("management events were removed");

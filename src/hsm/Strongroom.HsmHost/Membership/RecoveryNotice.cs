@@ -29,14 +29,9 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     public async Task PublishAsync(string hsm, HardwareIdentity identity, CancellationToken cancel)
     {
         var (version, epoch) = (module.SharedRecords.Read().Version, module.Position.Epoch);
-        if (version == 0 || (Verify(module.SharedRecords.Find(Record), above: 0) is { } known && known == (hsm, epoch)))
+        if (version == 0 || module.Membership.WrittenForm < Form || (Verify(module.SharedRecords.Find(Record), above: 0) is { } known && known == (hsm, epoch)))
         {
             return;
-        }
-
-        if (module.Membership.WrittenForm < Form)
-        {
-            throw new StoreException("the notice of the recovery waits until all HSMs are upgraded");
         }
 
         var writer = new CborWriter(CborConformanceMode.Canonical);

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
 using Strongroom.Client;
@@ -43,6 +44,11 @@ internal sealed class TrailAnchoring(Layout layout)
                     PrivateFile.Write(copy, await File.ReadAllTextAsync(CertificateOf(hsm), limit));
                 }
 
+                if (CeremonyRoots.RootCertificateFile(folder, RootKind.Owner) is var shared && !File.Exists(shared) && FindRoot() is { } root)
+                {
+                    PrivateFile.Write(shared, await File.ReadAllTextAsync(root, limit));
+                }
+
                 var reply = await control.AnchorTrailAsync(new(mark.Log, mark.Machine, mark.Hash().ToArray()), limit);
                 return (
                     reply.Cause,
@@ -59,17 +65,47 @@ internal sealed class TrailAnchoring(Layout layout)
             cancel
         );
 
-    /// <summary>Returns the owner's roots that this machine knows, and the certificates of its HSMs.</summary>
+    /// <summary>Returns the certificates of this machine's HSMs, and the owner's root if it is known.</summary>
     public X509Certificate2Collection ReadTrusted()
     {
-        var (hsms, trusted) = (DeploymentFile.Read(layout).Hsms, new X509Certificate2Collection());
-        var roots = hsms.Select(hsm => layout.Hsm(hsm.Id)).Append(layout.Ceremony).Select(folder => CeremonyRoots.RootCertificateFile(folder, RootKind.Owner));
-        foreach (var file in roots.Concat(hsms.Select(CertificateOf)).Where(File.Exists))
+        var trusted = new X509Certificate2Collection();
+        foreach (var file in DeploymentFile.Read(layout).Hsms.Select(CertificateOf).Append(FindRoot()).Where(File.Exists))
         {
-            trusted.ImportFromPemFile(file);
+            trusted.ImportFromPemFile(file!);
         }
 
         return trusted;
+    }
+
+    // Machines that have joined find the root only in the others' logs. Any copy will do, because it must be the issuer of this machine's certificate.
+    private string? FindRoot()
+    {
+        var (hsms, folders) = (Hsms, new TrailFolders(layout));
+        string[] places =
+        [
+            .. hsms.Select(hsm => layout.Hsm(hsm.Id)),
+            layout.Ceremony,
+            layout.Customer,
+            folders.Own,
+            .. Directory.Exists(folders.Copies) ? Directory.GetDirectories(folders.Copies) : [],
+        ];
+        return places
+            .Select(folder => CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))
+            .FirstOrDefault(root => hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm))));
+    }
+
+    private static bool IsIssuer(string rootFile, string file)
+    {
+        try
+        {
+            using var root = X509Certificate2.CreateFromPem(File.ReadAllText(rootFile));
+            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(file));
+            return root.Subject != certificate.Subject && new TrailTrust([root]).Accepts(certificate);
+        }
+        catch (Exception unusable) when (unusable is IOException or CryptographicException)
+        {
+            return false;
+        }
     }
 
     private string CertificateOf(HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "owner-hardware.crt");
