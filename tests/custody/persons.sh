@@ -112,6 +112,17 @@ jq -r '"\(.eventSource) \(.eventName)"' log | sort -u | comm -23 <(sort called) 
 [ ! -s said ]
 if grep -F -e "$(jq -r .secret_access_key access)" -e "$(cat alice.secret)" log; then false; fi
 
+echo "a receiver gets the calls, and their signed heads"
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=siem -addext subjectAltName=IP:127.0.0.1 -keyout siem.key -out siem.crt 2>said
+/usr/bin/python3 "$here/receive_logs.py" >received 2>port &
+trap 'kill $!' EXIT
+eventually test -s port
+settings=$(echo "$1"/hsms/*/hsm.json)
+jq --arg to "https://127.0.0.1:$(head -1 port)/v1/logs" --arg ca "$PWD/siem.crt" '.audit.forward = [{name: "siem", kind: "otlp", $to, $ca, calls: true}]' "$settings" >changed
+cat changed >"$settings"
+eventually grep -q 'DeleteAccessKey' received
+eventually grep -q 'head.*trail-' received
+
 echo "the log is signed, has reached the store encrypted, and can't be cut"
 strongroom iam user delete --user mallory >said
 eventually sh -c 'strongroom trail verify --json | jq -e ".intact and .anchored and .unsigned_calls == 0"'

@@ -37,6 +37,13 @@ public static class MarkFile
             .Select(part => ReadLast(part) is { Signature: null } ? Read(part).SkipLast(1).LastOrDefault() : ReadLast(part))
             .FirstOrDefault(mark => mark is not null);
 
+    /// <summary>Returns the length of the complete lines, which never change.</summary>
+    public static long FinalLength(TrailPart part)
+    {
+        using var file = (part with { Form = PartForm.Gone }).OpenFile();
+        return EndOfLines(file);
+    }
+
     /// <summary>Appends a line durably, in place of one that a crash has cut off.</summary>
     internal static void Append(TrailPart part, string line)
     {
@@ -51,8 +58,7 @@ public static class MarkFile
                 UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             }
         );
-        var end = file.Length;
-        for (; end > 0 && file.Seek(end - 1, SeekOrigin.Begin) >= 0 && file.ReadByte() != '\n'; end--) { }
+        var end = EndOfLines(file);
 
         file.SetLength(end);
         file.Position = end;
@@ -62,6 +68,14 @@ public static class MarkFile
         {
             DiskSync.DirectoryOf(part.Marks);
         }
+    }
+
+    private static long EndOfLines(FileStream file)
+    {
+        var end = file.Length;
+        for (; end > 0 && file.Seek(end - 1, SeekOrigin.Begin) >= 0 && file.ReadByte() != '\n'; end--) { }
+
+        return end;
     }
 
     private static bool IsSignature(ReadOnlyMemory<byte> line) => line.Span.StartsWith("{\"previous\":"u8);

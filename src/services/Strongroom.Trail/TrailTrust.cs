@@ -3,7 +3,7 @@ using Strongroom.Audit;
 
 namespace Strongroom.Trail;
 
-/// <summary>What a verification knows from outside the log's folder.</summary>
+/// <summary>The facts that a verification has from outside the log's folder.</summary>
 /// <param name="Certificates">The owner's roots, and certificates of HSMs that are known to belong to the cluster.</param>
 public sealed record TrailTrust(X509Certificate2Collection Certificates)
 {

@@ -9,7 +9,7 @@ internal sealed class SecretPipe : Stream
 
     private readonly Stream _input = Console.OpenStandardInput();
 
-    // What was read since Keep. _next is the next byte to return. If the input ends at _restart, it begins again.
+    // The bytes read since Keep. _next is the next byte to return. If the input ends at _restart, it begins again.
     private SecretBuffer? _kept;
     private int _length,
         _next,

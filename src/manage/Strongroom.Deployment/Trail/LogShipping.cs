@@ -17,22 +17,7 @@ internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isEx
             return;
         }
 
-        List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
-        var marked = Array.FindAll(TrailPart.In(folder), part => File.Exists(part.Marks));
-        foreach (var part in marked)
-        {
-            // This length is read first, so that it includes no mark of lines that are not sent.
-            var marks = new FileInfo(part.Marks).Length;
-            files.AddRange(
-                part.Form == PartForm.Plain ? [(part.File, MarkFile.TryReadLast(part)?.Mark.Bytes ?? 0)]
-                : part.Form == PartForm.Gone ? []
-                : File.Exists(part.Index) ? [(part.File, null), (part.Index, null)]
-                : [(part.File, null)]
-            );
-            files.Add((part.Marks, part == marked[^1] ? marks : null));
-        }
-
-        await SendAsync(store, id, files, cancel);
+        await SendAsync(store, id, FilesOf(folder), cancel);
     }
 
     public async Task SendAuditLogsAsync(CancellationToken cancel)
@@ -50,6 +35,26 @@ internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isEx
                 await SendAsync(store, hsm.Hsm, [(certificates, null), .. segments], cancel);
             }
         }
+    }
+
+    internal static List<(string, long?)> FilesOf(string folder)
+    {
+        List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
+        var marked = Array.FindAll(TrailPart.In(folder), part => File.Exists(part.Marks));
+        foreach (var part in marked)
+        {
+            // This length is read first, so that it includes no mark of lines that are not sent.
+            var marks = MarkFile.FinalLength(part);
+            files.AddRange(
+                part.Form == PartForm.Plain ? [(part.File, MarkFile.TryReadLast(part)?.Mark.Bytes ?? 0)]
+                : part.Form == PartForm.Gone ? []
+                : File.Exists(part.Index) ? [(part.File, null), (part.Index, null)]
+                : [(part.File, null)]
+            );
+            files.Add((part.Marks, part == marked[^1] ? marks : null));
+        }
+
+        return files;
     }
 
     private async Task SendAsync(LogStore store, string source, List<(string, long?)> files, CancellationToken cancel)

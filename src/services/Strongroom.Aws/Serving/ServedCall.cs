@@ -38,10 +38,10 @@ public sealed class ServedCall(string api)
 
     public string? RequestId { get; set; }
 
-    /// <summary>What the log shows of the request. It contains no secret.</summary>
+    /// <summary>The members of the request for the log. They contain no secret.</summary>
     public JsonObject? Parameters { get; set; }
 
-    /// <summary>What the log shows of the answer. It contains no secret.</summary>
+    /// <summary>The members of the answer for the log. They contain no secret.</summary>
     public JsonObject? Response { get; set; }
 
     /// <summary>Whether the log needs no further event for this call.</summary>

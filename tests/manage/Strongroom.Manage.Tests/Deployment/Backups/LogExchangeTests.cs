@@ -1,0 +1,105 @@
+using System.Text;
+using Strongroom.Audit;
+using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Trail;
+using Strongroom.Trail;
+
+namespace Strongroom.Manage.Tests.Deployment.Backups;
+
+/// <summary>A log of calls on its way through the store for backups to another machine.</summary>
+public sealed class LogExchangeTests : IDisposable
+{
+    private const string Source = "trail-a";
+
+    private readonly TemporaryDirectory _folder = new();
+    private readonly TrailLog _log;
+    private readonly TrailMarker _marker;
+    private readonly LogStore _store;
+    private int _calls;
+
+    public LogExchangeTests()
+    {
+        _log = new(_folder["own"], long.MaxValue, TimeProvider.System);
+        var signature = new MarkSignature(default, "hsm-a", new AuditHead("cluster", Source, 0, 1, default, DateTimeOffset.UnixEpoch, new byte[1]));
+        _marker = new(_log, (_, _) => Task.FromResult<MarkSignature?>(signature), TimeProvider.System) { Writer = () => ("a", "") };
+        _store = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
+    }
+
+    private string Copy => Path.Combine(_folder["copies"], Source);
+
+    private string Stored => Path.Combine(_folder["store"], "logs", "cluster", Source);
+
+    public void Dispose()
+    {
+        _log.Dispose();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task Copy_follows_the_log_through_all_forms_and_the_store_keeps_only_the_newest()
+    {
+        for (var round = 0; round < 3; round++)
+        {
+            await CallAsync();
+            await ExchangeAsync();
+        }
+
+        foreach (var maxBytes in (long[])[long.MaxValue, 1])
+        {
+            await CallAsync();
+            _log.BeginPart();
+            await CallAsync();
+            new TrailKeeping(_log.Folder, _ => false, _ => { }).Run(maxBytes, CancellationToken.None);
+            await ExchangeAsync();
+            Assert.Equal(TrailSearch.All.Read(_log.Folder), TrailSearch.All.Read(Copy));
+            Assert.Equal(NamesIn(_log.Folder), NamesIn(Copy));
+            Assert.Equal(2, Directory.GetDirectories(Stored).Length);
+        }
+
+        Assert.DoesNotContain(Directory.GetFiles(Stored), file => file.Contains(".jsonl.gz", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Copy_survives_a_false_form_and_deletions_in_the_store()
+    {
+        await CallAsync();
+        await ExchangeAsync();
+        var part = TrailPart.In(_log.Folder)[0];
+        await _store.PutAsync(Source, new($"{part.Name}.jsonl.gz", 0, 3, 3), [1, 2, 3], CancellationToken.None);
+        await FetchAsync();
+        Directory.Delete(Stored, recursive: true);
+        await FetchAsync();
+
+        Assert.Equal(TrailSearch.All.Read(_log.Folder), TrailSearch.All.Read(Copy));
+    }
+
+    [Fact]
+    public async Task Changed_piece_is_refused()
+    {
+        await CallAsync();
+        await ExchangeAsync();
+        Directory.Delete(Copy, recursive: true);
+        var piece = Directory.GetFiles(Stored, "*~*", SearchOption.AllDirectories)[0];
+        await File.AppendAllTextAsync(piece, "x", TestContext.Current.CancellationToken);
+
+        Assert.Contains("is damaged", (await Assert.ThrowsAsync<IOException>(FetchAsync)).Message, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string?> NamesIn(string folder) => Directory.GetFiles(folder).Select(Path.GetFileName).Order(StringComparer.Ordinal);
+
+    private Task CallAsync()
+    {
+        var line = Encoding.UTF8.GetBytes($$"""{"call":{{++_calls}},"readOnly":{{(_calls % 2 == 0 ? "true" : "false")}}}""");
+        _log.Append(line, [line.Length]);
+        return _marker.RunAsync(isLast: true, CancellationToken.None);
+    }
+
+    // A new shipper each time stands for a restart.
+    private async Task ExchangeAsync()
+    {
+        await new LogShipper(_store, Source).RunAsync(LogShipping.FilesOf(_log.Folder), _ => false, CancellationToken.None);
+        await FetchAsync();
+    }
+
+    private Task FetchAsync() => new LogFetcher(_store, _folder["copies"]).FetchAsync(Source, CancellationToken.None);
+}
