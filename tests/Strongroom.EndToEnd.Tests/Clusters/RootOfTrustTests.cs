@@ -29,6 +29,9 @@ public sealed class RootOfTrustTests : IDisposable
             .MustSucceed();
         Assert.Equal(rootKey, File.ReadAllBytes(Path.Combine(_deployment.Dir, "backup-keys", $"{first}.root.key")));
 
+        // The TPM alone must not drop the holders of the shares.
+        _deployment.StrongroomWith("my-own-passphrase\n", "hsm", "set-root-of-trust", "--root-of-trust", "passphrase").MustFail("present recovery shares");
+
         // The new HSM takes the TPM and the recovery shares from the first one.
         var password = Path.Combine(_deployment.Dir, "customer", "admin.password");
         _deployment.Strongroom("hsm", "add", "--tpm", _tpm.Device, "--as-password-file", password).MustSucceed();
