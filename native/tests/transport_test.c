@@ -85,8 +85,12 @@ static void Calls_wait_for_an_HSM_that_returns_and_fail_when_it_does_not(void) {
   CHECK_EQUAL(sign(h, 1), CKR_DEVICE_ERROR);
   CHECK(seconds() - begun > 3 && seconds() - begun < 60);
   // The HSM has been unavailable for long, so the library tries only once. On a busy machine, the mock may count the
-  // last attempt of the previous call only now.
-  uint64_t tries = atomic_load(&hsm.control->connections);
+  // last attempts of the previous call late, so this waits until its count stands still.
+  uint64_t tries;
+  do {
+    tries = atomic_load(&hsm.control->connections);
+    usleep(500 * 1000);
+  } while (tries != atomic_load(&hsm.control->connections));
   CHECK_EQUAL(sign(h, 1), CKR_DEVICE_ERROR);
   CHECK(atomic_load(&hsm.control->connections) - tries <= 2);
   atomic_store(&hsm.control->refuse, 0);

@@ -101,10 +101,15 @@ strongroom unseal <hsm.secret >said
 eventually strongroom ready
 
 echo "each operation and each command is in the log"
+refused . strongroom user create --name mine --as "alice:$(cat alice.secret)"
+jq -nc '{eventTime: "2020-01-01T00:00:00.000Z", eventName: "Backdated"}' >backdated.event
+mv backdated.event "$1/commands/"
+eventually sh -c 'strongroom trail list --since 1h --json | grep Backdated'
 /usr/bin/python3 "$here/call_everything.py" >called
 eventually logged ".eventName == \"DeleteAccessKey\" and .requestParameters.accessKeyId == \"$web\""
 logged ".eventName == \"CreateAccessKey\" and .responseElements.accessKeyId == $(jq .access_key_id access)"
 logged '.eventName == "ClusterRotateKey" and .errorCode == "CommandFailed"'
+logged '.eventName == "GiveRights" and (.requestParameters.rights | test("create an access key for .*/web"))'
 logged '.errorCode == "InvalidSignatureException"'
 logged '.eventSource == "vault.strongroom" and .errorCode'
 strongroom trail list --json --lines 9999 >log
@@ -139,3 +144,9 @@ rm -r "${1:?}/trail/"*
 strongroom up >said 2>&1 || true
 strongroom unseal <hsm.secret >said
 eventually sh -c 'strongroom trail list --operation DeleteUser | grep DeleteUser'
+
+echo "the log outlives the site, and one line of a pipe is enough for two equal passphrases"
+strongroom stop >said
+trap 'kill $!; strongroom stop --dir new' EXIT
+cat roots.secret hsm.secret | strongroom restore --dir new --from offsite --ceremony vault/roots --as alice --as bob --as-password-file alice.secret --as-password-file bob.secret >said 2>&1
+eventually sh -c 'strongroom trail list --dir new --operation DeleteUser | grep DeleteUser'

@@ -13,6 +13,7 @@ using Strongroom.Kms.Machines;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Materials;
 using Strongroom.Kms.Stores;
+using Strongroom.Kms.Trail;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Sealing;
@@ -302,7 +303,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
-        var sync = Records is null ? null : new RecordSync(records, Records, new RightsApproval(fleet, records), known.Machine, time, log);
+        var sync = Records is null ? null : new RecordSync(records, Records, new RightsApproval(fleet, records), known.Machine, time, log) { Events = Calls is null ? null : new OwnEvents(trail, time) };
         await (sync?.StartAsync(stop) ?? Task.CompletedTask);
         await using var running = new RunningKms(known, fleet, keys, records, Records, trail, time, log);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -78,7 +78,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
             if (!signed.Signature.Head.IsSignedBy(signer) || !trust.Accepts(signer))
             {
                 throw new InvalidDataException(
-                    $"the marks of {Path.Combine(folder, signed.Mark.Part)} are not signed by an HSM under the cluster's root, or the root's owner-root.crt is missing in DIR/ceremony"
+                    $"the marks of {Path.Combine(folder, signed.Mark.Part)} are not signed by an HSM under the cluster's root (give another root with --path and --root)"
                 );
             }
         }

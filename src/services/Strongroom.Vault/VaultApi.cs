@@ -91,7 +91,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
             ["method"] = http.Request.Method,
 
             // Vault has older routes with a token in their path.
-            ["path"] = string.Concat(string.Join('/', route.Take(route is ["auth", ..] ? 3 : int.MaxValue)).EnumerateRunes().Take(600)),
+            ["path"] = string.Concat(string.Join('/', route.Take(route is [_, "auth", ..] ? 4 : int.MaxValue)).EnumerateRunes().Take(600)),
             ["tokenName"] = token.Name,
         };
         Task<JsonObject> Ask(string operation, JsonObject input)

@@ -30,7 +30,7 @@ internal static class ProvisionCommand
                 case "restore":
                     // The backup's secret follows the new HSM's, unless they are the same.
                     var root = RootFile.Find(step["--state"]);
-                    var hasPassphrase = root?.Kind.HasPassphrase() == true;
+                    var hasPassphrase = root?.Kind.HasPassphrase() != false; // Only HSMs with shares or a TPM have that file.
                     secrets.Keep(!hasPassphrase && root?.Shares?.Set.Id == SetOf(step["--backup"]) ? 0 : ownEnd, orFromStart: hasPassphrase);
                     break;
                 default:

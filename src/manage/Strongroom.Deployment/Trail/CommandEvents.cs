@@ -67,14 +67,22 @@ public sealed class CommandEvents(Layout layout)
     }
 
     /// <summary>For the servers. After a crash, the log can have an event twice, with the same id.</summary>
-    public void MoveTo(CallLog log)
+    /// <param name="since">When the servers last looked. The commands have ended after that, whatever their own clocks say.</param>
+    public void MoveTo(CallLog log, DateTimeOffset since, DateTimeOffset now)
     {
         if (Read().ToArray() is [_, ..] ended)
         {
-            Array.ForEach(ended, one => log.Append(one.Event));
+            Array.ForEach(ended, one => log.Append(Dated(one.Event, since, now)));
             log.Open().Sync();
             Array.ForEach(ended, one => File.Delete(one.File));
         }
+    }
+
+    private static JsonObject Dated(JsonObject logged, DateTimeOffset since, DateTimeOffset now)
+    {
+        var claimed = DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var parsed) ? parsed : now;
+        logged["eventTime"] = CallLog.TimeText(claimed > now || since > now ? now : claimed < since ? since : claimed);
+        return logged;
     }
 
     private static JsonObject? ReadEnded(string file)
@@ -95,7 +103,9 @@ public sealed class CommandEvents(Layout layout)
         }
         catch (Exception damaged) when (damaged is JsonException or ArgumentException)
         {
-            return CallLog.EventOf("unknown", "Command", "DamagedEvent", new() { ["file"] = Path.GetFileName(file) }, File.GetLastWriteTimeUtc(file));
+            var unknown = CallLog.EventOf("unknown", "Command", "DamagedEvent", new() { ["file"] = Path.GetFileName(file) }, File.GetLastWriteTimeUtc(file));
+            unknown["errorCode"] = "OutcomeUnknown";
+            return unknown;
         }
     }
 }

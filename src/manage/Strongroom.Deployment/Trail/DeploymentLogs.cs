@@ -19,7 +19,17 @@ public sealed class DeploymentLogs
 
     /// <param name="Until">The time of the newest call that is known to be missing.</param>
     /// <param name="IsOfLostMachine">Whether the log's machine has left the cluster, so that waiting or repairing does not help.</param>
-    public sealed record Gap(string Text, DateTimeOffset Until, bool IsOfLostMachine = false);
+    public sealed record Gap(string Text, DateTimeOffset Until, bool IsOfLostMachine = false)
+    {
+        /// <summary>Whether only the last moments of a lost machine are missing, which no store can have.</summary>
+        public bool IsUnavoidable { get; init; }
+    }
+
+    /// <summary>Describes calls that this machine's log has lost before their time; null if it has all its files.</summary>
+    public string? FindDeleted(DateTimeOffset since, DateTimeOffset now) =>
+        Array.Find(TrailPart.In(_folders.Own), part => part.Form == PartForm.Gone && part.EndOfDay > since && part.EndOfDay > now - _folders.Retention + TimeSpan.FromDays(1)) is { } gone
+            ? $"Calls of {gone.Day:yyyy-MM-dd} were deleted from {gone.Folder}. The other machines may still have them."
+            : null;
 
     public IReadOnlyList<Gap> Gaps => _gaps;
 
@@ -129,7 +139,7 @@ public sealed class DeploymentLogs
             cause = await TryFetchAsync(own, cancel);
         }
 
-        _gaps.AddRange(others.Where(IsBehind).Select(anchor => GapOf(anchor, cause)));
+        _gaps.AddRange(others.Where(IsBehind).Select(anchor => GapOf(anchor, cause)).Where(gap => gap.Until > DateTimeOffset.UtcNow - _folders.Retention));
         _gaps.AddRange(
             _anchoring
                 .FindSilent(_anchors)
@@ -156,10 +166,8 @@ public sealed class DeploymentLogs
         var until = DateTimeOffset.FromUnixTimeSeconds((long)anchor.Time + 1);
         var from = CopyOf(anchor) is { } head ? $"from {head.Time:u} " : "";
         return new(
-            $"The calls to the servers of the machine {Printable.Text(anchor.Machine)} {from}until {until:u} are missing: {cause ?? "they have not reached the store for backups"}.",
-            until,
-            !anchor.IsMember
-        );
+            $"The calls to the servers of the machine {Printable.Text(anchor.Machine)} {from}until {until:u} are missing: {cause ?? "the store for backups does not have them"}.", until, !anchor.IsMember )
+{ IsUnavoidable = !anchor.IsMember && cause is null && CopyOf(anchor)?.Sequence + 2 >= anchor.Sequence };
     }
 
     /// <summary>Fetches all logs of calls except this machine's. Returns why that has failed, or null.</summary>

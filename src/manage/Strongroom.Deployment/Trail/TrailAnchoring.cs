@@ -69,7 +69,7 @@ internal sealed class TrailAnchoring(Layout layout)
     public X509Certificate2Collection ReadTrusted()
     {
         var trusted = new X509Certificate2Collection();
-        foreach (var file in DeploymentFile.Read(layout).Hsms.Select(CertificateOf).Append(FindRoot()).Where(File.Exists))
+        foreach (var file in DeploymentFile.Read(layout).Hsms.Select(CertificateOf).Append(FindRoot()).Append(CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner)).Where(File.Exists))
         {
             trusted.ImportFromPemFile(file!);
         }
@@ -91,7 +91,7 @@ internal sealed class TrailAnchoring(Layout layout)
         ];
         return places
             .Select(folder => CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))
-            .FirstOrDefault(root => hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm))));
+            .FirstOrDefault(root => hsms is [] ? File.Exists(root) : hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm))));
     }
 
     private static bool IsIssuer(string rootFile, string file)

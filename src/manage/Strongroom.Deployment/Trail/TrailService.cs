@@ -48,7 +48,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ILogger log, Time
     private async Task SignAsync(CancellationToken stop)
     {
         var (anchoring, commands, marker) = (new TrailAnchoring(layout), new CommandEvents(layout), default(TrailMarker));
-        PollTimer? silence = null;
+        var (silence, looked) = (default(PollTimer?), default(DateTimeOffset?));
         await RepeatAsync("signing the log of calls", Second / 2, cancel => StepAsync(isLast: false, cancel), stop);
         using var limit = new CancellationTokenSource(Second);
         await TryAsync("signing the log of calls", cancel => StepAsync(isLast: true, cancel), limit.Token);
@@ -61,7 +61,9 @@ public sealed class TrailService(Layout layout, CallLog calls, ILogger log, Time
             {
                 marker ??= new(calls.Open(), SignMarkAsync, TimeProvider.System) { Writer = () => (Machine, new KmsFiles(layout).Read()?.Server ?? "") };
                 _folders.Link();
-                commands.MoveTo(calls);
+                var now = time.GetUtcNow();
+                commands.MoveTo(calls, looked ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time ?? DateTimeOffset.MinValue, now);
+                looked = now;
                 await marker.RunAsync(isLast, cancel);
             }
         }

@@ -1,12 +1,13 @@
 using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Strongroom.Aws.Logging;
 using Strongroom.Deployment.Trail;
 
 namespace Strongroom.AdminCli.Trail;
 
 /// <summary>Logs the command of this process, with its options, its person and its outcome. Only the listed commands are not logged.</summary>
-internal sealed class CommandLog : IDisposable
+internal sealed partial class CommandLog : IDisposable
 {
     private const int MaxText = 8192;
 
@@ -19,9 +20,10 @@ internal sealed class CommandLog : IDisposable
 
     private readonly Layout _layout;
     private readonly JsonObject _event;
+private readonly string _name;
     private FileStream? _file;
 
-    private CommandLog(Layout layout, JsonObject logged) => (_layout, _event) = (layout, logged);
+    private CommandLog(Layout layout, JsonObject logged, string name) => (_layout, _event, _name) = (layout, logged, name);
 
     /// <summary>Null while no logged command runs.</summary>
     public static CommandLog? Current { get; private set; }
@@ -50,11 +52,13 @@ internal sealed class CommandLog : IDisposable
         var logged = CallLog.EventOf(Person, "Command", NameOf(name), [], TimeProvider.System.GetUtcNow());
         logged["additionalEventData"] = new JsonObject
         {
-            ["command"] = Cut($"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd()),
+            ["command"] = Cut(PasswordInUrl().Replace($"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd(), "://…@")),
+["began"] = CallLog.TimeText(TimeProvider.System.GetUtcNow()),
+["systemUser"] = Environment.UserName,
             ["machine"] = Environment.MachineName,
         };
         (logged["errorCode"], logged["errorMessage"]) = ("OutcomeUnknown", "The command was interrupted.");
-        Current = new(parsed.Layout(), logged);
+        Current = new(parsed.Layout(), logged, $"strongroom {name}");
         Current.Write();
         return Current;
     }
@@ -69,20 +73,27 @@ internal sealed class CommandLog : IDisposable
     public void Answer(Dictionary<string, string> output) =>
         _event["responseElements"] = MembersOf(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
 
-    /// <summary>Call this when the command has ended by itself. Its error is left out, because that can repeat a mistyped secret.</summary>
+    /// <summary>Call this when the command has ended by itself. If it has failed, its options and its error are left out, because they can contain a misplaced secret.</summary>
     public void End(int exitCode)
     {
         _event.Remove("errorMessage");
-        _event["errorCode"] = "CommandFailed";
+        _event["eventTime"] = CallLog.TimeText(TimeProvider.System.GetUtcNow());
         if (exitCode == 0)
         {
             _event.Remove("errorCode");
+        }
+        else
+        {
+            (_event["errorCode"], _event["additionalEventData"]!["command"]) = ("CommandFailed", _name);
         }
 
         Write();
     }
 
     public void Dispose() => _file?.Dispose();
+
+    [GeneratedRegex("://[^/ ]*@")]
+    private static partial Regex PasswordInUrl();
 
     private static string NameOf(string command) => string.Concat(command.Split(' ', '-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 

@@ -94,7 +94,7 @@ internal static class VerifyTrailCommand
     private static int Report(ParseResult parsed, (string Folder, TrailVerdict Verdict)[] logs, DeploymentLogs.Gap[] gaps, string? unanchored)
     {
         var broken = logs.Select(log => log.Verdict).FirstOrDefault(verdict => verdict.Break is not null);
-        var missing = Array.Find(gaps, gap => !gap.IsOfLostMachine)?.Text;
+        var missing = Array.Find(gaps, gap => !gap.IsUnavoidable)?.Text;
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Results.Print(

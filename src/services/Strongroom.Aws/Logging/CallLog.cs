@@ -47,6 +47,8 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         Open().Append(bytes, [bytes.Length]);
     }
 
+    public static string TimeText(DateTimeOffset now) => now.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
     /// <summary>Returns an event that no API's caller has caused.</summary>
     /// <param name="actor">A person, or the part of Strongroom that has acted.</param>
     public static JsonObject EventOf(string actor, string type, string name, JsonObject parameters, DateTimeOffset now) =>
@@ -97,7 +99,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         }
     }
 
-    private static string TimeText(DateTimeOffset now) => now.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    
 
     private static void WriteText(Utf8JsonWriter json, string name, string? text)
     {

@@ -64,6 +64,15 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
         ("cloudhsm", "ListTags TagResource UntagResource GetResourcePolicy PutResourcePolicy DeleteResourcePolicy", $"cluster/ backup/ {None}", ""),
     ];
 
+    // AWS has these too, but no call here is checked as one of them. The first CloudHSM service shares its prefix with the present one.
+    private static readonly (string Service, string Operations)[] Unserved =
+    [
+        ("sts", "AssumeRoleWithSAML AssumeRoleWithWebIdentity AssumeRoot DecodeAuthorizationMessage GetAccessKeyInfo GetCallerIdentity GetFederationToken"),
+        ("sts", "GetServiceBearerToken GetSessionToken SetContext SetSourceIdentity TagSession GetDelegatedAccessToken GetWebIdentityToken TagGetWebIdentityToken"),
+        ("cloudhsm", "AddTagsToResource RemoveTagsFromResource ListTagsForResource GetConfig ListAvailableZones DescribeHsm ListHsms ModifyHsm"),
+        ("cloudhsm", "CreateHapg DeleteHapg DescribeHapg ListHapgs ModifyHapg CreateLunaClient DeleteLunaClient DescribeLunaClient ListLunaClients ModifyLunaClient"),
+    ];
+
     /// <summary>By name, without regard to case.</summary>
     public static FrozenDictionary<string, PolicyAction> All { get; } =
         Rows.SelectMany(
@@ -80,6 +89,12 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
     /// <summary>Whether the table has every action that AWS has for the service of this action or pattern.</summary>
     internal static bool IsComplete(string action) =>
         action.StartsWith("kms:", StringComparison.OrdinalIgnoreCase) || action.StartsWith("kmip:", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether a pattern names one of the table's services, but none of its actions.</summary>
+    internal static bool IsUnknown(string pattern) =>
+        pattern.Split(':')[0].ToUpperInvariant() is "KMS" or "KMIP" or "STS" or "CLOUDHSM" or "CLOUDHSMV2"
+        && !All.Keys.Concat(Unserved.SelectMany(row => row.Operations.Split(' '), (row, name) => $"{row.Service}:{name}"))
+            .Any(action => Wildcards.Match(pattern, action, context: null, ignoreCase: true));
 
     /// <summary>Whether a request for this action can have a value for a condition key.</summary>
     internal bool CanHave(string key)
@@ -99,7 +114,7 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
 
         var fixedPart = resource.AsSpan().IndexOfAny("*?$") is >= 0 and var at ? resource[..at] : null;
         return (Wildcards.HasVariables(service) || Wildcards.Match(service, OwnerOfResources, context: null))
-            && Array.Exists(Resources, type =>
+            && !resource.StartsWith("key/alias/", StringComparison.Ordinal) && Array.Exists(Resources, type =>
                 type != None
                 && (resource.StartsWith(type, StringComparison.Ordinal) || (fixedPart is not null && type.StartsWith(fixedPart, StringComparison.Ordinal)))
             );

@@ -29,10 +29,12 @@ internal static class StatementCheck
         : Array.Find(statement.Conditions, condition => condition.IsOverlyPermissive && !statement.IsDenial) is { } condition
             ? $"OverlyPermissiveCondition: ForAllValues with the single-valued condition key {condition.Key} also matches requests that lack the key. Remove ForAllValues."
         // A misspelt action is harmless only where it would allow something.
-        : statement.IsDenial != statement.ExceptActions && Array.Find(statement.Actions, IsUnknown) is { } action
+        : statement.IsDenial != statement.ExceptActions && Array.Find(statement.Actions, PolicyAction.IsUnknown) is { } action
             ? $"there is no action {action}, so the statement would not keep anybody from it{Suggest(action)}"
         : statement is { IsDenial: true, Resources: not [] } && Actions(statement) is [_, ..] named && !named.Any(one => IsAbout(statement, one))
             ? $"it would deny nothing, because {OtherResources(named[0])}"
+        : statement is { IsDenial: false, ExceptResources: true } && Actions(statement) is [_, ..] allowed && !allowed.Any(one => Array.Exists(statement.Resources, one.CanBeAbout))
+            ? $"its NotResource would except nothing, because {OtherResources(allowed[0])}"
         : null;
 
     private static string? FindIdleCause(Statement statement)
@@ -65,8 +67,6 @@ internal static class StatementCheck
 
     private static IEnumerable<PolicyAction> Matching(string pattern) =>
         PolicyAction.All.Values.Where(action => Wildcards.Match(pattern, action.Name, context: null, ignoreCase: true));
-
-    private static bool IsUnknown(string action) => PolicyAction.IsComplete(action) && !Matching(action).Any();
 
     private static string Suggest(string action) =>
         action.Equals("kms:ReEncrypt", StringComparison.OrdinalIgnoreCase) ? ". Write kms:ReEncrypt*"

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Files;
+using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Machines;
 
@@ -66,6 +67,9 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, R
             ("preparing the import", stop => Background.RepeatAfterPauseAsync(PrepareEvery, TimeProvider.System, PrepareImportAsync, stop)),
         ];
 
+    /// <summary>Null if the KMS runs without the other servers.</summary>
+    public OwnEvents? Events { get; init; }
+
     /// <summary>Ensures that the copy has every change that is older than a second.</summary>
     public async ValueTask FollowAsync(CancellationToken cancel)
     {
@@ -92,13 +96,13 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, R
 
             var act = RightsGain.Describe(stored.Head is null ? local.WithQueue() : stored.Records, writes);
             await (act is null ? Task.CompletedTask : rights.RequireAsync(act, cancel));
-            var isCommitted = await WithLimitAsync(
+            var isCommitted = await LoggedAsync(act, () => WithLimitAsync(
                 limit =>
                     stored.Head is null
                         ? _earlier.SendAsync(stored, local, writes, limit)
                         : _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, limit),
                 cancel
-            );
+            ));
             if (!isCommitted && act is not null)
             {
                 rights.GiveBack(act);
@@ -267,7 +271,8 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, R
             string.Join(", ", change.Writes.Select(write => write.Path))
         );
         var receipt = Receipt.Write(Receipt.QueuedChanges, change.Id, time.GetUtcNow());
-        if (!await _writer.WriteAsync(stored, [.. fits ? change.Writes : [], receipt], DeploymentStage.Complete, 0, cancel))
+        var act = fits ? RightsGain.Describe(stored.Records, change.Writes) : null;
+        if (!await LoggedAsync(act, () => _writer.WriteAsync(stored, [.. fits ? change.Writes : [], receipt], DeploymentStage.Complete, 0, cancel)))
         {
             return false;
         }
@@ -275,6 +280,8 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, R
         (fits ? log.QueuedChangeApplied : (Action<string>)log.QueuedChangeRefused)(paths);
         return true;
     }
+
+    private Task<bool> LoggedAsync(string? act, Func<Task<bool>> write) => act is null || Events is null ? write() : Events.GiveRightsAsync(act, write);
 
     // The command may not have known yet that the setting is on.
     private async Task<bool> LacksApprovalAsync(StoredDeployment stored, QueuedChange change, CancellationToken cancel) =>

@@ -1,5 +1,7 @@
 using System.Globalization;
+using Strongroom.Aws;
 using Strongroom.Kms.Kmip;
+using Strongroom.Kms.Machines;
 using Strongroom.Trail;
 
 namespace Strongroom.Kms.Trail;
@@ -21,6 +23,45 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
 
     public Task RunAsync(string name, KmipObject stored, Func<Task<JsonObject?>> change) =>
         RunAsync(name, (stored.Scope.Account, stored.Scope.Region, stored.Arn, "objectId", stored.Id), change);
+
+    /// <summary>Stores new credentials or rights, and logs them. A command's own event is not enough, because its user can delete that.</summary>
+    /// <param name="store">Returns whether it has stored them.</param>
+    public async Task<bool> GiveRightsAsync(string rights, Func<Task<bool>> store)
+    {
+        var logged = Aws.Logging.CallLog.EventOf("Strongroom", "AwsServiceEvent", "GiveRights", new() { ["rights"] = rights }, time.GetUtcNow());
+        logged["eventSource"] = "iam.amazonaws.com";
+        using var place = Promise(JsonText.Bytes(logged).Length + MaxEventLength);
+        bool? isStored = null;
+        try
+        {
+            isStored = await store();
+            return isStored.Value;
+        }
+        finally
+        {
+            if (isStored is null)
+            {
+                logged["errorCode"] = "OutcomeUnknown";
+            }
+
+            if (isStored != false)
+            {
+                place.Append(JsonText.Bytes(logged));
+            }
+        }
+    }
+
+    private TrailPlace Promise(int length)
+    {
+        try
+        {
+            return log.Promise(length);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw new AwsException(RightsApproval.Refused, $"New credentials and rights are refused while the log of calls can't be written: {failed.Message}");
+        }
+    }
 
     private async Task RunAsync(string name, (string Account, string Region, string Arn, string IdName, string Id) key, Func<Task<JsonObject?>> change)
     {
