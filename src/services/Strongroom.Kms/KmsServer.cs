@@ -303,7 +303,12 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
-        var sync = Records is null ? null : new RecordSync(records, Records, new RightsApproval(fleet, records), known.Machine, time, log) { Events = Calls is null ? null : new OwnEvents(trail, time) };
+        var sync = Records is null
+            ? null
+            : new RecordSync(records, Records, new RightsApproval(fleet, records), known.Machine, time, log)
+            {
+                Events = Calls is null ? null : new OwnEvents(trail, time),
+            };
         await (sync?.StartAsync(stop) ?? Task.CompletedTask);
         await using var running = new RunningKms(known, fleet, keys, records, Records, trail, time, log);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -27,7 +27,10 @@ public sealed class DeploymentLogs
 
     /// <summary>Describes calls that this machine's log has lost before their time; null if it has all its files.</summary>
     public string? FindDeleted(DateTimeOffset since, DateTimeOffset now) =>
-        Array.Find(TrailPart.In(_folders.Own), part => part.Form == PartForm.Gone && part.EndOfDay > since && part.EndOfDay > now - _folders.Retention + TimeSpan.FromDays(1)) is { } gone
+        Array.Find(TrailPart.In(_folders.Own), part =>
+            part.Form == PartForm.Gone && part.EndOfDay > since && part.EndOfDay > now - _folders.Retention + TimeSpan.FromDays(1)
+        )
+            is { } gone
             ? $"Calls of {gone.Day:yyyy-MM-dd} were deleted from {gone.Folder}. The other machines may still have them."
             : null;
 
@@ -166,8 +169,13 @@ public sealed class DeploymentLogs
         var until = DateTimeOffset.FromUnixTimeSeconds((long)anchor.Time + 1);
         var from = CopyOf(anchor) is { } head ? $"from {head.Time:u} " : "";
         return new(
-            $"The calls to the servers of the machine {Printable.Text(anchor.Machine)} {from}until {until:u} are missing: {cause ?? "the store for backups does not have them"}.", until, !anchor.IsMember )
-{ IsUnavoidable = !anchor.IsMember && cause is null && CopyOf(anchor)?.Sequence + 2 >= anchor.Sequence };
+            $"The calls to the servers of the machine {Printable.Text(anchor.Machine)} {from}until {until:u} are missing: {cause ?? "the store for backups does not have them"}.",
+            until,
+            !anchor.IsMember
+        )
+        {
+            IsUnavoidable = !anchor.IsMember && cause is null && CopyOf(anchor)?.Sequence + 2 >= anchor.Sequence,
+        };
     }
 
     /// <summary>Fetches all logs of calls except this machine's. Returns why that has failed, or null.</summary>

@@ -69,7 +69,14 @@ internal sealed class TrailAnchoring(Layout layout)
     public X509Certificate2Collection ReadTrusted()
     {
         var trusted = new X509Certificate2Collection();
-        foreach (var file in DeploymentFile.Read(layout).Hsms.Select(CertificateOf).Append(FindRoot()).Append(CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner)).Where(File.Exists))
+        foreach (
+            var file in DeploymentFile
+                .Read(layout)
+                .Hsms.Select(CertificateOf)
+                .Append(FindRoot())
+                .Append(CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner))
+                .Where(File.Exists)
+        )
         {
             trusted.ImportFromPemFile(file!);
         }

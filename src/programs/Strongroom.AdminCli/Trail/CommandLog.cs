@@ -20,7 +20,7 @@ internal sealed partial class CommandLog : IDisposable
 
     private readonly Layout _layout;
     private readonly JsonObject _event;
-private readonly string _name;
+    private readonly string _name;
     private FileStream? _file;
 
     private CommandLog(Layout layout, JsonObject logged, string name) => (_layout, _event, _name) = (layout, logged, name);
@@ -53,8 +53,8 @@ private readonly string _name;
         logged["additionalEventData"] = new JsonObject
         {
             ["command"] = Cut(PasswordInUrl().Replace($"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd(), "://…@")),
-["began"] = CallLog.TimeText(TimeProvider.System.GetUtcNow()),
-["systemUser"] = Environment.UserName,
+            ["began"] = CallLog.TimeText(TimeProvider.System.GetUtcNow()),
+            ["systemUser"] = Environment.UserName,
             ["machine"] = Environment.MachineName,
         };
         (logged["errorCode"], logged["errorMessage"]) = ("OutcomeUnknown", "The command was interrupted.");

@@ -99,8 +99,6 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         }
     }
 
-    
-
     private static void WriteText(Utf8JsonWriter json, string name, string? text)
     {
         if (text is not null)

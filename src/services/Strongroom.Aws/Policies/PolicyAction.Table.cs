@@ -68,9 +68,15 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
     private static readonly (string Service, string Operations)[] Unserved =
     [
         ("sts", "AssumeRoleWithSAML AssumeRoleWithWebIdentity AssumeRoot DecodeAuthorizationMessage GetAccessKeyInfo GetCallerIdentity GetFederationToken"),
-        ("sts", "GetServiceBearerToken GetSessionToken SetContext SetSourceIdentity TagSession GetDelegatedAccessToken GetWebIdentityToken TagGetWebIdentityToken"),
+        (
+            "sts",
+            "GetServiceBearerToken GetSessionToken SetContext SetSourceIdentity TagSession GetDelegatedAccessToken GetWebIdentityToken TagGetWebIdentityToken"
+        ),
         ("cloudhsm", "AddTagsToResource RemoveTagsFromResource ListTagsForResource GetConfig ListAvailableZones DescribeHsm ListHsms ModifyHsm"),
-        ("cloudhsm", "CreateHapg DeleteHapg DescribeHapg ListHapgs ModifyHapg CreateLunaClient DeleteLunaClient DescribeLunaClient ListLunaClients ModifyLunaClient"),
+        (
+            "cloudhsm",
+            "CreateHapg DeleteHapg DescribeHapg ListHapgs ModifyHapg CreateLunaClient DeleteLunaClient DescribeLunaClient ListLunaClients ModifyLunaClient"
+        ),
     ];
 
     /// <summary>By name, without regard to case.</summary>
@@ -93,7 +99,8 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
     /// <summary>Whether a pattern names one of the table's services, but none of its actions.</summary>
     internal static bool IsUnknown(string pattern) =>
         pattern.Split(':')[0].ToUpperInvariant() is "KMS" or "KMIP" or "STS" or "CLOUDHSM" or "CLOUDHSMV2"
-        && !All.Keys.Concat(Unserved.SelectMany(row => row.Operations.Split(' '), (row, name) => $"{row.Service}:{name}"))
+        && !All
+            .Keys.Concat(Unserved.SelectMany(row => row.Operations.Split(' '), (row, name) => $"{row.Service}:{name}"))
             .Any(action => Wildcards.Match(pattern, action, context: null, ignoreCase: true));
 
     /// <summary>Whether a request for this action can have a value for a condition key.</summary>
@@ -114,7 +121,8 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
 
         var fixedPart = resource.AsSpan().IndexOfAny("*?$") is >= 0 and var at ? resource[..at] : null;
         return (Wildcards.HasVariables(service) || Wildcards.Match(service, OwnerOfResources, context: null))
-            && !resource.StartsWith("key/alias/", StringComparison.Ordinal) && Array.Exists(Resources, type =>
+            && !resource.StartsWith("key/alias/", StringComparison.Ordinal)
+            && Array.Exists(Resources, type =>
                 type != None
                 && (resource.StartsWith(type, StringComparison.Ordinal) || (fixedPart is not null && type.StartsWith(fixedPart, StringComparison.Ordinal)))
             );

@@ -33,7 +33,9 @@ internal static class StatementCheck
             ? $"there is no action {action}, so the statement would not keep anybody from it{Suggest(action)}"
         : statement is { IsDenial: true, Resources: not [] } && Actions(statement) is [_, ..] named && !named.Any(one => IsAbout(statement, one))
             ? $"it would deny nothing, because {OtherResources(named[0])}"
-        : statement is { IsDenial: false, ExceptResources: true } && Actions(statement) is [_, ..] allowed && !allowed.Any(one => Array.Exists(statement.Resources, one.CanBeAbout))
+        : statement is { IsDenial: false, ExceptResources: true }
+        && Actions(statement) is [_, ..] allowed
+        && !allowed.Any(one => Array.Exists(statement.Resources, one.CanBeAbout))
             ? $"its NotResource would except nothing, because {OtherResources(allowed[0])}"
         : null;
 

@@ -96,13 +96,15 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, R
 
             var act = RightsGain.Describe(stored.Head is null ? local.WithQueue() : stored.Records, writes);
             await (act is null ? Task.CompletedTask : rights.RequireAsync(act, cancel));
-            var isCommitted = await LoggedAsync(act, () => WithLimitAsync(
-                limit =>
-                    stored.Head is null
-                        ? _earlier.SendAsync(stored, local, writes, limit)
-                        : _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, limit),
-                cancel
-            ));
+            var isCommitted = await LoggedAsync(act, () =>
+                WithLimitAsync(
+                    limit =>
+                        stored.Head is null
+                            ? _earlier.SendAsync(stored, local, writes, limit)
+                            : _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, limit),
+                    cancel
+                )
+            );
             if (!isCommitted && act is not null)
             {
                 rights.GiveBack(act);

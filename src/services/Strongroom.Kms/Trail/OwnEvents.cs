@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Aws;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Machines;
 using Strongroom.Trail;

@@ -19,10 +19,10 @@ public sealed class StatementCheckTests
     [InlineData("Deny", "kms:Decript", "*", "", "nearest action is kms:Decrypt", "no action")]
     [InlineData("Deny", "kms:ReEncrypt", "*", "", "Write kms:ReEncrypt*", "no action")]
     [InlineData("Deny", "kms:Decrypt", "arn:aws:kms:*:*:key/alias/orders", "", "would deny nothing", "other resources")]
-[InlineData("Deny", "sts:AsumeRole", "*", "", "nearest action is sts:AssumeRole", null)]
-[InlineData("Deny", "sts:GetFederationToken", "*", "", null, null)]
-[InlineData("Deny", "cloudhsmv2:DeleteCluster", "*", "", "no action", null)]
-[InlineData("Deny", "kmip:Delete", "*", "", "no action", "no action")]
+    [InlineData("Deny", "sts:AsumeRole", "*", "", "nearest action is sts:AssumeRole", null)]
+    [InlineData("Deny", "sts:GetFederationToken", "*", "", null, null)]
+    [InlineData("Deny", "cloudhsmv2:DeleteCluster", "*", "", "no action", null)]
+    [InlineData("Deny", "kmip:Delete", "*", "", "no action", "no action")]
     [InlineData("Allow", "kms:Decript", "*", "", null, "no action")]
     [InlineData("Allow", "kms:Decrypt", "*", "ForAllValues:StringEquals kms:EncryptionContext:team", "OverlyPermissiveCondition", null)]
     [InlineData("Allow", "kms:TagResource", "*", "ForAllValues:StringEquals aws:RequestTag/team", "OverlyPermissiveCondition", null)]
@@ -76,7 +76,14 @@ public sealed class StatementCheckTests
     [InlineData("key/1", null)]
     [InlineData("alias/secret", "would except nothing")]
     public void Exception_must_be_able_to_apply(string resource, string? refusal) =>
-        AssertText(refusal, Record.Exception(Policy.Parse($$"""{"Statement":{"Effect":"Allow","Action":"kms:Decrypt","NotResource":"arn:aws:kms:*:*:{{resource}}"} }""").RequireNew)?.Message);
+        AssertText(
+            refusal,
+            Record
+                .Exception(
+                    Policy.Parse($$"""{"Statement":{"Effect":"Allow","Action":"kms:Decrypt","NotResource":"arn:aws:kms:*:*:{{resource}}"} }""").RequireNew
+                )
+                ?.Message
+        );
 
     [Fact]
     public void Table_has_each_operation()
