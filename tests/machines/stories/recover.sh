@@ -63,7 +63,7 @@ eventually test -e client/wandering
 cut_off client c
 sr client connect web.bundle --address "${ip[a]}"
 rm client/wandering
-eventually refused "has recovered .* without this HSM|older than this HSM's memory" sr a status
+eventually grep -q 'has recovered .* without this HSM' {a,b}/strongroom/hsms/*/hsm.log
 wait $wanderer
 heal client c
 sr client connect web.bundle --address "${ip[c]}"
