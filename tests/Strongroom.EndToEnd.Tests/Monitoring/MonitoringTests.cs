@@ -100,8 +100,9 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
     {
         deployment.WaitUntilServing();
         Waiting.Until(() => Get("/healthz") == "200 ok\n", "the server is healthy");
-        var trail = Path.Combine(deployment.Dir, "kms", "trail");
+        var trail = Path.Combine(deployment.Dir, "trail");
         Directory.Move(trail, trail + ".away");
+        File.CreateSymbolicLink(trail, "nowhere"); // The servers would create a missing folder again.
         try
         {
             const string Cause = "KMS: not serving: the log of calls can't be written";
@@ -112,6 +113,7 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
         }
         finally
         {
+            File.Delete(trail);
             Directory.Move(trail + ".away", trail);
         }
 

@@ -107,6 +107,7 @@ public sealed class FunctionRightsTests
             ),
             (Function.ChangeMfa, () => hsm.SendAsync<ChangeMfaRequest, ChangeMfaReply>(++id, new("second", (ulong)Role.Admin, false))),
             (Function.ZeroizeAsAdmin, () => hsm.SendAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(++id, new(cluster.Nodes[0].Hsm))),
+            (Function.EndLogins, () => hsm.SendAsync<EndLoginsRequest, EndLoginsReply>(++id, new())),
         ];
         foreach (var (function, ask) in valid.Concat(EveryFunctionTests.Table.Select(row => (row.Function, (Func<Task>)(() => row.AskAsync(hsm, key, ++id))))))
         {

@@ -37,7 +37,7 @@ public sealed class ReplacedRootTests
             (Encoding.ASCII.GetBytes(First), $"{First}\n{First}2\n", []),
             (Encoding.ASCII.GetBytes(First + "2"), $"{First}2\n{_shares.Enough}", ["--root-of-trust", "shares", "--share-set", _shares.WriteTo(hsm.Folder)]),
             (Combine(_shares), _shares.Enough + second.Enough, ["--root-of-trust", "tpm2", "--tpm", tpm.Device, "--share-set", second.WriteTo(hsm.Folder)]),
-            (Combine(second), third.Enough, ["--share-set", third.WriteTo(hsm.Folder)]),
+            (Combine(second), second.Enough + third.Enough, ["--shares", "--share-set", third.WriteTo(hsm.Folder)]),
         ];
         await control.BackupAsync(hsm.Folder.File("backup0"), Cancel);
         foreach (var (index, (secret, input, options)) in changes.Index())
