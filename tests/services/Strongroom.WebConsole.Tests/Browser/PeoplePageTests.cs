@@ -42,9 +42,10 @@ public sealed class PeoplePageTests(ServedConsole console)
         var events = (await tab.DownloadAsync("Export JSON"))
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => JsonNode.Parse(line)!)
-            .ToArray();
-        Assert.Equal(["DeleteUser", "UpdateAccessKey", "AddUserToGroup", "CreateAccessKey", "CreateUser"], events.Select(one => $"{one["eventName"]}"));
-        Assert.All(events, one => Assert.EndsWith(":user/admin", $"{one["userIdentity"]!["arn"]}", StringComparison.Ordinal));
+            .ToLookup(one => $"{one["eventName"]}" == "GiveRights");
+        Assert.Contains(events[true], one => $"{one["requestParameters"]!["rights"]}".StartsWith("create an access key", StringComparison.Ordinal));
+        Assert.Equal(["DeleteUser", "UpdateAccessKey", "AddUserToGroup", "CreateAccessKey", "CreateUser"], events[false].Select(one => $"{one["eventName"]}"));
+        Assert.All(events[false], one => Assert.EndsWith(":user/admin", $"{one["userIdentity"]!["arn"]}", StringComparison.Ordinal));
         Assert.Contains(
             $"\"iam\",\"arn:aws:iam::{console.Account}:user/admin\",\"DeleteUser\",\"ci+build@example\",\"\"",
             await tab.DownloadAsync("Export CSV"),
