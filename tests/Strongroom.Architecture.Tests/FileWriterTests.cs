@@ -16,7 +16,7 @@ public sealed partial class FileWriterTests
         "MachineJoin MemberFiles",
         // This machine's logs, counters and processes.
         "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms KmsHealth MachineChecks PidFile ServiceSandbox TrailKeeping TrailLog",
-        "CommandEvents LogFetcher MarkFile TrailAnchoring TrailForwarder TrailVerification UsageFile UsageMeter",
+        "CommandEvents LogFetcher MarkFile TrailAnchoring TrailForwarder TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
         "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles RegionStoreChange SettingFile",
         "MachineList SettingMerge WholeFileSetting",
