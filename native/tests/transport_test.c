@@ -85,7 +85,7 @@ static void Calls_wait_for_an_HSM_that_returns_and_fail_when_it_does_not(void) {
   CHECK_EQUAL(sign(h, 1), CKR_DEVICE_ERROR);
   CHECK(seconds() - begun > 3 && seconds() - begun < 60);
   // The HSM has been unavailable for long, so the library tries only once. On a busy machine, the mock may count the
-  // last attempts of the previous call late, so this waits until its count stands still.
+  // last attempts of the previous call late, so this waits until its count no longer changes.
   uint64_t tries;
   do {
     tries = atomic_load(&hsm.control->connections);

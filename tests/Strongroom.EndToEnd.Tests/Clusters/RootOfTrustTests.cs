@@ -29,7 +29,7 @@ public sealed class RootOfTrustTests : IDisposable
             .MustSucceed();
         Assert.Equal(rootKey, File.ReadAllBytes(Path.Combine(_deployment.Dir, "backup-keys", $"{first}.root.key")));
 
-        // The TPM alone must not drop the holders of the shares.
+        // A caller who has only the TPM must not remove the recovery shares.
         _deployment.StrongroomWith("my-own-passphrase\n", "hsm", "set-root-of-trust", "--root-of-trust", "passphrase").MustFail("present recovery shares");
 
         // The new HSM takes the TPM and the recovery shares from the first one.

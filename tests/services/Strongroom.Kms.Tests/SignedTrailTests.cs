@@ -152,6 +152,21 @@ public sealed class SignedTrailTests : IDisposable
         Assert.Equal(stays, TrailLines.IsChange(Encoding.UTF8.GetBytes(line)));
 
     [Fact]
+    public async Task Part_that_expires_during_a_read_is_not_reported_as_damage()
+    {
+        await WriteDaysAsync(3);
+
+        // A dangling link simulates a file that is listed but is deleted before it is opened.
+        var first = Parts[0].File;
+        File.Delete(first);
+        File.CreateSymbolicLink(first, _folder["nowhere"]);
+
+        Assert.Null(Verify(expired: _time.Start.AddHours(1)).Break);
+        Assert.Equal(Enumerable.Range(PerDay, 2 * PerDay), Numbers(TrailSearch.All));
+        AssertFault("before their retention");
+    }
+
+    [Fact]
     public async Task Damaged_part_stays_as_it_is_and_stops_nothing()
     {
         await WriteDaysAsync(3);
