@@ -68,7 +68,8 @@ sr d trail verify
 step the removed machine reaches nothing
 boot a
 etcd_of_a=$(echo a/strongroom/clusters/*/machine)
-refused 'certificate|alert|reset' on a curl -sSk -m 10 --cert "/srv/${etcd_of_a#a/}/machine.crt" --key "/srv/${etcd_of_a#a/}/machine.key" "https://${ip[b]}:2379/version"
+# In TLS 1.3, etcd hangs up while curl already sends. So curl fails in the handshake (35), in HTTP/2 (16), or as it sends or receives (52, 55, 56).
+refused '^curl: \((16|35|52|55|56)\)' on a curl -sSk -m 10 --cert "/srv/${etcd_of_a#a/}/machine.crt" --key "/srv/${etcd_of_a#a/}/machine.key" "https://${ip[b]}:2379/version"
 power_off a
 
 step cut off the leader
