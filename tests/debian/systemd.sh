@@ -27,6 +27,13 @@ hsms() { inside ls "$dir/hsms"; }
 pids() { inside pgrep -x strongroom-hsm | sort | paste -sd' '; }
 sign() { inside /usr/local/bin/sign; }
 
+closed() { # closed DIR USER FILE…: the servers run as USER, which can open no secret of DIR, no FILE, and no HSM's memory
+    local hsm
+    until_true inside pgrep -u "$2" -f "serve --part servers --dir $1\$" && hsm=$(inside pgrep -n -x strongroom-hsm) && inside ls "${@:3}" &&
+        inside bash -s -- "$@" "/proc/$hsm/"{mem,environ} <"$root/tests/custody/as-servers.sh" &&
+        until_true says "servers run as another user" inside strongroom doctor --dir "$1"
+}
+
 activate() { # what docs/start/production.md describes
     local code cluster="--dir $dir" ca=/media/vault
     code=$(sed -n 's/.*Activation code, shown this once: //p' "$scratch/created")
@@ -73,6 +80,12 @@ one_refuses() { # $first is unsealed although $second refuses the service's pass
 broken() {
     inside mv "$dir/hsms/$second/hsm.json" "$dir/hsms/$second/away" && inside systemctl restart strongroom && until_true says "$second is down" state && until_true sign || return
     inside mv "$dir/hsms/$second/away" "$dir/hsms/$second/hsm.json" && until_true says "$second is sealed" state && is_active
+}
+
+one_user() { # the unit and the folder as earlier releases had them
+    inside systemctl stop strongroom && inside sed -i -E '/SERVERS_USER|prepare-service/d; s/ strongroom-servers.service//' /usr/lib/systemd/system/strongroom.service &&
+        inside rm -r "$dir"/{servers,lent,commands} && inside chown -R strongroom: "$dir" && inside systemctl daemon-reload && inside systemctl start strongroom && until_true sign || return
+    strongroom endpoint create && strongroom kms create --as admin --as-password-file /media/vault/secret && until_true says "run as one user" strongroom doctor
 }
 
 upgrade() {
@@ -149,6 +162,16 @@ END_OF_FILE
     refuses "do not reach the store" inside strongroom status --dir "$home" && inside $init </dev/null && until_true inside strongroom status --dir "$home"
 }
 
+makes_no_links() { # in the servers' sandbox of the second service
+    local unit=strongroom-servers@b folder=/var/lib/strongroom-b/servers
+    inside install -D /dev/stdin /run/systemd/system/$unit.service.d/try.conf <<END_OF_FILE || return
+[Service]
+ExecStartPre=/bin/sh -c 'touch $folder/file; ln -s /etc $folder/soft; ln $folder/file $folder/hard; mkfifo $folder/pipe; true'
+END_OF_FILE
+    inside systemctl daemon-reload && inside systemctl restart $unit && inside test -f $folder/file && ! inside ls $folder | grep -E 'soft|hard|pipe' &&
+        until_true inside strongroom status --dir /var/lib/strongroom-b
+}
+
 machines() { # machines.md with the services m and n, whose etcd runs in their sandboxes
     local name v=/media/m/secret waiting code first=(--dir /var/lib/strongroom-m) second=(--dir /var/lib/strongroom-n)
     inside install -m 755 /dev/stdin /usr/bin/etcd <"$(command -v etcd)" && inside install -d -m 777 /mnt/offsite || return
@@ -194,13 +217,17 @@ check "one HSM that can't start does no harm to the other" broken
 check "logs shows the supervisor's messages" says "supervisor $(property MainPID) .*started" strongroom logs --lines 10000
 check "backups are written where the caller wants them" backups
 check "init hands the deployment to its service, and its backups arrive" init_hands_over
+check "after a new installation, the servers' user can read no secret" closed /var/lib/strongroom-b sr-servers-b /media/b/secret
+check "the servers can create no links" makes_no_links
 inside systemctl disable --now strongroom@b || true
 inside strongroom stop --dir /var/lib/strongroom-b || true
 check "init and join hand their machines to services, which return after a reboot" machines
 inside systemctl disable --now strongroom@n strongroom@m || true
 check "commands leave starting to the service" by_hand
 check "the service takes over what was started by hand" taken_over
+check "doctor warns if the servers run as the HSMs' user" one_user
 check "upgrading.md: programs go on" upgrade
+check "after an upgrade, the servers' user can read no secret" closed $dir sr-servers /media/vault/secret /run/credentials/strongroom.service/passphrase
 check "removal ends the HSMs" eval 'inside apt-get remove -y strongroom && ended'
 check "reinstallation finds the keys" eval 'inside bash -c "apt-get install -y /srv/packages/strongroom*.deb" && inside systemctl enable --now strongroom && until_true sign'
 check "purging keeps the keys" eval 'inside apt-get purge -y strongroom && ended && inside test -s $dir/strongroom.json'

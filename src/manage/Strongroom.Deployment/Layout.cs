@@ -46,13 +46,24 @@ public sealed class Layout
     /// <summary>The log of <c>strongroom serve</c>.</summary>
     public string ServersLog => Path.Combine(Root, "servers.log");
 
-    public string ServersSocket => Path.Combine(Root, "servers.sock");
+    public string ServersSocket => Path.Combine(OfServers, "servers.sock");
 
     /// <summary>Where <c>strongroom serve</c> takes changes of the deployment's records.</summary>
-    public string RecordsSocket => Path.Combine(Root, "records.sock");
+    public string RecordsSocket => Path.Combine(OfServers, "records.sock");
 
     /// <summary>Where <c>strongroom serve</c> takes repairs and checks of the KMS.</summary>
-    public string KmsSocket => Path.Combine(Root, "kms.sock");
+    public string KmsSocket => Path.Combine(OfServers, "kms.sock");
+
+    /// <summary>Where the servers and the console send their requests to the control plane.</summary>
+    public string ControlPlaneSocket => Path.Combine(OfServers, "control-plane.sock");
+
+    /// <summary>Exists since the servers first ran as a user of their own. That user can write there, but not in DIR.</summary>
+    public string Servers => Path.Combine(Root, "servers");
+
+    public bool HasServersUser => Directory.Exists(Servers);
+
+    /// <summary>The folder for the servers' sockets and single files.</summary>
+    public string OfServers => HasServersUser ? Servers : Root;
 
     public string Programs => Path.Combine(Root, "bin");
 

@@ -68,4 +68,7 @@ internal static partial class Log
 
     [LoggerMessage(1043, LogLevel.Warning, "{Job} fails, and is tried again: {Cause}")]
     public static partial void TrailJobFailed(this ILogger log, string job, string cause);
+
+    [LoggerMessage(1090, LogLevel.Warning, "a program was not started: {Cause}")]
+    public static partial void LaunchFailed(this ILogger log, string cause);
 }

@@ -122,7 +122,10 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
 
     public IReadOnlyList<string> ResourcesOf(AwsCall call) => NamedResources.Of(call);
 
-    public string NameOfError(string code) =>
+    public string NameOfError(string code) => OwnNameOf(code);
+
+    /// <inheritdoc cref="IAwsApi.NameOfError"/>
+    public static string OwnNameOf(string code) =>
         code switch
         {
             "AccessDeniedException" => "CloudHsmAccessDeniedException",

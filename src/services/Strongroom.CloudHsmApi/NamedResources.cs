@@ -1,7 +1,7 @@
 namespace Strongroom.CloudHsmApi;
 
 /// <summary>The ARN of the cluster or backup that a request names. The caller needs permission for it.</summary>
-internal static class NamedResources
+public static class NamedResources
 {
     private static readonly string[] Members = ["ResourceArn", "ResourceId", "ClusterId", "BackupId", "SourceBackupId"];
 

@@ -2,19 +2,25 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.CloudHsmApi;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Processes;
 using Strongroom.ServiceHost.Development;
 
 namespace Strongroom.ServiceHost;
 
-/// <summary>Serves the endpoint as soon as the deployment has one. Makes automatic backups of the clusters with and without an endpoint.</summary>
+/// <summary>Serves the endpoint as soon as the deployment has one. </summary>
 /// <param name="apis">The APIs that are served in addition to STS and the CloudHSM API.</param>
 /// <param name="time">The clock for signatures and for the pause between two attempts.</param>
 /// <param name="calls">Counts the calls; null if they are not counted.</param>
-public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, ILoggerFactory loggers, TimeProvider time, CallCounters? calls = null)
-    : IDisposable
+internal sealed class EndpointService(
+    Layout layout,
+    ControlPlaneClient control,
+    IReadOnlyList<IAwsApi> apis,
+    ILoggerFactory loggers,
+    TimeProvider time,
+    CallCounters? calls = null
+) : IDisposable
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
@@ -62,8 +68,7 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
                 }
                 else
                 {
-                    using var clusters = CloudHsmService.OpenUnserved(layout, time, loggers.CreateLogger("cloudhsm"));
-                    await WorkAsync(clusters, () => WaitForChangeAsync(() => _files.Exist, stop), stop);
+                    await WaitForChangeAsync(() => _files.Exist, stop);
                 }
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -74,15 +79,8 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
             catch (Exception error)
 #pragma warning restore CA1031
             {
-                if (_files.Exist)
-                {
-                    _report = new ChildReport(ChildReport.EndpointName, ChildState.Waiting, 0, starts++, error.Message);
-                    _log.EndpointFailed(error.Message, RetryAfter.TotalSeconds);
-                }
-                else
-                {
-                    _log.NoAutomaticBackups(error.Message, RetryAfter.TotalSeconds);
-                }
+                _report = new ChildReport(ChildReport.EndpointName, ChildState.Waiting, 0, starts++, error.Message);
+                _log.EndpointFailed(error.Message, RetryAfter.TotalSeconds);
 
                 await ((Task)_reloaded.WaitAsync(RetryAfter, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -91,55 +89,28 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
 
     public void Dispose() => _reloaded.Dispose();
 
-    private bool IsAccount(string account)
-    {
-        try
-        {
-            return _files.Identities.Read().Record.Accounts.Contains(account);
-        }
-        catch (IdentityException)
-        {
-            return false; // The API asks again in its next round.
-        }
-    }
-
     // Returns when the endpoint or its first account has changed.
     private async Task ServeAsync(EndpointRecord endpoint, int starts, CancellationToken stop)
     {
         var identities = _files.Identities;
         var owner = identities.Read().Record.Accounts[0];
         var certificate = endpoint.PlainHttp ? null : new ServedCertificate(_files.Certificate, _files.Key, _log);
-        using var clusters = CloudHsmService.Open(layout, owner, endpoint.Region, IsAccount, time, loggers.CreateLogger("cloudhsm"));
-        await WorkAsync(
-            clusters,
-            async () =>
-            {
-                using var handler = Development?.Serve(unknown => new ApiHandler(
-                    identities,
-                    [clusters, .. apis],
-                    loggers,
-                    time,
-                    calls,
-                    ReadOrigins,
-                    unknown,
-                    Calls
-                ));
-                await using var server = handler is not null
-                    ? null
-                    : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls);
-                _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
-                _log.EndpointServes(endpoint.Url);
-                _clusters = clusters;
-                await WaitForChangeAsync(
-                    () =>
-                        HasChanged(() =>
-                            _files.Read() is not { } now
-                            || now with { Origins = endpoint.Origins, Names = endpoint.Names, AwaitsCertificate = endpoint.AwaitsCertificate } != endpoint
-                            || identities.Read().Record.Accounts[0] != owner
-                        ),
-                    stop
-                );
-            },
+        await control.AskAsync(ControlRequests.OpenClusterApi, stop);
+        var clusters = new ForwardedClusterApi(control);
+        using var handler = Development?.Serve(unknown => new ApiHandler(identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, unknown, Calls));
+        await using var server = handler is not null
+            ? null
+            : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls);
+        _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
+        _log.EndpointServes(endpoint.Url);
+        _clusters = clusters;
+        await WaitForChangeAsync(
+            () =>
+                HasChanged(() =>
+                    _files.Read() is not { } now
+                    || now with { Origins = endpoint.Origins, Names = endpoint.Names, AwaitsCertificate = endpoint.AwaitsCertificate } != endpoint
+                    || identities.Read().Record.Accounts[0] != owner
+                ),
             stop
         );
     }
@@ -153,7 +124,7 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
     }
 
     // If a file can't be read now, for example because of a typing error, the endpoint continues to serve. `strongroom status` names the file.
-    private static bool HasChanged(Func<bool> look)
+    internal static bool HasChanged(Func<bool> look)
     {
         try
         {
@@ -175,22 +146,6 @@ public sealed class EndpointService(Layout layout, IReadOnlyList<IAwsApi> apis, 
         catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
         {
             return [];
-        }
-    }
-
-    // Does the clusters' background work as long as the action runs.
-    private static async Task WorkAsync(CloudHsmService clusters, Func<Task> action, CancellationToken stop)
-    {
-        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var working = clusters.RunAsync(leaving.Token);
-        try
-        {
-            await action();
-        }
-        finally
-        {
-            await leaving.CancelAsync();
-            await working;
         }
     }
 }

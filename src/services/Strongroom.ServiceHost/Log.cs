@@ -20,6 +20,9 @@ internal static partial class Log
     [LoggerMessage(1021, LogLevel.Warning, "a change of the deployment's records was not answered: {Cause}")]
     public static partial void CommitNotAnswered(this ILogger log, string cause);
 
+    [LoggerMessage(1022, LogLevel.Warning, "a request to the control plane was not answered: {Cause}")]
+    public static partial void RequestRefused(this ILogger log, string cause);
+
     [LoggerMessage(1030, LogLevel.Information, "{Setting} has got the deployment's value")]
     public static partial void SettingFollowed(this ILogger log, string setting);
 

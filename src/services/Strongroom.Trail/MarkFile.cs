@@ -55,7 +55,7 @@ public static class MarkFile
                 Access = FileAccess.ReadWrite,
                 Share = FileShare.ReadWrite | FileShare.Delete,
                 BufferSize = 0,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+                UnixCreateMode = SharedFolder.ModeOf(part.Marks, UnixFileMode.UserRead | UnixFileMode.UserWrite),
             }
         );
         var end = EndOfLines(file);

@@ -81,7 +81,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
                 {
                     Mode = FileMode.Create,
                     Access = FileAccess.Write,
-                    UnixCreateMode = OwnerOnly,
+                    UnixCreateMode = SharedFolder.ModeOf(draft, OwnerOnly),
                 }
             )
         )

@@ -322,7 +322,7 @@ public sealed class TrailLog : IDisposable
                 Access = FileAccess.ReadWrite,
                 Share = FileShare.ReadWrite | FileShare.Delete,
                 BufferSize = 0,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+                UnixCreateMode = SharedFolder.ModeOf(path, UnixFileMode.UserRead | UnixFileMode.UserWrite),
             }
         );
         file.Seek(0, SeekOrigin.End);

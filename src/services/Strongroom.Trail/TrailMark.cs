@@ -30,7 +30,7 @@ public sealed record TrailMark(string Log, string Machine, string Server, string
 /// <param name="Hsm">The HSM that has signed. The log's folder has its certificate as HSM.crt.</param>
 public sealed record MarkSignature(AuditDigest Previous, string Hsm, AuditHead Head)
 {
-    internal string Text =>
+    public string Text =>
         new JsonObject
         {
             ["previous"] = Previous.ToString(),
@@ -38,7 +38,7 @@ public sealed record MarkSignature(AuditDigest Previous, string Hsm, AuditHead H
             ["head"] = JsonNode.Parse(Head.ToJson()),
         }.ToJsonString();
 
-    internal static MarkSignature Parse(ReadOnlySpan<byte> line) =>
+    public static MarkSignature Parse(ReadOnlySpan<byte> line) =>
         JsonNode.Parse(line) is JsonObject read && (string?)read["by"] is { } hsm && hsm.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-')
             ? new(AuditDigest.From(Convert.FromHexString($"{read["previous"]}")), hsm, AuditHead.FromJson(read["head"]?.ToJsonString() ?? ""))
             : throw new JsonException("It is not a signature.");

@@ -16,7 +16,7 @@ public sealed class ConsoleFiles(Layout layout)
     public string Folder => Path.GetDirectoryName(_settings)!;
 
     /// <summary>The socket on which <c>strongroom serve</c> takes the console's calls.</summary>
-    public string Socket => Path.Combine(layout.Root, "console-calls.sock");
+    public string Socket => Path.Combine(layout.OfServers, "console-calls.sock");
 
     public bool Exist => File.Exists(_settings);
 
@@ -74,6 +74,9 @@ public sealed class ConsoleFiles(Layout layout)
             yield return new(CertificateKind.ConsoleProviderCa, "console", _settings, CertificateDates.OfAuthoritiesText(authorities));
         }
     }
+
+    /// <summary>The files of its own certificate, if the console has one.</summary>
+    public string?[] CertificateFiles() => Read() is { } settings ? [settings.Certificate, settings.Key] : [];
 
     public void Delete()
     {

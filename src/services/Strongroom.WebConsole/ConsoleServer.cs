@@ -4,6 +4,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Separation;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole;
@@ -31,7 +32,10 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         }
 
         var mark = ConsoleFiles.MarkOf(settings);
-        var certificate = settings.UsesTls ? new ServedCertificate(settings.Certificate ?? _endpoint.Certificate, settings.Key ?? _endpoint.Key, _log) : null;
+        var lent = new LentFiles(layout);
+        var certificate = settings.UsesTls
+            ? new ServedCertificate(lent.Find(settings.Certificate ?? _endpoint.Certificate), lent.Find(settings.Key ?? _endpoint.Key), _log)
+            : null;
         var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
         var identities = _endpoint.Identities;
         var site = new Site(layout, settings, identities, endpoint.Region, time, _log);

@@ -6,6 +6,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
@@ -33,6 +34,14 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         }
 
         CheckCertificate(settings);
+
+        // The servers' user can write the present settings, so only files that the change itself names are lent.
+        var named = change(ConsoleFiles.Default(endpoint));
+        foreach (var file in new[] { named.Certificate, named.Key }.OfType<string>())
+        {
+            new LentFiles(layout).Lend(file);
+        }
+
         ListenAddress.RequireFree(IPEndPoint.Parse(settings.Listen), present?.Listen);
         await ApplyAsync(settings, cancel);
     }

@@ -40,6 +40,9 @@ public sealed class XksServer(
     /// <summary>Null: calls are not logged.</summary>
     public Aws.Logging.CallLog? Calls { get; init; }
 
+    /// <summary>Returns the path at which a file of the settings can be read.</summary>
+    public Func<string, string> FindFile { get; init; } = path => path;
+
     /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
@@ -98,7 +101,7 @@ public sealed class XksServer(
             RefusedBefore = refused.Cause,
             NoteWrongPassword = refused.Note,
         };
-        var certificate = new ServedCertificate(record.Certificate, record.CertificateKey, _log);
+        var certificate = new ServedCertificate(FindFile(record.Certificate), FindFile(record.CertificateKey), _log);
         _ = certificate.Current;
         var keys = new XksKeys(login, record.User);
 
@@ -114,7 +117,7 @@ public sealed class XksServer(
         var listens = IPEndPoint.Parse(record.Listens);
         var tls = new TlsServer(
             () => certificate.Current,
-            record.ClientAuthority is { } authority ? new ClientCheck(authority, record.ClientName, _log).Accepts : null
+            record.ClientAuthority is { } authority ? new ClientCheck(FindFile(authority), record.ClientName, _log).Accepts : null
         );
         await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers);
         _keys = keys;

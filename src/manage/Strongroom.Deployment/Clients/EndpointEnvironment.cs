@@ -31,7 +31,7 @@ public static class EndpointEnvironment
 
         """;
 
-    /// <summary>Writes DIR/endpoint/env, which DIR/env sources, and DIR/bin/aws. Does nothing if there is no endpoint.</summary>
+    /// <summary>Writes the file that DIR/env sources, and DIR/bin/aws. Does nothing if there is no endpoint.</summary>
     public static void Write(Layout layout)
     {
         var files = new EndpointFiles(layout);

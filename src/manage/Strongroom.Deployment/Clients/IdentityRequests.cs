@@ -15,7 +15,7 @@ public sealed class IdentityRequests(Layout layout, TimeProvider time)
         !_files.Exist ? throw EndpointFiles.Missing(layout) : await new RecordSocket(layout.RecordsSocket).RunAsync(operation, cancel) ?? Run(operation);
 
     /// <summary>Runs an operation in this process. Then updates DIR/env, because the change may affect the access key that it exports.</summary>
-    public Dictionary<string, string> Run(IdentityOperation operation)
+    private Dictionary<string, string> Run(IdentityOperation operation)
     {
         var output = _files.Identities.Run(operation, time.GetUtcNow());
         EndpointEnvironment.Write(layout);

@@ -7,7 +7,8 @@ public static class ShellEnvironment
     private const string ModuleLine = "export STRONGROOM_PKCS11_MODULE=";
     private const string ConfigurationLine = "export STRONGROOM_PKCS11_CONFIG=";
     private const string PathLine = """case ":$PATH:" in *":$STRONGROOM_DIR/bin:"*) ;; *) export PATH="$STRONGROOM_DIR/bin:$PATH" ;; esac""";
-    private const string EndpointLine = """if [ -r "$STRONGROOM_DIR/endpoint/env" ]; then . "$STRONGROOM_DIR/endpoint/env"; fi""";
+    private const string SharedEndpointLine = """if [ -r "$STRONGROOM_DIR/endpoint/env" ]; then . "$STRONGROOM_DIR/endpoint/env"; fi""";
+    private const string OwnEndpointLine = """if [ -r "$STRONGROOM_DIR/endpoint-env" ]; then . "$STRONGROOM_DIR/endpoint-env"; fi""";
 
     // Without these lines, a shell that has sourced the env of another deployment would still use that deployment's users, or send requests to its KMS. AWS's
     // variables are unset only if they belong to that deployment's endpoint.
@@ -44,7 +45,7 @@ public static class ShellEnvironment
             : [$"export STRONGROOM_PIN={ShellWord.Quote(pin)}", "export CLOUDHSM_PIN=\"$STRONGROOM_PIN\"", "export CLOUDHSM_ROLE=crypto-user"];
         PrivateFile.Write(
             layout.EnvironmentFile,
-            string.Join('\n', [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, EndpointLine, ""])
+            string.Join('\n', [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, EndpointLine(layout), ""])
         );
         ApplicationEnvironment.Write(layout);
     }
@@ -56,12 +57,21 @@ public static class ShellEnvironment
     internal static void IncludeEndpoint(Layout layout)
     {
         string[] lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [Title(layout), .. Begin(layout)];
-        if (!lines.Contains(EndpointLine))
+        if (!lines.Contains(EndpointLine(layout)))
         {
-            PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', [.. lines, EndpointLine, ""]));
+            PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', [.. lines.Where(line => line != SharedEndpointLine), EndpointLine(layout), ""]));
         }
 
         ApplicationEnvironment.Write(layout);
+    }
+
+    /// <summary>Makes DIR/env stop sourcing a file that the servers' user will be able to write.</summary>
+    internal static void LeaveSharedFolder(Layout layout)
+    {
+        if (File.Exists(layout.EnvironmentFile) && File.ReadAllLines(layout.EnvironmentFile) is var lines && lines.Contains(SharedEndpointLine))
+        {
+            PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', lines.Select(line => line == SharedEndpointLine ? OwnEndpointLine : line)) + "\n");
+        }
     }
 
     /// <summary>
@@ -110,6 +120,8 @@ public static class ShellEnvironment
             "export STRONGROOM_CLI_CONFIG=\"$STRONGROOM_PKCS11_CONFIG\"",
             $"export STRONGROOM_TOKEN_LABEL={ShellWord.Quote(tokenLabel)}",
         ];
+
+    private static string EndpointLine(Layout layout) => layout.HasServersUser ? OwnEndpointLine : SharedEndpointLine;
 
     private static string Unquote(string word) => word.StartsWith('\'') ? word[1..^1].Replace("'\\''", "'", StringComparison.Ordinal) : word;
 

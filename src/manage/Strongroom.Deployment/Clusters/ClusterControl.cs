@@ -191,6 +191,21 @@ public sealed class ClusterControl(Layout layout)
     /// </summary>
     public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, CancellationToken cancel)
     {
+        var (endPoints, key) = await ReachAsync(cluster, cancel);
+        return new HsmClientOptions
+        {
+            ClusterId = cluster.Cluster,
+            Hsms = endPoints,
+            Trust = ClusterTrust.FromFile(TrustAnchorFile(cluster), key),
+            ClientCertificate = ClientConfiguration.CertificateFor(layout, cluster.Cluster),
+            ReadClientCertificate = () => ClientConfiguration.CertificateFor(layout, cluster.Cluster),
+            Application = "strongroom",
+        };
+    }
+
+    /// <summary>Updates the <see cref="TrustAnchorFile"/>. Returns the HSMs' addresses and the hash of the cluster's TLS key.</summary>
+    internal async Task<(IPEndPoint[] Hsms, string KeySha256)> ReachAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
         var (certificates, endPoints) = await FindAsync(cluster, cancel);
         var isKept = File.Exists(TrustAnchorFile(cluster)); // not if the cluster's initialization was interrupted
         if (certificates.ClusterCertificate.Length == 0 && isKept)
@@ -213,15 +228,7 @@ public sealed class ClusterControl(Layout layout)
         }
 
         using var parsed = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
-        return new HsmClientOptions
-        {
-            ClusterId = cluster.Cluster,
-            Hsms = endPoints,
-            Trust = ClusterTrust.FromFile(TrustAnchorFile(cluster), ClusterTrust.KeySha256(parsed)),
-            ClientCertificate = ClientConfiguration.CertificateFor(layout, cluster.Cluster),
-            ReadClientCertificate = () => ClientConfiguration.CertificateFor(layout, cluster.Cluster),
-            Application = "strongroom",
-        };
+        return (endPoints, ClusterTrust.KeySha256(parsed));
     }
 
     /// <summary>

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Sandbox;
+using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Kms.Maintenance;
@@ -47,6 +48,7 @@ public static class Doctor
                     .. ServerPart.FindOmitted(layout),
                     .. Clock(layout),
                     .. ServiceFolders.Check(layout),
+                    .. ServersUser.Check(layout),
                 ],
             .. OfRestore(layout),
             .. UnexpiringBackups.Find(layout, time.GetUtcNow()),

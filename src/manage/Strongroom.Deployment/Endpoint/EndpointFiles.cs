@@ -21,7 +21,7 @@ public sealed class EndpointFiles(Layout layout)
     /// <summary>The facts that belong to all machines. They can exist without an endpoint.</summary>
     public DeploymentRecords Records => RecordsOfLayouts.GetValue(layout, _ => new(Folder)
             {
-                Keeper = new RecordSocket(layout.RecordsSocket),
+                Keeper = new RecordSocket(() => layout.RecordsSocket),
                 Earlier = new EarlierFiles(layout),
                 HasKms = () => Exist && File.Exists(layout.KmsFile),
             });
@@ -36,8 +36,8 @@ public sealed class EndpointFiles(Layout layout)
 
     public string Key => Path.Combine(Folder, "server.key");
 
-    /// <summary>A file that DIR/env sources in addition to its own lines.</summary>
-    internal string Environment => Path.Combine(Folder, "env");
+    /// <summary>A file that DIR/env sources in addition to its own lines. It must not be in a folder where the servers' user can write.</summary>
+    internal string Environment => layout.HasServersUser ? Path.Combine(layout.Root, "endpoint-env") : Path.Combine(Folder, "env");
 
     /// <summary>The CA that clients trust. It is in the folder that programs of other users can read.</summary>
     public string Authority => Path.Combine(layout.Client, "endpoint-ca.crt");

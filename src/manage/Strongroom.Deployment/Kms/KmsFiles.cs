@@ -28,7 +28,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     internal string Anchor => Path.Combine(Folder, "records", "anchor");
 
     /// <inheritdoc cref="KmsSetup.AnchorCopy"/>
-    public string AnchorCopy => Path.Combine(layout.Root, "kms-anchor");
+    public string AnchorCopy => Path.Combine(layout.OfServers, "kms-anchor");
 
     /// <summary>The files that a new KMS lacks. Once they exist, the KMS needs them to open its records.</summary>
     internal string[] LateFiles => [Anchor, FirstIdentityFile];

@@ -13,13 +13,12 @@ public static class KmsSeeding
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(3);
 
     /// <summary>
-    /// Returns where the test keys come from. Returns null if the deployment has no endpoint, or if its HSMs have a
-    /// passphrase, because then it is not for tests.
+    /// Returns where the test keys come from. Returns null if the deployment has no endpoint. Call this only if the KMS is for tests.
     /// </summary>
-    public static SeedPlan? Plan(Layout layout, KmsRecord kms)
+    public static SeedPlan? Plan(Layout layout)
     {
         var endpoint = new EndpointFiles(layout);
-        if (endpoint.Read() is not { } served || !IsForTests(layout, kms))
+        if (endpoint.Read() is not { } served)
         {
             return null;
         }
@@ -84,7 +83,7 @@ public static class KmsSeeding
         }
     }
 
-    private static bool IsForTests(Layout layout, KmsRecord kms)
+    internal static bool IsForTests(Layout layout, KmsRecord kms)
     {
         var clusters = new ClusterControl(layout);
         return clusters.RootOfTrust(clusters.Find(kms.Cluster)) == "file";

@@ -11,4 +11,10 @@ public enum SupervisorVerb : byte
     /// ended.
     /// </summary>
     Reload = (byte)'l',
+
+    /// <summary>Only for the servers: report just the KMS, without checking it.</summary>
+    ReportKms = (byte)'k',
+
+    /// <summary>Only for the servers: start the KMS again with its present settings.</summary>
+    RestartKms = (byte)'s',
 }

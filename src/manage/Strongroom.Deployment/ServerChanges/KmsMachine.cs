@@ -1,33 +1,24 @@
 using System.Globalization;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Records;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Status;
-using Strongroom.Kms.Machines;
-using Strongroom.Vault;
 
 namespace Strongroom.Deployment.ServerChanges;
 
 /// <summary>Tells a KMS server about its machine, from DIR and from the HSMs that run there.</summary>
-public sealed class KmsMachine(Layout layout, DeployedCluster cluster, string server) : IMachine
+internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2),
         RetryAfter = TimeSpan.FromSeconds(15);
-
-    // The kinds of records that `endpoint create` writes.
-    private static readonly string[] KindsOfNewEndpoint = ["accounts", "users", SessionKey.Kind.Folder, Setting.Kind.Folder];
 
     private readonly ClusterControl _clusters = new(layout);
 
     // Only the KMS's loop for the import uses these.
     private (long When, string Cause)? _failure;
     private bool _isBackedUp;
-
-    public string Server => server;
 
     public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, _clusters.Hsms(cluster)) is not [];
 
@@ -100,26 +91,4 @@ public sealed class KmsMachine(Layout layout, DeployedCluster cluster, string se
             return failed.Message;
         }
     }
-
-    public RecordSet KeepSecrets(RecordSet stored, RecordSet copy)
-    {
-        if (stored.Shares(VaultSecret.Kind, copy))
-        {
-            return stored;
-        }
-
-        var known = stored.All(VaultSecret.Kind).Select(secret => secret.Ciphertext).Append(null).ToHashSet();
-        return copy.All(VaultSecret.Kind).Where(secret => !known.Contains(secret.Ciphertext)).Aggregate(stored, Add);
-
-        // Another data key may have got the same name since the store went back.
-        static RecordSet Add(RecordSet all, VaultSecret secret) =>
-            all.Find(VaultSecret.Kind, VaultSecret.Kind.NameOf(secret)) is { Ciphertext: not null }
-                ? Add(all, secret with { Machine = secret.Machine + "-earlier" })
-                : all.With(VaultSecret.Kind, secret);
-    }
-
-    public bool IsUnused(RecordSet own) =>
-        own.Identities() is { Accounts: [var account], Users: [{ Name: EndpointFiles.Administrator }] }
-        && own.Folders.All(KindsOfNewEndpoint.Contains)
-        && ApiFile.ReadFrom(layout).Clusters.All(entry => entry.IsAdopted || entry.Account != account);
 }

@@ -5,6 +5,7 @@ using System.Text;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Wire;
 using Strongroom.Xks;
@@ -14,7 +15,9 @@ namespace Strongroom.Deployment.Servers;
 /// <summary>Sets up the proxy through which AWS KMS uses the keys of a cluster.</summary>
 public sealed class XksSetup(Layout layout, TimeProvider time)
 {
-    public static XksFile FileOf(Layout layout) => new(Path.Combine(layout.Root, "xks"));
+    public static XksFile FileOf(Layout layout) => new(FolderOf(layout));
+
+    internal static string FolderOf(Layout layout) => Path.Combine(layout.Root, "xks");
 
     /// <summary>Checks and stores the settings, and starts the proxy. Existing key stores are kept.</summary>
     /// <param name="askPassword">Returns the password of the crypto user. It is called after all other checks.</param>
@@ -38,6 +41,8 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
             await client.LoginAsync(UserType.User, user, password, cancel);
         }
 
+        string[] given = wanted.ClientAuthority is { Length: > 0 } ? [certificate, key, authority!] : [certificate, key];
+        Array.ForEach(given, file => new LentFiles(layout).Lend(file));
         var served = Change(old =>
         {
             var clients = ClientsOf(old, wanted.ClientAuthority, wanted.ClientName);

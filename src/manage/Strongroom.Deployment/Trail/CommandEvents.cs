@@ -30,7 +30,7 @@ public sealed class CommandEvents(Layout layout)
                 Access = FileAccess.Write,
                 Share = FileShare.None,
                 BufferSize = 0,
-                UnixCreateMode = PrivateFile.OwnerOnly,
+                UnixCreateMode = SharedFolder.ModeOf(path, PrivateFile.OwnerOnly),
             }
         );
         try

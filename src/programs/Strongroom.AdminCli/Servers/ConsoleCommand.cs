@@ -3,6 +3,7 @@ using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Separation;
 using Strongroom.WebConsole;
 using Strongroom.WebConsole.Logins;
 
@@ -151,7 +152,12 @@ internal static class ConsoleCommand
         });
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var factory = ProcessLog.Create();
-        await new ConsoleServer(parsed.Layout(), factory, TimeProvider.System).RunAsync(stop.Token);
-        return 0;
+        var layout = parsed.Layout();
+        await (
+            ServersUser.Find(layout) is null
+                ? new ConsoleServer(layout, factory, TimeProvider.System).RunAsync(stop.Token)
+                : LaunchedProgram.RunAsync(layout, isConsole: true, stop.Token)
+        );
+        return stop.IsCancellationRequested ? 0 : 1;
     }
 }

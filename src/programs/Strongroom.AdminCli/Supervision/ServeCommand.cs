@@ -1,11 +1,18 @@
 using System.Runtime.InteropServices;
+using Strongroom.Deployment.Separation;
 using Strongroom.ServiceHost;
+using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Supervision;
 
 /// <summary><c>strongroom serve</c> runs <see cref="ServersProcess"/> until it receives a signal. The supervisor starts it.</summary>
 internal static class ServeCommand
 {
+    private static readonly Option<string?> Part = new Option<string?>("--part")
+    {
+        Description = "Run only this part, as the servers' own user. Their unit runs the launcher, which starts the other two.",
+    }.AcceptOnlyFromAmong("launcher", "servers", "console");
+
     public static Command Create()
     {
         var serve = CommandLineOptions.Command(
@@ -13,7 +20,8 @@ internal static class ServeCommand
             "Run the servers for AWS, Vault and KMIP clients. The supervisor starts this.",
             "strongroom serve --dir .strongroom",
             RunAsync,
-            CommandLineOptions.Directory
+            CommandLineOptions.Directory,
+            Part
         );
         serve.Hidden = true;
         return serve;
@@ -26,8 +34,19 @@ internal static class ServeCommand
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var loggers = ProcessLog.Create();
-        await ServersProcess.RunAsync(parsed.Layout(), loggers, TimeProvider.System, stop.Token);
-        return 0;
+        var (layout, time) = (parsed.Layout(), TimeProvider.System);
+        await (
+            parsed.GetValue(Part) switch
+            {
+                "launcher" => new ServersLauncher(layout, loggers.CreateLogger("launcher")).RunAsync(stop.Token),
+                "servers" => ServersProcess.RunLaunchedAsync(layout, loggers, time, stop.Token),
+                "console" => new ConsoleServer(layout, loggers, time).RunAsync(stop.Token),
+                _ => ServersProcess.RunAsync(layout, loggers, time, stop.Token),
+            }
+        );
+
+        // If a launched program has ended by itself, its own last line says why.
+        return stop.IsCancellationRequested ? 0 : 1;
 
         void Stop(PosixSignalContext context)
         {

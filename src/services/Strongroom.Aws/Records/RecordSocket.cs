@@ -6,13 +6,17 @@ using Strongroom.Files;
 namespace Strongroom.Aws.Records;
 
 /// <summary>The Unix socket through which commands and the console reach the <see cref="IRecordKeeper"/>. Only the deployment's owner can connect.</summary>
-public sealed class RecordSocket(string path) : IRecordKeeper
+/// <param name="findPath">Called for each request.</param>
+public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
 {
     private static readonly JsonSocket<CommitRequest, CommitAnswer> Calls = new(
         RecordSocketJson.Default.CommitRequest,
         RecordSocketJson.Default.CommitAnswer,
         TimeSpan.FromMinutes(2)
     );
+
+    public RecordSocket(string path)
+        : this(() => path) { }
 
     /// <summary>Answers one connection of a <see cref="UnixSocketServer"/>.</summary>
     /// <param name="run">Runs an operation. It may block.</param>
@@ -56,7 +60,7 @@ public sealed class RecordSocket(string path) : IRecordKeeper
     }
 
     private async Task<CommitAnswer> AskAsync(CommitRequest request, CancellationToken cancel) =>
-        await Calls.AskAsync(path, request, cancel) switch
+        await Calls.AskAsync(findPath(), request, cancel) switch
         {
             ({ } answer, _) => answer,
             (_, false) => new(CommitOutcome.Away, "the servers of this machine do not run, or still run an earlier release"),

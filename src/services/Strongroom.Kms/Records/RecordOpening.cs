@@ -24,7 +24,6 @@ internal sealed class RecordOpening(
     TimeProvider time
 )
 {
-    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private static readonly StoreHsmId Server = new("kms");
 
     private readonly DamagedRecords _damaged = new(Path.GetDirectoryName(folder)!);
@@ -285,7 +284,7 @@ internal sealed class RecordOpening(
             }
         }
 
-        Directory.CreateDirectory(folder, OwnerOnly);
+        Files.PrivateFiles.CreateDirectory(folder);
         if (!File.Exists(AnchorIn(folder)))
         {
             Anchor.Create(AnchorIn(folder), anchorKey, keys.Cluster, Server).Dispose();
@@ -311,7 +310,7 @@ internal sealed class RecordOpening(
             Directory.Delete(draft, recursive: true);
         }
 
-        Directory.CreateDirectory(draft, OwnerOnly);
+        Files.PrivateFiles.CreateDirectory(draft);
         SqliteStore.Create(DatabaseIn(draft));
         await using (var store = await SqliteStore.OpenAsync(DatabaseIn(draft), new SqliteStoreOptions(), cancel))
         {

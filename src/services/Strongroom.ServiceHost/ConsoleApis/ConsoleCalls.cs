@@ -6,6 +6,7 @@ using Strongroom.Aws.Iam;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Logging;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Kms;
 using Strongroom.WebConsole;
@@ -18,10 +19,18 @@ namespace Strongroom.ServiceHost.ConsoleApis;
 /// and the acts of the console itself.
 /// </summary>
 /// <param name="served">Returns the APIs that the endpoint serves now.</param>
-internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> served, CallCounters calls, CallLog trail, ILogger log, TimeProvider time)
+internal sealed class ConsoleCalls(
+    Layout layout,
+    ControlPlaneClient control,
+    Func<IEnumerable<IAwsApi>> served,
+    CallCounters calls,
+    CallLog trail,
+    ILogger log,
+    TimeProvider time
+)
 {
     private readonly ConsoleFiles _files = new(layout);
-    private readonly LoadHistory _load = new(layout, calls, time);
+    private readonly LoadHistory _load = new(control, calls, time);
 
     /// <summary>Serves as soon as the deployment has a console.</summary>
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the console's calls", ServeAsync, log, stop);
@@ -58,9 +67,8 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
 
         var identities = endpoint.Identities;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var activity = new ActivityOperations(layout, _files, time);
 
-        var own = new Lazy<IAwsApi[]>(() => OwnApis(identities, activity));
+        var own = new Lazy<IAwsApi[]>(() => OwnApis(identities));
         var sampling = _load.RunAsync(ending.Token);
         try
         {
@@ -74,7 +82,7 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
         }
     }
 
-    private IAwsApi[] OwnApis(IdentityStore identities, ActivityOperations activity)
+    private IAwsApi[] OwnApis(IdentityStore identities)
     {
         var iam = new IamOperations(identities, time);
         var (addresses, passwords) = (new LoginAddresses(layout, time), new PasswordLogins(layout, time));
@@ -95,15 +103,27 @@ internal sealed class ConsoleCalls(Layout layout, Func<IEnumerable<IAwsApi>> ser
                 }),
             // This operation only writes an event.
             new ConsoleApi("signin").With("ConsoleLogin", "Method", null, _ => []),
-            new ConsoleApi("cloudtrail").With("LookupEvents", "Limit User? Key? Action? Request? Show? From? Until?", _ => "*", activity.LookUpAsync),
+            new ConsoleApi("cloudtrail").With(
+                "LookupEvents",
+                "Limit User? Key? Action? Request? Show? From? Until?",
+                _ => "*",
+                (call, cancel) => control.AskAsync(ControlRequests.LookUpEvents, ForwardedCall.Of(call), cancel)
+            ),
             new ConsoleApi("strongroom")
-                .With("DescribeDeployment", "", _ => "*", new DeploymentReport(layout, _load, time).WriteAsync)
-                .With("ListRegions", "", null, call => KnownRegions.Write(layout, served().OfType<KmsServer>(), call.Caller.AccountId))
-                .With("VerifyTrail", "", _ => "*", (_, cancel) => activity.VerifyAsync(cancel))
+                .With("DescribeDeployment", "", _ => "*", DescribeDeploymentAsync)
+                .With("ListRegions", "", null, call => KnownRegions.Write(control, served().OfType<KmsServer>(), call.Caller.AccountId))
+                .With("VerifyTrail", "", _ => "*", (_, cancel) => control.AskAsync(ControlRequests.VerifyTrail, cancel))
                 // Sessions are in the console's memory, so only these permissions are checked here.
                 .With("ListSessions", "", _ => "*", _ => [])
                 .With("EndSession", "", _ => "*", _ => []),
         ];
+    }
+
+    private async Task<JsonObject> DescribeDeploymentAsync(AwsCall call, CancellationToken cancel)
+    {
+        var report = await control.AskAsync(ControlRequests.DescribeDeployment, cancel);
+        report["Load"] = _load.Write();
+        return report;
     }
 
     private async Task<DelegatedAnswer> AnswerAsync(

@@ -11,9 +11,9 @@ using Strongroom.WebConsole;
 namespace Strongroom.ServiceHost.ConsoleApis;
 
 /// <summary>The operation DescribeDeployment: what <c>strongroom status</c>, <c>doctor</c> and <c>usage</c> show, for all accounts.</summary>
-internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProvider time)
+internal sealed class DeploymentReport(Layout layout, TimeProvider time)
 {
-    public async Task<JsonObject> WriteAsync(AwsCall call, CancellationToken cancel)
+    public async Task<JsonObject> WriteAsync(CancellationToken cancel)
     {
         var status = await new StatusReader(layout, time).ReadAsync(cancel);
         var now = time.GetUtcNow();
@@ -39,7 +39,7 @@ internal sealed class DeploymentReport(Layout layout, LoadHistory load, TimeProv
             ["Parts"] = Members.Array(DeploymentParts.Of(status)),
             ["Hsms"] = Members.Array(status.Hsms.Select(Write)),
             ["Kms"] = status.Kms is { } kms ? new JsonObject { ["IsServing"] = kms.IsServing, ["Text"] = kms.Text } : null,
-            ["Load"] = load.Write(),
+
             ["Usage"] = Usage(now),
         };
     }

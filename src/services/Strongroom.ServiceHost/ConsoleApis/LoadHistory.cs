@@ -1,15 +1,14 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Files;
 using Strongroom.Metrics;
 
 namespace Strongroom.ServiceHost.ConsoleApis;
 
 /// <summary>The operations and latencies of the last hour, for the console's charts. They are only in memory. Prometheus is the place for more.</summary>
-internal sealed class LoadHistory(Layout layout, CallCounters calls, TimeProvider time)
+internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls, TimeProvider time)
 {
     private const int Minutes = 60;
 
@@ -53,10 +52,10 @@ internal sealed class LoadHistory(Layout layout, CallCounters calls, TimeProvide
 
     private async Task AddSampleAsync(CancellationToken stop)
     {
-        HsmStatus[] hsms = [];
+        HsmLoad[] hsms = [];
         try
         {
-            hsms = (await new StatusReader(layout, time).ReadHsmsAsync(stop)).Hsms;
+            hsms = await control.AskAsync(ControlRequests.ReadLoad, stop);
         }
         catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
         {
@@ -72,14 +71,14 @@ internal sealed class LoadHistory(Layout layout, CallCounters calls, TimeProvide
         : now.Uptime <= 2 * 60 ? now.Count
         : 0;
 
-    private Sample Take(HsmStatus[] hsms)
+    private Sample Take(HsmLoad[] hsms)
     {
         var latencies = calls.ReadLatencies().ToArray();
         return new Sample(
             time.GetUtcNow(),
             [.. Enumerable.Range(0, Buckets.OfCalls.Seconds.Count + 1).Select(bucket => latencies.Sum(one => (double)one.Counts[bucket]))],
             calls.Errors,
-            hsms.Where(hsm => hsm.Counters.Count > 0).ToDictionary(hsm => hsm.Hsm, hsm => (HsmMetrics.Operations(hsm.Counters) ?? 0, hsm.UptimeSeconds))
+            hsms.ToDictionary(hsm => hsm.Hsm, hsm => (hsm.Operations, hsm.UptimeSeconds))
         );
     }
 

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Init;
@@ -22,6 +23,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     private readonly ILoggerFactory _loggers;
     private readonly CancellationTokenSource _stopServers = new(),
         _stopHsms = new();
+    private readonly ControlAnswers _answers = new();
     private Task _servers = Task.CompletedTask;
     private volatile ApiHandler? _handler;
 
@@ -53,7 +55,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     {
         var cluster = await new DevelopmentSetup(Layout, TimeProvider.System).RunAsync(endpoint, cancel);
         seed?.Place(Layout);
-        _servers = Task.Run(() => ServersProcess.RunAsync(Layout, Kms, this, _loggers, TimeProvider.System, _stopServers.Token), CancellationToken.None);
+        _servers = Task.Run(RunServersAsync, CancellationToken.None);
         for (var poll = new PollTimer(ServesWithin); _handler is null || !Kms.Status.IsServing; await poll.PauseAsync(cancel))
         {
             if (poll.IsOver || _servers.IsCompleted)
@@ -111,6 +113,18 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         _stopHsms.Dispose();
     }
 
+    private async Task RunServersAsync()
+    {
+        using var servers = new NetworkServers(Layout, Kms, new(Layout, _answers), this, _loggers, TimeProvider.System);
+        await ServersProcess.RunBothAsync(Layout, _answers, servers, _loggers, TimeProvider.System, _stopServers.Token);
+    }
+
     private async Task<KmsSetup?> ConfigureKmsAsync(CancellationToken cancel) =>
-        await new KmsConfiguration(Layout).ReadAsync(cancel) is { } setup ? setup with { IsDevelopment = true, BootClock = Clock.Boot } : null;
+        await new KmsConfiguration(Layout, new(Layout, _answers)).ReadAsync(cancel) is { } setup
+            ? setup with
+            {
+                IsDevelopment = true,
+                BootClock = Clock.Boot,
+            }
+            : null;
 }

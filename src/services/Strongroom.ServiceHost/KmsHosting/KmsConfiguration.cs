@@ -1,7 +1,7 @@
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.ServerChanges;
+using Strongroom.Deployment.Separation;
 using Strongroom.Kms;
 using Strongroom.Kms.Stores;
 using Strongroom.Store.Etcd;
@@ -9,7 +9,7 @@ using Strongroom.Store.Etcd;
 namespace Strongroom.ServiceHost.KmsHosting;
 
 /// <summary>Configures the KMS server from the deployment's files.</summary>
-internal sealed class KmsConfiguration(Layout layout)
+internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control)
 {
     /// <summary>Returns what the KMS needs to serve. Returns null if the deployment has no KMS or no endpoint.</summary>
     public async Task<KmsSetup?> ReadAsync(CancellationToken cancel)
@@ -20,8 +20,9 @@ internal sealed class KmsConfiguration(Layout layout)
             return null;
         }
 
-        var clusters = new ClusterControl(layout);
-        var hsms = await clusters.ClientOptionsAsync(clusters.Find(made.Cluster), cancel);
+        var hsms = await ClusterAccess.AskAsync(control, made.Cluster, cancel);
+        var place = await control.AskAsync(ControlRequests.PlaceKms, cancel);
+        made = new LentFiles(layout).Find(made);
 
         // Short calls are fastest on few connections, because more of them are sent together. Long calls need a connection for each core.
         var client = hsms with
@@ -36,13 +37,13 @@ internal sealed class KmsConfiguration(Layout layout)
         };
         return new KmsSetup(files.Folder, client)
         {
-            Clusters = new DeployedClusters(layout),
-            Shared = made.IsShared ? Shared(clusters.Find(made.Cluster)) : null,
+            Clusters = new DeployedClusters(layout, control),
+            Shared = place.Store is { } store ? new SharedRecords(new EtcdStoreKind(place.MembersFile), store) : null,
             FirstInstanceKey = files.FirstInstanceKey(),
-            AnchorCopy = made.IsShared ? null : files.AnchorCopy,
+            AnchorCopy = place.Store is not null ? null : files.AnchorCopy,
             Identity = files,
-            Machine = new KmsMachine(layout, clusters.Find(made.Cluster), made.Server),
-            Seed = KmsSeeding.Plan(layout, made),
+            Machine = new ServersMachine(control, made.Server),
+            Seed = place.IsForTests ? KmsSeeding.Plan(layout) : null,
             Quotas = made.Quotas ?? [],
             AttestationAuthorities = made.AttestationAuthorities,
             Proxies = ProxiesOf(made),
@@ -55,10 +56,4 @@ internal sealed class KmsConfiguration(Layout layout)
             Client = kms is { ProxyClientCertificate: { } certificate, ProxyClientKey: { } key } ? (certificate, key) : null,
             AnswerWithin = kms.ProxyTimeoutMs is { } limit ? TimeSpan.FromMilliseconds(limit) : ProxyNetwork.Default.AnswerWithin,
         };
-
-    private SharedRecords Shared(DeployedCluster cluster)
-    {
-        var (location, members) = new ClusterStore(layout, cluster).FollowedKmsLocation;
-        return new SharedRecords(new EtcdStoreKind(members), location);
-    }
 }

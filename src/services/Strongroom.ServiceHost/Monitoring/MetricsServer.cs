@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Status;
 using Strongroom.Metrics;
@@ -17,12 +18,11 @@ namespace Strongroom.ServiceHost.Monitoring;
 /// /healthz/xks is for load balancers that have no client certificate for the XKS proxy. There are also /healthz/kms, /healthz/kmip and /healthz/vault.
 /// </summary>
 /// <param name="address">Returns the address at which clients reach the servers. Returns null if there is none yet.</param>
-/// <param name="backups">Returns the state of the clusters' backups.</param>
 internal sealed class MetricsServer(
     Func<IPAddress?> address,
     CallCounters calls,
     ServersHealth health,
-    Func<BackupStatus[]> backups,
+    ControlPlaneClient control,
     ILoggerFactory loggers,
     TimeProvider time
 )
@@ -31,8 +31,12 @@ internal sealed class MetricsServer(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly string Version = typeof(MetricsServer).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
 
-    /// <summary>The ends of the deployment's certificates. Null: they are not reported.</summary>
-    public CachedCheck<Counter[]>? Certificates { get; init; }
+    private readonly CachedCheck<Counter[]> _certificates = new(
+        cancel => control.AskAsync(ControlRequests.ReadCertificateMetrics, cancel),
+        TimeSpan.FromMinutes(1),
+        [],
+        time
+    );
 
     /// <summary>Serves until it is cancelled. Its own failures do not end it.</summary>
     public Task RunAsync(CancellationToken stop) =>
@@ -129,8 +133,8 @@ internal sealed class MetricsServer(
                 .. await health.FailingStores.AskAsync() is { } failing
                     ? [new Counter("strongroom_key_stores_failing", (ulong)failing, IsGauge: true)]
                     : Array.Empty<Counter>(),
-                .. Backups(backups()),
-                .. Certificates is { } certificates ? await certificates.AskAsync() : [],
+                .. await control.AskAsync(ControlRequests.ReadBackupMetrics, CancellationToken.None),
+                .. await _certificates.AskAsync(),
                 .. calls.Read(),
             ],
             calls.ReadLatencies(),

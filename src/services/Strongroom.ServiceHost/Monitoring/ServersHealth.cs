@@ -9,7 +9,7 @@ using Strongroom.Xks;
 namespace Strongroom.ServiceHost.Monitoring;
 
 /// <summary>Checks whether the servers of this process work. <c>strongroom status</c>, the metrics and load balancers use the results.</summary>
-internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer vault, KmipServer kmip, WatchedLoops loops, TimeProvider time)
+internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer vault, KmipServer kmip, Func<string?> findLoopTrouble, TimeProvider time)
 {
     // Commands wait five seconds for a report, and two commands may ask at the same time.
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(2);
@@ -49,7 +49,7 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
             .. Report("Vault's clients", vault.State.Now, await ofVault ?? vault.FindTroubleOfSecrets()),
             .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients()),
             .. kms.TroubleOfImport is { } late ? [Report("import", (false, late))] : Array.Empty<ChildReport>(),
-            .. loops.Trouble is { } failure ? [Report("background work", (false, failure))] : Array.Empty<ChildReport>(),
+            .. findLoopTrouble() is { } failure ? [Report("background work", (false, failure))] : Array.Empty<ChildReport>(),
             .. (await ofStores).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),
         ];
     }
@@ -59,6 +59,6 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
         : now.IsServing && trouble is not null && trouble != Trouble.Absent ? [Report(name, (false, trouble.Text))]
         : [Report(name, now)];
 
-    private static ChildReport Report(string name, (bool IsServing, string Text) state) =>
+    public static ChildReport Report(string name, (bool IsServing, string Text) state) =>
         new(name, state.IsServing ? ChildState.Running : ChildState.Waiting, 0, 1, state.Text);
 }

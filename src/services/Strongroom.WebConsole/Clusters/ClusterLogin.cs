@@ -1,5 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;
@@ -33,8 +33,7 @@ internal sealed class ClusterLogin(HsmClient client, string user, Role role) : I
     public static async Task<HsmClient> ConnectAsync(Visit visit, ShownCluster cluster)
     {
         visit.RequireClusterAccess();
-        var clusters = new ClusterControl(visit.Site.Layout);
-        var options = await clusters.ClientOptionsAsync(clusters.Find(cluster.Id), visit.Cancel);
+        var options = await ClusterAccess.AskAsync(visit.Site.Control, cluster.Id, visit.Cancel);
         return new HsmClient(options with { Application = "strongroom-console", Connections = 1, ReachWithin = ReachWithin });
     }
 

@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Pkcs11;
 using Strongroom.WebConsole.Clusters;
@@ -75,7 +76,7 @@ internal static class RulesPage
     {
         try
         {
-            return KeyRuleFile.Read(visit.Site.Layout);
+            return visit.Site.Control.Ask(ControlRequests.ReadKeyRules);
         }
         catch (DeploymentException wrong)
         {

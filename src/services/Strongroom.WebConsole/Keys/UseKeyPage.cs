@@ -1,3 +1,5 @@
+using System.Text;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.WebConsole.Keys;
@@ -16,7 +18,7 @@ internal static class UseKeyPage
         new Download(
             Snippets.AuthorityFile,
             "application/x-pem-file",
-            await File.ReadAllBytesAsync(new EndpointFiles(visit.Site.Layout).Authority, visit.Cancel)
+            Encoding.UTF8.GetBytes(await visit.Site.Control.AskAsync(ControlRequests.ReadEndpointCa, visit.Cancel))
         );
 
     public static async Task<Html> CardsAsync(Visit visit)

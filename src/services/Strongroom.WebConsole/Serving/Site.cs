@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.WebConsole.Logins;
 
@@ -14,6 +15,8 @@ namespace Strongroom.WebConsole.Serving;
 internal sealed record Site(Layout Layout, ConsoleSettings Settings, IdentityStore Identities, string Region, TimeProvider Time, ILogger Log)
 {
     public ConsoleFiles Files { get; } = new(Layout);
+
+    public ControlPlaneClient Control { get; } = new(Layout);
 
     public BrowserSessions Sessions { get; } = new(TimeSpan.FromMinutes(Settings.IdleMinutes), Time);
 

@@ -83,7 +83,7 @@ public static class DurableFile
         var file = PrivateFiles.Open(path, options, wanted);
         if (!OperatingSystem.IsWindows())
         {
-            File.SetUnixFileMode(file.SafeFileHandle, wanted); // sets the bits that the umask has removed
+            File.SetUnixFileMode(file.SafeFileHandle, SharedFolder.ModeOf(path, wanted)); // sets the bits that the umask has removed
         }
 
         return file;

@@ -5,6 +5,7 @@ using System.Security.Principal;
 namespace Strongroom.Files;
 
 /// <summary>Creates files and directories that other users can't open, not even for a moment. Existing ones keep their permissions.</summary>
+/// <remarks>In a <see cref="SharedFolder"/>, both of its users can open them.</remarks>
 public static class PrivateFiles
 {
     /// <summary>Opens a file for writing.</summary>
@@ -14,7 +15,7 @@ public static class PrivateFiles
         ArgumentNullException.ThrowIfNull(options);
         if (!OperatingSystem.IsWindows())
         {
-            options.UnixCreateMode = mode;
+            options.UnixCreateMode = SharedFolder.ModeOf(path, mode);
             return new FileStream(path, options);
         }
 
@@ -45,7 +46,7 @@ public static class PrivateFiles
         }
         else
         {
-            Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(path, SharedFolder.ModeOf(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute));
         }
     }
 

@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 
 namespace Strongroom.Files;
 
-/// <summary>A Unix socket to which only its owner can connect. If one connection fails, the others continue.</summary>
+/// <summary>A Unix socket to which only its owner can connect, or both users of a <see cref="SharedFolder"/>. If one connection fails, the others continue.</summary>
 public sealed class UnixSocketServer : IDisposable
 {
     /// <summary>The longest path in bytes: the size of sun_path without the final zero byte, unix(7).</summary>
@@ -21,7 +21,8 @@ public sealed class UnixSocketServer : IDisposable
         {
             File.Delete(path);
             _listener.Bind(new UnixDomainSocketEndPoint(path));
-            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite); // before Listen, so nobody else can connect in between
+            // Before Listen, so that nobody else can connect in between.
+            File.SetUnixFileMode(path, SharedFolder.ModeOf(path, UnixFileMode.UserRead | UnixFileMode.UserWrite));
             _listener.Listen(backlog);
         }
         catch

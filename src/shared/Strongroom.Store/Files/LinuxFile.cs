@@ -32,11 +32,11 @@ internal static unsafe partial class LinuxFile
             : throw new IOException($"statx: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
-    /// <summary>Lets only the file's owner read and write it.</summary>
+    /// <summary>Lets only the file's owner read and write it, or both users of a shared folder.</summary>
     public static void MakePrivate(SafeFileHandle file, string path)
     {
-        const uint OwnerReadsAndWrites = 0x180; // 0600
-        if (fchmod((int)file.DangerousGetHandle(), OwnerReadsAndWrites) != 0)
+        var mode = Strongroom.Files.SharedFolder.ModeOf(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        if (fchmod((int)file.DangerousGetHandle(), (uint)mode) != 0)
         {
             throw new IOException($"{path}: fchmod: {Marshal.GetLastPInvokeErrorMessage()}");
         }

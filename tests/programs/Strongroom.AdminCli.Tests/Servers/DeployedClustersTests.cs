@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.ServiceHost.KmsHosting;
 
 namespace Strongroom.AdminCli.Tests.Servers;
@@ -18,7 +19,9 @@ public sealed class DeployedClustersTests
             records.Change(record => record with { Clusters = [empty, empty with { Cluster = "cluster-bbbbbbbbbbb", Deleted = DateTimeOffset.UnixEpoch }] });
         }
 
-        var clusters = new DeployedClusters(layout);
+        var answers = new ControlAnswers();
+        new ClusterAnswers(layout, TimeProvider.System).AddTo(answers);
+        var clusters = new DeployedClusters(layout, new(layout, answers));
         Assert.True(await clusters.FindAsync(empty.Cluster, TestContext.Current.CancellationToken) is { IsActive: false, Zones: [] });
         Assert.Null(await clusters.FindAsync("cluster-bbbbbbbbbbb", TestContext.Current.CancellationToken));
         Assert.Null(await clusters.FindAsync("cluster-ccccccccccc", TestContext.Current.CancellationToken));

@@ -8,7 +8,7 @@ using Strongroom.Deployment.Servers;
 using Strongroom.Files;
 using Strongroom.Kms.Machines;
 
-namespace Strongroom.ServiceHost.KmsHosting;
+namespace Strongroom.ServiceHost.Control;
 
 /// <summary>Updates the files of this machine that depend on the deployment's records, and records this server's version.</summary>
 internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger log)

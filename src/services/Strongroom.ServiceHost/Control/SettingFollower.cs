@@ -1,14 +1,14 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Settings;
 using Strongroom.Files;
-using Strongroom.Kms;
 using Strongroom.WebConsole;
 
-namespace Strongroom.ServiceHost.KmsHosting;
+namespace Strongroom.ServiceHost.Control;
 
 /// <summary>Updates the <see cref="SharedSettings"/>, and puts new values into effect.</summary>
-internal sealed class SettingFollower(Layout layout, KmsServer kms, ILogger log)
+internal sealed class SettingFollower(Layout layout, ControlService.AskServers askServers, ILogger log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -24,11 +24,12 @@ internal sealed class SettingFollower(Layout layout, KmsServer kms, ILogger log)
         var failures = new List<string>();
         try
         {
-            var (written, causes) = _settings.Update(withKms: kms.Status.IsServing);
+            var kms = await askServers(SupervisorVerb.ReportKms, cancel);
+            var (written, causes) = _settings.Update(withKms: kms is [{ State: ChildState.Running }]);
             failures.AddRange(causes);
             if (written.Any(setting => setting is KmsSetting))
             {
-                kms.Restart();
+                await askServers(SupervisorVerb.RestartKms, cancel);
             }
 
             await Task.WhenAll(

@@ -3,13 +3,13 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.ServerChanges;
 using Strongroom.Deployment.Servers;
+using Strongroom.ServiceHost.KmsHosting;
 using Strongroom.Vault;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 
-public sealed class KmsMachineTests : IDisposable
+public sealed class ServersMachineTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();
 
@@ -22,7 +22,7 @@ public sealed class KmsMachineTests : IDisposable
     [InlineData("1", "other", "db/1/a-earlier")]
     public void Data_key_that_only_the_copy_has_is_kept_once(string storedId, string? stored, string expected)
     {
-        var machine = new KmsMachine(new Layout(_folder.Path), new("cluster-abcdefghijk", "NON_FIPS", default), "server");
+        var machine = new ServersMachine(new(new Layout(_folder.Path)), "server");
 
         var kept = machine.KeepSecrets(With(storedId, stored), With("1", "own"));
 

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.ServiceHost;
+using Strongroom.ServiceHost.Control;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 
-public sealed class EndpointServiceTests
+public sealed class ClusterApiTests
 {
     [Fact]
     public async Task Clusters_are_maintained_without_an_endpoint()
@@ -19,7 +19,7 @@ public sealed class EndpointServiceTests
                 Clusters = [new DeployedCluster(ClusterId.New().Value, "FIPS", TimeProvider.System.GetUtcNow())],
             }
         );
-        using var service = new EndpointService(layout, [], NullLoggerFactory.Instance, TimeProvider.System);
+        using var service = new ClusterApi(layout, NullLogger.Instance, TimeProvider.System);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         var running = service.RunAsync(stop.Token);
         await Waiting.UntilAsync(() => ApiFile.ReadFrom(layout).Clusters is [{ Account: Ownership.Nobody }]);

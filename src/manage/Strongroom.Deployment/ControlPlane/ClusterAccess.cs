@@ -1,0 +1,75 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+
+namespace Strongroom.Deployment.ControlPlane;
+
+/// <summary>How the servers and the console connect to a cluster.</summary>
+/// <param name="Hsms">The HSMs' addresses with their ports.</param>
+/// <param name="TrustAnchor">The customer's CA in PEM.</param>
+/// <param name="KeySha256">Identifies the cluster's TLS key.</param>
+public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAnchor, string KeySha256)
+{
+    /// <summary>Asks the control plane, and returns the options for a client.</summary>
+    public static async Task<HsmClientOptions> AskAsync(ControlPlaneClient control, string cluster, CancellationToken cancel) =>
+        (await control.AskAsync(ControlRequests.ReachCluster, cluster, cancel)).ToOptions(control);
+
+    public HsmClientOptions ToOptions(ControlPlaneClient control)
+    {
+        var anchors = new X509Certificate2Collection();
+        anchors.ImportFromPem(TrustAnchor);
+        return new HsmClientOptions
+        {
+            ClusterId = Cluster,
+            Hsms = [.. Hsms.Select(IPEndPoint.Parse)],
+            Trust = new ClusterTrust(anchors, KeySha256),
+            ClientCertificate = AskForCertificate(control),
+            ReadClientCertificate = () => AskForCertificate(control),
+            Application = "strongroom",
+        };
+    }
+
+    internal static async Task<ClusterAccess> ReadAsync(Layout layout, string id, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Find(id);
+        var (hsms, key) = await clusters.ReachAsync(cluster, cancel);
+        return new(id, [.. hsms.Select(hsm => hsm.ToString())], await File.ReadAllTextAsync(clusters.TrustAnchorFile(cluster), cancel), key);
+    }
+
+    internal static string? ReadClientCertificate(Layout layout, string cluster)
+    {
+        if (ClientConfiguration.CertificateFor(layout, cluster) is not { TargetCertificate: var own } context)
+        {
+            return null;
+        }
+
+        using var key = (AsymmetricAlgorithm?)own.GetRSAPrivateKey() ?? own.GetECDsaPrivateKey();
+        return string.Join(
+            '\n',
+            [own.ExportCertificatePem(), .. context.IntermediateCertificates.Select(one => one.ExportCertificatePem()), key?.ExportPkcs8PrivateKeyPem()]
+        );
+    }
+
+    private SslStreamCertificateContext? AskForCertificate(ControlPlaneClient control)
+    {
+        try
+        {
+            if (control.Ask(ControlRequests.ReadClientCertificate, Cluster) is not { } pem)
+            {
+                return null;
+            }
+
+            var chain = new X509Certificate2Collection();
+            chain.ImportFromPem(pem);
+            return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(pem, pem), chain, offline: true);
+        }
+        catch (DeploymentException)
+        {
+            return null; // The client asks again for its next connection.
+        }
+    }
+}

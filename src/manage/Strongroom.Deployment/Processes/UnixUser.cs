@@ -1,0 +1,56 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>Finds the ids of this machine's users.</summary>
+internal static unsafe partial class UnixUser
+{
+    private const int SocketLevel = 1,
+        PeerCredentials = 17;
+
+    public static uint Own => geteuid();
+
+    /// <returns>Null if there is no such user.</returns>
+    public static uint? Named(string name)
+    {
+        // struct passwd begins with two pointers, and has 48 bytes.
+        var (entry, texts) = (new byte[64], new byte[16 << 10]);
+        fixed (
+            byte* place = entry,
+                room = texts
+        )
+        {
+            return getpwnam_r(name, place, room, (nuint)texts.Length, out var found) == 0 && found != 0 ? *(uint*)(place + (2 * sizeof(nint))) : null;
+        }
+    }
+
+    /// <summary>The user of the process at the other end of a Unix socket.</summary>
+    public static uint OfPeer(Socket connection)
+    {
+        Span<byte> credentials = stackalloc byte[12]; // struct ucred: pid, uid, gid
+        connection.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
+        return MemoryMarshal.Read<uint>(credentials[4..]);
+    }
+
+    /// <summary>The user of the process that listens on a Unix socket. Null if none does.</summary>
+    public static uint? Listening(string socket)
+    {
+        using var connection = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            connection.Connect(new UnixDomainSocketEndPoint(socket));
+            return OfPeer(connection);
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+
+    [LibraryImport("libc")]
+    private static partial uint geteuid();
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int getpwnam_r(string name, byte* entry, byte* texts, nuint size, out nint found);
+}

@@ -1,0 +1,47 @@
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Servers;
+
+namespace Strongroom.Deployment.Separation;
+
+/// <summary>The user as which the servers and the console run, if it is not DIR's owner.</summary>
+public static class ServersUser
+{
+    /// <summary>The variable in which the service names this user.</summary>
+    public const string Variable = "STRONGROOM_SERVERS_USER";
+
+    /// <summary>
+    /// Returns the user's id. Returns null if the servers run as the owner. The answer must not depend on anything that the servers can change, or an attacker
+    /// could have them started as the owner.
+    /// </summary>
+    /// <exception cref="DeploymentException">The service names an unknown user.</exception>
+    public static uint? Find(Layout layout) =>
+        Environment.GetEnvironmentVariable(Variable) is not { Length: > 0 } name || !(layout.HasServersUser || SharedFolder.CanShare(layout.Root)) ? null
+        : UnixUser.Named(name) is { } user && user != UnixUser.Own ? user
+        : throw new DeploymentException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
+
+    /// <summary>Warns if the servers of a production deployment run as DIR's owner.</summary>
+    internal static IEnumerable<DoctorFinding> Check(Layout layout)
+    {
+        var isProduction = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.RootOfTrust != RootsOfTrust.InFile);
+        var hasServers = new EndpointFiles(layout).Exist || Directory.Exists(XksSetup.FolderOf(layout));
+        if (!isProduction || !hasServers || UnixUser.Listening(layout.ServersSocket) is not { } user)
+        {
+            return [];
+        }
+
+        return
+        [
+            user != UnixUser.Own
+                ? new DoctorFinding("the servers run as another user than the HSMs")
+                : new DoctorFinding(
+                    "the servers and the HSMs run as one user, so a fault in a server can expose the HSMs' files",
+                    SharedFolder.CanShare(layout.Root)
+                        ? "Run the deployment as a service of the packages: docs/start/installing.md"
+                        : $"Turn on POSIX ACLs for the file system of {layout.Root}, and restart the service."
+                ),
+        ];
+    }
+}

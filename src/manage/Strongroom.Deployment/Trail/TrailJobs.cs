@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Strongroom.Forwarding;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Trail;
+
+/// <summary>Runs steps of the background work for the log of calls, and remembers their failures. Thread-safe.</summary>
+internal sealed class TrailJobs(ILogger log)
+{
+    // The last failure of each job that fails now.
+    private readonly ConcurrentDictionary<string, string> _failures = [];
+
+    /// <summary>The jobs that fail now, each with its cause.</summary>
+    public string[] Failures => [.. _failures.Select(job => $"{job.Key} fails: {job.Value}").Order(StringComparer.Ordinal)];
+
+    public bool Fails(string job) => _failures.ContainsKey(job);
+
+    public Task RepeatAsync(string job, TimeSpan interval, Func<CancellationToken, Task> step, CancellationToken stop) =>
+        Background.RepeatAsync(interval, TimeProvider.System, cancel => TryAsync(job, step, cancel), stop);
+
+    public async Task TryAsync(string job, Func<CancellationToken, Task> step, CancellationToken cancel)
+    {
+        try
+        {
+            await step(cancel);
+            _failures.TryRemove(job, out _);
+        }
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
+        {
+            // The next start continues here.
+        }
+        catch (Exception failed)
+            when (failed
+                    is IOException
+                        or UnauthorizedAccessException
+                        or InvalidDataException
+                        or DeploymentException
+                        or System.Text.Json.JsonException
+                        or InvalidOperationException
+                        or ArgumentException
+            )
+        {
+            if (_failures.GetValueOrDefault(job) != failed.Message)
+            {
+                log.TrailJobFailed(job, failed.Message);
+            }
+
+            _failures[job] = failed.Message;
+        }
+    }
+}

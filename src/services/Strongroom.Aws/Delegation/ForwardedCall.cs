@@ -1,0 +1,32 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Requests;
+using Strongroom.Aws.Services;
+using Strongroom.Aws.Signatures;
+
+namespace Strongroom.Aws.Delegation;
+
+/// <summary>An authorised call that the servers pass to a process with more rights. That process believes who the caller is, but checks the input again.</summary>
+public sealed record ForwardedCall(string Operation, JsonObject Input, Caller Caller, CallOrigin Origin, string RequestId)
+{
+    public static ForwardedCall Of(AwsCall call) =>
+        new(call.Operation, call.Input, call.Caller, call.Rights.Origin ?? new("", false, call.Region), call.RequestId);
+
+    /// <summary>Returns the call with its input as it is. Use this only if the input is compared or searched for.</summary>
+    /// <param name="service">The prefix of the API's actions.</param>
+    /// <exception cref="AwsException">The region or the account is not valid.</exception>
+    public AwsCall ToCall(string service, KnownIdentities identities, DateTimeOffset now) =>
+        RegionName.IsValid(Origin.Region) && Caller.AccountId is { Length: 12 } account && account.All(char.IsAsciiDigit)
+            ? new(Operation, Input, Caller, Origin.Region, RequestId) { Rights = new(identities, Caller, Origin, now, service) }
+            : throw new AwsException("ValidationException", "The call's region or account is not valid.");
+
+    /// <summary>Returns the call after its input was checked against the model.</summary>
+    /// <exception cref="AwsException">The call is not valid.</exception>
+    public AwsCall ToCheckedCall(ServiceModel model, KnownIdentities identities, DateTimeOffset now)
+    {
+        var shape = (model.Operations.GetValueOrDefault(Operation) ?? throw new AwsException("UnknownOperationException", "There is no such operation.")).Input;
+        var input = JsonInput.Read(JsonText.Bytes(Input), shape);
+        InputValidation.Check(input, shape);
+        return (this with { Input = input }).ToCall(model.SigningName, identities, now);
+    }
+}

@@ -1,0 +1,119 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Apps;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.MachineChanges;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Separation;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Trail;
+using Strongroom.Files;
+using Strongroom.Kms.Maintenance;
+using Strongroom.ServiceHost.ConsoleApis;
+using Strongroom.ServiceHost.Monitoring;
+using Strongroom.WebConsole;
+
+namespace Strongroom.ServiceHost.Control;
+
+/// <summary>The control plane: the background work that needs all of DIR, and the answers to <see cref="ControlRequests"/>. It runs as DIR's owner.</summary>
+/// <param name="answers">Empty. This class fills them.</param>
+internal sealed class ControlService(Layout layout, ControlAnswers answers, ILoggerFactory loggers, TimeProvider time) : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private readonly ILogger _log = loggers.CreateLogger("servers");
+    private readonly WatchedLoops _loops = new(loggers.CreateLogger("servers"), TimeProvider.System);
+    private readonly ClusterApi _api = new(layout, loggers.CreateLogger("cloudhsm"), time);
+    private readonly TrailDelivery _trail = new(layout, loggers.CreateLogger("trail"), time);
+    private readonly ClockWatch _clock = new(layout);
+
+    /// <summary>Sends a request to the servers. Returns null if they don't answer.</summary>
+    public delegate Task<ChildReport[]?> AskServers(SupervisorVerb verb, CancellationToken cancel);
+
+    /// <summary>Null if the servers run as the owner.</summary>
+    public ServersFolders? Shared { get; init; }
+
+    /// <summary>Runs until the servers have ended.</summary>
+    /// <param name="runServers">Must end after <paramref name="stop"/> is cancelled.</param>
+    public async Task RunAsync(AskServers askServers, Func<Task> runServers, CancellationToken stop)
+    {
+        AddAnswers();
+        using var member = new MachineKeeper(layout, loggers.CreateLogger("machines"));
+        using var ended = new CancellationTokenSource();
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, ended.Token);
+        var answering = ControlPlaneSocket.ServeAsync(layout, answers, Shared?.User, failed => _log.RequestRefused(failed.Message), ended.Token);
+        await (answering.IsFaulted ? answering : Task.CompletedTask);
+        var servers = runServers();
+        var working = _loops.RunAsync(
+            ending.Token,
+            [
+                .. _trail.Loops,
+                ("the CloudHSM API", _api.RunAsync),
+                ("sharing files", cancel => Background.RepeatAfterPauseAsync(Interval, TimeProvider.System, step => Task.Run(ShareFiles, step), cancel)),
+                ("following the records", new RecordFollower(layout, time, _log).RunAsync),
+                ("sharing settings", new SettingFollower(layout, askServers, _log).RunAsync),
+                ("keeping the member of etcd", member.RunAsync),
+                ("comparing the machines' clocks", _clock.RunAsync),
+                ("answering other machines", new MachineServer(layout, member, ReportAsync, loggers, time).RunAsync),
+                ("ending replaced access keys", new ReplacedKeys(layout, time).RunAsync),
+                ("measuring use", new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync),
+                ("following the HSMs' addresses", cancel => new HsmAddresses(layout).RunAsync(loggers.CreateLogger("addresses"), cancel)),
+            ]
+        );
+        try
+        {
+            await servers;
+        }
+        finally
+        {
+            _trail.End();
+            await ended.CancelAsync();
+            await Task.WhenAll(working, answering);
+        }
+
+        async Task<ChildReport[]> ReportAsync(CancellationToken cancel) =>
+            await askServers(SupervisorVerb.Report, cancel) ?? [new(ChildReport.EndpointName, ChildState.Waiting, 0, 0, "the servers do not answer")];
+    }
+
+    public void Dispose() => _api.Dispose();
+
+    private void AddAnswers()
+    {
+        var (console, endpoint) = (new ConsoleFiles(layout), new EndpointFiles(layout));
+        var activity = new ActivityOperations(layout, console, time);
+        new ClusterAnswers(layout, time).AddTo(answers);
+        _trail.AddTo(answers);
+        _api.AddTo(answers);
+        answers.AddAction(ControlRequests.Reload, () =>
+        {
+            ShareFiles();
+            _api.Reload();
+        });
+        answers.AddAction(ControlRequests.WriteEnvironment, () => EndpointEnvironment.Write(layout));
+        answers.Add(ControlRequests.DescribeState, _ => new(_clock.Fault, _loops.Trouble, _trail.Failures));
+        answers.Add(ControlRequests.DescribeMachine, _ => new(_trail.Machine, DeploymentFile.Read(layout).Hsms.FirstOrDefault()?.Address));
+        answers.Add(ControlRequests.DescribeDeployment, (_, cancel) => new DeploymentReport(layout, time).WriteAsync(cancel));
+        answers.Add(ControlRequests.LookUpEvents, (call, cancel) =>
+            activity.LookUpAsync(call.ToCall("cloudtrail", endpoint.Identities.Read(), time.GetUtcNow()), cancel)
+        );
+        answers.Add(ControlRequests.VerifyTrail, (_, cancel) => activity.VerifyAsync(cancel));
+        answers.Add(ControlRequests.ReadBackupMetrics, _ => [.. MetricsServer.Backups(BackupCheck.Run(layout, time.GetUtcNow()))]);
+        answers.Add(ControlRequests.ReadCertificateMetrics, (_, cancel) => MetricsServer.ReadCertificatesAsync(new(layout, console.Certificates), cancel));
+        answers.Add(ControlRequests.ListBackupRegions, _ =>
+            Directory.Exists(layout.Regions) ? [.. Directory.GetDirectories(layout.Regions).Select(folder => Path.GetFileName(folder))] : []
+        );
+        answers.Add(ControlRequests.ReadKeyRules, _ => KeyRuleFile.Read(layout));
+        answers.Add(ControlRequests.ReadEndpointCa, _ => File.ReadAllText(endpoint.Authority));
+    }
+
+    private void ShareFiles()
+    {
+        Shared?.Follow();
+        new LentFiles(layout).Refresh();
+    }
+}

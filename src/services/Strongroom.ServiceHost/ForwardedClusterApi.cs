@@ -1,0 +1,32 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Delegation;
+using Strongroom.Aws.Services;
+using Strongroom.Aws.Serving;
+using Strongroom.CloudHsmApi;
+using Strongroom.Deployment.ControlPlane;
+
+namespace Strongroom.ServiceHost;
+
+/// <summary>The CloudHSM API at the endpoint. The endpoint authorises and logs each call, and the control plane carries it out.</summary>
+internal sealed class ForwardedClusterApi(ControlPlaneClient control) : IAwsApi
+{
+    public ServiceModel Model => ServiceModel.CloudHsm;
+
+    public IReadOnlyList<string> ResourcesOf(AwsCall call) => NamedResources.Of(call);
+
+    public string NameOfError(string code) => CloudHsmService.OwnNameOf(code);
+
+    public void AddConditions(AwsCall call)
+    {
+        foreach (var (key, values) in control.Ask(ControlRequests.ReadClusterConditions, ForwardedCall.Of(call)))
+        {
+            call.Rights.Context[key] = values;
+        }
+    }
+
+    public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
+        control.AskAsync(ControlRequests.CallClusterApi, ForwardedCall.Of(call), cancel);
+
+    public Task<Trouble?> FindTroubleAsync(CancellationToken cancel) => control.AskAsync(ControlRequests.CheckClusterApi, cancel);
+}

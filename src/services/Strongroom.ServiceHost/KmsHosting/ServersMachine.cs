@@ -1,0 +1,45 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Kms.Machines;
+using Strongroom.Vault;
+
+namespace Strongroom.ServiceHost.KmsHosting;
+
+/// <summary>Tells a KMS server about its machine.</summary>
+internal sealed class ServersMachine(ControlPlaneClient control, string server) : IMachine
+{
+    // The kinds of records that `endpoint create` writes.
+    private static readonly string[] KindsOfNewEndpoint = ["accounts", "users", SessionKey.Kind.Folder, Setting.Kind.Folder];
+
+    public string Server => server;
+
+    public bool HasOtherMachines => control.Ask(ControlRequests.HasOtherMachines);
+
+    public Task<string[]?> ListServersAsync(CancellationToken cancel) => control.AskAsync(ControlRequests.ListKmsServers, cancel);
+
+    public Task<string?> BackUpAsync(CancellationToken cancel) => control.AskAsync(ControlRequests.BackUpBeforeImport, cancel);
+
+    public RecordSet KeepSecrets(RecordSet stored, RecordSet copy)
+    {
+        if (stored.Shares(VaultSecret.Kind, copy))
+        {
+            return stored;
+        }
+
+        var known = stored.All(VaultSecret.Kind).Select(secret => secret.Ciphertext).Append(null).ToHashSet();
+        return copy.All(VaultSecret.Kind).Where(secret => !known.Contains(secret.Ciphertext)).Aggregate(stored, Add);
+
+        // Another data key may have got the same name since the store went back.
+        static RecordSet Add(RecordSet all, VaultSecret secret) =>
+            all.Find(VaultSecret.Kind, VaultSecret.Kind.NameOf(secret)) is { Ciphertext: not null }
+                ? Add(all, secret with { Machine = secret.Machine + "-earlier" })
+                : all.With(VaultSecret.Kind, secret);
+    }
+
+    public bool IsUnused(RecordSet own) =>
+        own.Identities() is { Accounts: [var account], Users: [{ Name: EndpointFiles.Administrator }] }
+        && own.Folders.All(KindsOfNewEndpoint.Contains)
+        && !control.Ask(ControlRequests.OwnsClusters, account);
+}

@@ -1,0 +1,168 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Logging;
+using Strongroom.Aws.Records;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Separation;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Trail;
+using Strongroom.Files;
+using Strongroom.Kmip;
+using Strongroom.Kms;
+using Strongroom.Kms.Maintenance;
+using Strongroom.ServiceHost.ConsoleApis;
+using Strongroom.ServiceHost.Development;
+using Strongroom.ServiceHost.Monitoring;
+using Strongroom.Vault;
+using Strongroom.Xks;
+
+namespace Strongroom.ServiceHost;
+
+/// <summary>
+/// The endpoint with the KMS, the XKS proxy, Vault's API and KMIP. They share one process, because they use the same KMS. They open only the files that
+/// <see cref="ServersFolders"/> shares, and ask the control plane for everything else.
+/// </summary>
+internal sealed class NetworkServers : IDisposable
+{
+    // How many commands can change the deployment's records at the same time. Further ones wait.
+    private const int MaxChanges = 256;
+
+    private readonly Layout _layout;
+    private readonly KmsServer _kms;
+    private readonly ControlPlaneClient _control;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+    private readonly WatchedLoops _loops;
+    private readonly CallLog _logged;
+    private readonly TrailService _trail;
+    private readonly EndpointService _endpoint;
+    private readonly ServersHealth _health;
+    private readonly (string, Func<CancellationToken, Task>)[] _servers;
+
+    public NetworkServers(Layout layout, KmsServer kms, ControlPlaneClient control, DevelopmentRun? development, ILoggerFactory loggers, TimeProvider time)
+    {
+        (_layout, _kms, _control, _time, _log) = (layout, kms, control, time, loggers.CreateLogger("servers"));
+        var (calls, files) = (new CallCounters(), new EndpointFiles(layout));
+        _loops = new WatchedLoops(_log, TimeProvider.System);
+        _logged = kms.Calls = new CallLog(new TrailFolders(layout).Prepare, time);
+        _trail = new TrailService(layout, _logged, control, loggers.CreateLogger("trail"), time);
+        _endpoint = new EndpointService(layout, control, [kms], loggers, time, calls) { Development = development, Calls = _logged };
+        kms.FindClockFault = () => control.Ask(ControlRequests.DescribeState).ClockFault;
+        var xks = new XksServer(
+            XksSetup.FileOf(layout),
+            files.Records,
+            (cluster, cancel) => ClusterAccess.AskAsync(control, cluster, cancel),
+            loggers,
+            time,
+            calls
+        )
+        {
+            Calls = _logged,
+            FindFile = new LentFiles(layout).Find,
+        };
+        var vault = new VaultServer(files.Records, () => files.Read() is { PlainHttp: false } own ? own.Listens.Address : null, kms, loggers, time, calls)
+        {
+            Versions = kms.Versions,
+            Calls = _logged,
+        };
+        var kmip = new KmipServer(files.Records, () => files.AddressOf(ServiceSettings.Kmip), kms, calls, loggers.CreateLogger("kmip"), time)
+        {
+            Calls = _logged,
+        };
+        _health = new ServersHealth(kms, xks, vault, kmip, () => _loops.Trouble ?? control.Ask(ControlRequests.DescribeState).Trouble, time);
+        var metrics = new MetricsServer(() => AddressOf(xks), calls, _health, control, loggers, time);
+        _servers =
+        [
+            ("the endpoint", _endpoint.RunAsync),
+            ("the KMS", kms.RunAsync),
+            ("the external key store proxy", xks.RunAsync),
+            ("the server for Vault's clients", vault.RunAsync),
+            ("the KMIP server", kmip.RunAsync),
+            ("noting the KMIP clients' dates", ending =>
+                new KmipCertificateDates(layout).RunAsync(() => kms.KmipClients, loggers.CreateLogger("kmip"), time, ending)
+            ),
+            ("serving metrics", ending => development is null ? metrics.RunAsync(ending) : Task.CompletedTask), // its port is fixed
+            ("answering the console", new ConsoleCalls(layout, control, () => _endpoint.Apis, calls, _logged, loggers.CreateLogger("console"), time).RunAsync),
+        ];
+    }
+
+    /// <summary>The sockets listen when this returns its task.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        // Open the sockets before the servers read any file. A command that changes a file and finds no listener then knows that the change will be read.
+        // Servers that have only the last socket are of an earlier release.
+        using var changes = new UnixSocketServer(_layout.RecordsSocket, backlog: MaxChanges);
+        using var maintenance = new UnixSocketServer(_layout.KmsSocket, backlog: MaxChanges);
+        using var socket = new SupervisorSocket(_layout.ServersSocket, AnswerAsync, _log);
+        var keeper = new EndpointFiles(_layout).Records.Keeper!;
+        await _loops.RunAsync(
+            stop,
+            [
+                .. _trail.Loops,
+                ("answering commands", socket.ServeAsync),
+                ("taking changes", ending => ServeAsync(changes, (connection, cancel) => RecordSocket.AnswerAsync(keeper, Run, connection, cancel), ending)),
+                ("taking repairs of the KMS", ending =>
+                    ServeAsync(
+                        maintenance,
+                        (connection, cancel) => MaintenanceSocket.AnswerAsync(_kms, new KmsFiles(_layout).Folder, TrailFailures, connection, cancel),
+                        ending
+                    )
+                ),
+                .. _servers,
+            ]
+        );
+    }
+
+    /// <summary>Answers a request on servers.sock.</summary>
+    public async Task<ChildReport[]> AnswerAsync(SupervisorVerb verb, CancellationToken cancel)
+    {
+        switch (verb)
+        {
+            case SupervisorVerb.ReportKms:
+                return [ServersHealth.Report(ChildReport.KmsName, _kms.Status)];
+            case SupervisorVerb.RestartKms:
+                _kms.Restart();
+                return [];
+            case SupervisorVerb.Reload:
+                await _control.AskAsync(ControlRequests.Reload, cancel);
+                _endpoint.Reload();
+                _kms.Wake();
+                break;
+        }
+
+        var others = await _health.ReportAsync(cancel);
+        return _endpoint.Report is { } own ? [own, .. others] : [.. others];
+    }
+
+    public void Dispose()
+    {
+        _endpoint.Dispose();
+        _logged.Dispose();
+    }
+
+    private Task ServeAsync(UnixSocketServer server, Func<Socket, CancellationToken, Task> answer, CancellationToken stop) =>
+        server.ServeAsync(answer, MaxChanges, failed => _log.CommitNotAnswered(failed.Message), stop);
+
+    private string[] TrailFailures() => [.. _trail.Failures.Concat(_control.Ask(ControlRequests.DescribeState).TrailFailures).Order(StringComparer.Ordinal)];
+
+    // The change may affect the access key that DIR/env exports.
+    private Dictionary<string, string> Run(IdentityOperation operation)
+    {
+        var output = new EndpointFiles(_layout).Identities.Run(operation, _time.GetUtcNow());
+        _control.Ask(ControlRequests.WriteEnvironment);
+        return output;
+    }
+
+    // A deployment may have an external key store proxy but no endpoint. Without both, the metrics of its backups are served beside those of its first HSM.
+    private IPAddress? AddressOf(XksServer xks) =>
+        new EndpointFiles(_layout).Read() is { } endpoint
+            ? IPAddress.Parse(endpoint.Address)
+            : xks.Address ?? (_control.Ask(ControlRequests.DescribeMachine).HsmAddress is { } address ? IPAddress.Parse(address) : null);
+}

@@ -1,0 +1,133 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+
+namespace Strongroom.Files;
+
+/// <summary>
+/// Folders that two users share through an ACL, see acl(5). New files inherit the ACL, but their mode's group bits limit it. So code that creates a private
+/// file in such a folder must take the mode from <see cref="ModeOf"/>.
+/// </summary>
+public static partial class SharedFolder
+{
+    private const string OfAccess = "system.posix_acl_access",
+        OfNewFiles = "system.posix_acl_default";
+    private const int NotPermitted = 1,
+        Missing = 2,
+        Denied = 13,
+        NotSupported = 95; // errno(3)
+    private const int Length = 4 + (7 * 8);
+    private const ushort Read = 4,
+        Write = 2,
+        Enter = 1;
+    private const UnixFileMode OfOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    /// <summary>Returns the mode for a new file or folder. In a shared folder, both users get the owner's rights.</summary>
+    public static UnixFileMode ModeOf(string path, UnixFileMode mode) =>
+        OperatingSystem.IsLinux() && Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && Has(folder, OfNewFiles)
+            ? mode | (UnixFileMode)((int)(mode & OfOwner) >> 3)
+            : mode;
+
+    /// <summary>Whether the file or folder has an ACL of <see cref="Share"/>.</summary>
+    public static bool IsShared(string path) => OperatingSystem.IsLinux() && Has(path, OfAccess);
+
+    /// <summary>Whether the folder's file system has ACLs.</summary>
+    public static bool CanShare(string folder) => getxattr(folder, OfAccess, [], 0) >= 0 || Marshal.GetLastPInvokeError() != NotSupported;
+
+    /// <summary>Shares a folder and all in it that belongs to this process's user. Links in the folder are not followed.</summary>
+    /// <param name="owner">The id of the user who can read and write.</param>
+    /// <param name="guest">The id of the other user.</param>
+    /// <param name="canWrite">Whether the guest can write too.</param>
+    /// <exception cref="IOException">The file system has refused an ACL.</exception>
+    public static void Share(string folder, uint owner, uint guest, bool canWrite)
+    {
+        var rights = (ushort)(canWrite ? Read | Write : Read);
+        Add(new DirectoryInfo(folder), Encode(owner, guest, rights, Enter), Encode(owner, guest, rights, 0));
+    }
+
+    // The guest gets into a folder last, so it never sees a part of the files.
+    private static void Add(DirectoryInfo folder, byte[] ofFolders, byte[] ofFiles)
+    {
+        Set(folder.FullName, OfNewFiles, ofFolders);
+        foreach (var entry in List(folder).Where(entry => entry.LinkTarget is null))
+        {
+            if (entry is DirectoryInfo inner)
+            {
+                Add(inner, ofFolders, ofFiles);
+            }
+            else
+            {
+                Set(entry.FullName, OfAccess, ofFiles);
+            }
+        }
+
+        Set(folder.FullName, OfAccess, ofFolders);
+    }
+
+    private static FileSystemInfo[] List(DirectoryInfo folder)
+    {
+        try
+        {
+            return folder.GetFileSystemInfos();
+        }
+        catch (Exception away) when (away is DirectoryNotFoundException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    private static void Set(string path, string name, byte[] acl)
+    {
+        Span<byte> present = stackalloc byte[Length];
+        if (
+            (getxattr(path, name, present, Length) != Length || !present.SequenceEqual(acl))
+            && setxattr(path, name, acl, Length, 0) != 0
+            && Marshal.GetLastPInvokeError() is var error and not (NotPermitted or Missing or Denied)
+        )
+        {
+            throw new IOException($"Cannot set the ACL of {path}: {Marshal.GetPInvokeErrorMessage(error)}");
+        }
+    }
+
+    // Compares only the two entries for groups, because a file's mode changes others.
+    private static bool Has(string path, string name)
+    {
+        Span<byte> found = stackalloc byte[Length];
+        const int Groups = 4 + (3 * 8);
+        var ours = Encode(0, 0, 0, 0).AsSpan();
+        return getxattr(path, name, found, Length) == Length && found.Slice(Groups, 16).SequenceEqual(ours.Slice(Groups, 16));
+    }
+
+    // The form of linux/posix_acl_xattr.h. The entry that gives root's group nothing tells this ACL from one that a person has set.
+    private static byte[] Encode(uint owner, uint guest, ushort rights, ushort more)
+    {
+        const uint Nobody = uint.MaxValue;
+        var all = Read | Write | more;
+        (ushort Tag, int Rights, uint Id)[] users = [(0x02, all, owner), (0x02, rights | more, guest)];
+        (ushort Tag, int Rights, uint Id)[] entries =
+        [
+            (0x01, all, Nobody),
+            .. users.OrderBy(user => user.Id),
+            (0x04, 0, Nobody),
+            (0x08, 0, 0),
+            (0x10, all, Nobody),
+            (0x20, 0, Nobody),
+        ];
+        var acl = new byte[Length];
+        acl[0] = 2;
+        foreach (var (index, entry) in entries.Index())
+        {
+            var place = acl.AsSpan(4 + (8 * index));
+            BinaryPrimitives.WriteUInt16LittleEndian(place, entry.Tag);
+            BinaryPrimitives.WriteUInt16LittleEndian(place[2..], (ushort)entry.Rights);
+            BinaryPrimitives.WriteUInt32LittleEndian(place[4..], entry.Id);
+        }
+
+        return acl;
+    }
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint getxattr(string path, string name, Span<byte> value, nuint size);
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int setxattr(string path, string name, ReadOnlySpan<byte> value, nuint size, int flags);
+}
