@@ -23,6 +23,9 @@ internal static partial class Log
     [LoggerMessage(1022, LogLevel.Warning, "a request to the control plane was not answered: {Cause}")]
     public static partial void RequestRefused(this ILogger log, string cause);
 
+    [LoggerMessage(1023, LogLevel.Warning, "DIR/env is not up to date yet: {Cause}")]
+    public static partial void EnvironmentNotWritten(this ILogger log, string cause);
+
     [LoggerMessage(1030, LogLevel.Information, "{Setting} has got the deployment's value")]
     public static partial void SettingFollowed(this ILogger log, string setting);
 

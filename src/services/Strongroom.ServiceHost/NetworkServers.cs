@@ -156,7 +156,16 @@ internal sealed class NetworkServers : IDisposable
     private Dictionary<string, string> Run(IdentityOperation operation)
     {
         var output = new EndpointFiles(_layout).Identities.Run(operation, _time.GetUtcNow());
-        _control.Ask(ControlRequests.WriteEnvironment);
+        try
+        {
+            _control.Ask(ControlRequests.WriteEnvironment);
+        }
+        catch (Exception failed) when (failed is DeploymentException or IOException)
+        {
+            // The change is made, and its output may have a secret that is shown only once. The control plane repeats this by itself.
+            _log.EnvironmentNotWritten(failed.Message);
+        }
+
         return output;
     }
 

@@ -47,7 +47,7 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time)
     {
         var kms = new KmsFiles(layout).Require();
         var (cluster, lent) = (_clusters.Find(kms.Cluster), new LentFiles(layout));
-        _machine = new KmsMachine(layout, cluster);
+        _machine = _machine?.Cluster == cluster.Cluster ? _machine : new KmsMachine(layout, cluster);
         var (store, members) = kms.IsShared ? new ClusterStore(layout, cluster).FollowedKmsLocation : default;
         return new(
             store is null ? null : Etcd.EtcdAccess.ReplaceFiles(store, lent.Lend),

@@ -40,8 +40,11 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
         File.Exists(certificate) && File.Exists(key) ? File.ReadAllText(certificate).Trim() + "\n" + File.ReadAllText(key).Trim() + "\n" : null;
 
     /// <summary>A deployment that quickstart created uses the CA of DIR/customer, because its clients already know that CA.</summary>
+    /// <returns>Null if there is none, or if the servers' user can write the records. It could otherwise make the owner put this key there.</returns>
     public static string? OfCustomer(Layout layout) =>
-        ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), Path.Combine(layout.Customer, "customerCA.key"));
+        SharedFolder.IsShared(new EndpointFiles(layout).Folder)
+            ? null
+            : ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), Path.Combine(layout.Customer, "customerCA.key"));
 
     /// <summary>Creates the CA if there is none, and renews one that ends within a year. The endpoint's certificate can't outlast its CA.</summary>
     public void Prepare(DateTimeOffset now)

@@ -34,7 +34,7 @@ internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport>
             $"""
             {File.ReadAllText(file).TrimEnd()}
             unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE
-            {KeyLine}{key.Id}
+            {KeyLine}{ShellWord.Quote(key.Id)}
             export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(key.Secret)}
 
             """

@@ -66,7 +66,11 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
                     { Format: KmsRecord.CurrentFormat, TrailDays: < 1 or > 36500 } record => throw new DeploymentException(
                         $"{RecordFile}: trail_days must be between 1 and 36500, not {record.TrailDays}."
                     ),
-                    { Format: KmsRecord.CurrentFormat, Cluster: not null, Server: not null } record => record,
+                    { Format: KmsRecord.CurrentFormat, Cluster: { } cluster, Server: { } server } record => (cluster + server).All(letter =>
+                        letter is > ' ' and <= '~'
+                    )
+                        ? record
+                        : throw new DeploymentException($"{RecordFile}: cluster and server must be names without spaces."),
                     { Format: > KmsRecord.CurrentFormat } record => throw new DeploymentException(
                         $"{RecordFile} has format {record.Format}; this version knows {KmsRecord.CurrentFormat}.",
                         Problem.NewerFormat

@@ -16,7 +16,7 @@ public sealed class LentFiles(Layout layout)
     internal string Folder { get; } = Path.Combine(layout.Root, "lent");
 
     /// <summary>Returns the path that the servers must use for a file of their settings.</summary>
-    public string Find(string file) => CopyOf(file) is var copy && File.Exists(copy) ? copy : file;
+    public string Find(string file) => CopyIn(Folder, file) is var copy && File.Exists(copy) ? copy : file;
 
     /// <summary>Returns the KMS's settings with such paths.</summary>
     public KmsRecord Find(KmsRecord kms)
@@ -34,7 +34,7 @@ public sealed class LentFiles(Layout layout)
         string? Of(string? file) => file is null ? null : Find(file);
     }
 
-    /// <summary>Returns the path of the copy. If the servers have no user of their own, it does nothing and returns the file's path.</summary>
+    /// <summary>Returns the path of the copy, or that of the file if the servers have no user of their own.</summary>
     public string Lend(string file)
     {
         if (!Directory.Exists(Folder))
@@ -43,20 +43,45 @@ public sealed class LentFiles(Layout layout)
         }
 
         using var turn = TakeTurn();
-        var copy = CopyOf(file);
+        var copy = CopyIn(Folder, file);
         if (!File.Exists(copy + OfSource))
         {
             PrivateFile.Write(copy + OfSource, file);
         }
 
-        Update(file, copy);
-        return copy;
+        if (layout.HasServersUser)
+        {
+            Update(file, copy);
+        }
+
+        return layout.HasServersUser ? copy : file;
+    }
+
+    /// <summary>Call this before the servers' settings can have a path that the owner has not chosen. Only the first call has an effect.</summary>
+    /// <param name="findTrusted">Returns the files that the settings name until then.</param>
+    internal void Begin(Func<IEnumerable<string>> findTrusted)
+    {
+        using var turn = TakeTurn();
+        if (Directory.Exists(Folder))
+        {
+            return;
+        }
+
+        var draft = Folder + ".new";
+        PrivateFiles.CreateDirectory(draft);
+        foreach (var file in findTrusted())
+        {
+            PrivateFile.Write(CopyIn(draft, file) + OfSource, file);
+        }
+
+        Directory.Move(draft, Folder);
+        DiskSync.DirectoryOf(Folder);
     }
 
     /// <summary>Updates the copies, for example after a certificate was renewed.</summary>
     public void Refresh()
     {
-        if (!Directory.Exists(Folder))
+        if (!layout.HasServersUser || !Directory.Exists(Folder))
         {
             return;
         }
@@ -99,5 +124,6 @@ public sealed class LentFiles(Layout layout)
 
     private IDisposable TakeTurn() => FileLock.Take(Folder + ".lock");
 
-    private string CopyOf(string file) => Path.Combine(Folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(file)))[..32]);
+    private static string CopyIn(string folder, string file) =>
+        Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(file)))[..32]);
 }

@@ -1,4 +1,5 @@
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
@@ -22,18 +23,13 @@ public sealed class ServersFolders(Layout layout, uint user)
     /// <param name="ofConsole">Returns the files that the console's settings name.</param>
     public void Prepare(Func<string?[]> ofConsole)
     {
-        Share(Create(_lent.Folder), canWrite: false);
-        if (!layout.HasServersUser)
-        {
-            // Only the owner could write these settings so far.
-            foreach (var file in new[] { OfKms, OfXks, ofConsole }.SelectMany(ReadIfValid).Where(file => file is { Length: > 0 }))
-            {
-                _lent.Lend(file!);
-            }
-
-            Create(layout.Servers);
-            DiskSync.Directory(layout.Root);
-        }
+        _lent.Begin(() =>
+            layout.HasServersUser ? [] : new[] { OfKms, OfXks, ofConsole }.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0)
+        );
+        Share(_lent.Folder, canWrite: false);
+        Create(layout.Servers);
+        DiskSync.Directory(layout.Root);
+        _lent.Refresh();
 
         Move(Path.Combine(layout.Root, "kms-anchor"), new KmsFiles(layout).AnchorCopy);
         if (!SharedFolder.IsShared(_endpoint.Folder) && !File.Exists(_endpoint.Environment))
@@ -49,19 +45,8 @@ public sealed class ServersFolders(Layout layout, uint user)
     /// <summary>Shares what commands have created or restored since the last call.</summary>
     public void Follow()
     {
-        ReadEarlierFiles();
-
-        // The endpoint is served as soon as it can be read, so its folder comes after the KMS's.
-        string[] folders =
-        [
-            Create(_trail.Commands),
-            new KmsFiles(layout).Folder,
-            XksSetup.FolderOf(layout),
-            Path.GetDirectoryName(ConsoleProgram.SettingsFile(layout))!,
-            _endpoint.Folder,
-            layout.Servers,
-        ];
-        foreach (var folder in folders.Where(Directory.Exists))
+        Create(_trail.Commands);
+        foreach (var folder in Of(layout).Where(Directory.Exists).Where(folder => folder != _trail.Present && (folder != _endpoint.Folder || HasRecords())))
         {
             Share(folder, canWrite: true);
         }
@@ -72,6 +57,39 @@ public sealed class ServersFolders(Layout layout, uint user)
             Share(Create(_trail.Present), canWrite: true);
         }
     }
+
+    /// <summary>Returns why the folders can't be shared, or null. Call this only before the first move, because the servers can change the answer afterwards.</summary>
+    internal static string? FindObstacle(Layout layout)
+    {
+        var usual = Path.Combine(new KmsFiles(layout).Folder, "trail");
+        var inside = Of(layout).Where(Directory.Exists).Select(folder => new DirectoryInfo(folder)).SelectMany(Walk).Prepend(new DirectoryInfo(layout.Root));
+        return inside
+            .Select(entry =>
+                entry.LinkTarget is { } target && entry.FullName != layout.Root
+                    ? (entry.FullName, target) == (usual, "../trail")
+                        ? null
+                        : $"{entry.FullName} is a link. Replace it by a copy or a bind mount"
+                    : entry is DirectoryInfo && !SharedFolder.CanShare(entry.FullName)
+                        ? $"The file system of {entry.FullName} has no POSIX ACLs. Turn them on"
+                        : null
+            )
+            .FirstOrDefault(obstacle => obstacle is not null);
+
+        static IEnumerable<FileSystemInfo> Walk(FileSystemInfo entry) =>
+            entry is DirectoryInfo { LinkTarget: null, Exists: true } folder ? folder.GetFileSystemInfos().SelectMany(Walk).Prepend(entry) : [entry];
+    }
+
+    // The endpoint is served as soon as it can be read, so its folder comes after the KMS's.
+    private static string[] Of(Layout layout) =>
+        [
+            new TrailFolders(layout).Present,
+            new TrailFolders(layout).Commands,
+            new KmsFiles(layout).Folder,
+            XksSetup.FolderOf(layout),
+            Path.GetDirectoryName(ConsoleProgram.SettingsFile(layout))!,
+            new EndpointFiles(layout).Folder,
+            layout.Servers,
+        ];
 
     private static string Create(string folder)
     {
@@ -106,8 +124,8 @@ public sealed class ServersFolders(Layout layout, uint user)
         }
     }
 
-    // The files of release 0.1 include some that the servers can't read. So the owner turns them into records first.
-    private void ReadEarlierFiles()
+    // The files of release 0.1 include some that the servers can't read, so the owner turns them into records first. If that fails, the status says why.
+    private bool HasRecords()
     {
         try
         {
@@ -115,10 +133,13 @@ public sealed class ServersFolders(Layout layout, uint user)
             {
                 _endpoint.Records.Update(earlier => earlier);
             }
+
+            return true;
         }
         catch (IdentityException)
         {
             // The KMS repairs a damaged copy of the records, and needs the folder for that.
+            return File.Exists(Path.Combine(_endpoint.Folder, DeploymentRecords.FileName)) || !new EarlierFiles(layout).Exist;
         }
     }
 

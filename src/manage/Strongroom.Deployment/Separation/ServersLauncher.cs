@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.ControlPlane;
@@ -109,6 +110,11 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
         }
 
         await Task.WhenAll(ended, output);
+        if (process.ExitCode > 128)
+        {
+            using var line = new MemoryStream(Encoding.ASCII.GetBytes($"the process of the {part} was ended by signal {process.ExitCode - 128}\n"));
+            await CopyAsync(line, caller);
+        }
     }
 
     // The program must be able to write after the caller has died.

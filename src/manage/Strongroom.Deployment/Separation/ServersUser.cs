@@ -18,7 +18,7 @@ public static class ServersUser
     /// </summary>
     /// <exception cref="DeploymentException">The service names an unknown user.</exception>
     public static uint? Find(Layout layout) =>
-        Environment.GetEnvironmentVariable(Variable) is not { Length: > 0 } name || !(layout.HasServersUser || SharedFolder.CanShare(layout.Root)) ? null
+        Environment.GetEnvironmentVariable(Variable) is not { Length: > 0 } name || FindObstacle(layout) is not null ? null
         : UnixUser.Named(name) is { } user && user != UnixUser.Own ? user
         : throw new DeploymentException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
 
@@ -38,10 +38,12 @@ public static class ServersUser
                 ? new DoctorFinding("the servers run as another user than the HSMs")
                 : new DoctorFinding(
                     "the servers and the HSMs run as one user, so a fault in a server can expose the HSMs' files",
-                    SharedFolder.CanShare(layout.Root)
-                        ? "Run the deployment as a service of the packages: docs/start/installing.md"
-                        : $"Turn on POSIX ACLs for the file system of {layout.Root}, and restart the service."
+                    FindObstacle(layout) is { } obstacle
+                        ? $"{obstacle}, and restart the service."
+                        : "Run the deployment as a service of the packages: docs/start/installing.md"
                 ),
         ];
     }
+
+    private static string? FindObstacle(Layout layout) => layout.HasServersUser ? null : ServersFolders.FindObstacle(layout);
 }

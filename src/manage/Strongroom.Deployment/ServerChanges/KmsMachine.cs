@@ -20,6 +20,8 @@ internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
     private (long When, string Cause)? _failure;
     private bool _isBackedUp;
 
+    public string Cluster => cluster.Cluster;
+
     public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, _clusters.Hsms(cluster)) is not [];
 
     public async Task<string[]?> ListServersAsync(CancellationToken cancel)

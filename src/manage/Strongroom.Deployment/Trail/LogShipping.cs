@@ -12,7 +12,11 @@ internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isEx
     public async Task SendCallsAsync(CancellationToken cancel)
     {
         var folder = new TrailFolders(layout).Own;
-        if (LogStore.Of(layout, new TrailAnchoring(layout).Cluster) is not { } store || MarkFile.FindSigned(folder) is not { Mark.Log: var id })
+        if (
+            LogStore.Of(layout, new TrailAnchoring(layout).Cluster) is not { } store
+            || MarkFile.FindSigned(folder) is not { Mark.Log: var id }
+            || !TrailLink.IsLogId(id)
+        )
         {
             return;
         }

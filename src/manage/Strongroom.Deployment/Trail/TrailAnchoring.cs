@@ -46,7 +46,7 @@ internal sealed class TrailAnchoring(Layout layout)
 
                 if (CeremonyRoots.RootCertificateFile(folder, RootKind.Owner) is var shared && !File.Exists(shared) && FindRoot() is { } root)
                 {
-                    PrivateFile.Write(shared, await File.ReadAllTextAsync(root, limit));
+                    PrivateFile.Write(shared, root);
                 }
 
                 var reply = await control.AnchorTrailAsync(new(mark.Log, mark.Machine, mark.Hash().ToArray()), limit);
@@ -73,46 +73,43 @@ internal sealed class TrailAnchoring(Layout layout)
             var file in DeploymentFile
                 .Read(layout)
                 .Hsms.Select(CertificateOf)
-                .Append(FindRoot())
                 .Append(CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner))
                 .Where(File.Exists)
         )
         {
-            trusted.ImportFromPemFile(file!);
+            trusted.ImportFromPemFile(file);
         }
 
+        trusted.ImportFromPem(FindRoot());
         return trusted;
     }
 
-    // Machines that have joined find the root only in the others' logs. Any copy will do, because it must be the issuer of this machine's certificate.
+    // Returns PEM. Machines that have joined find the root only in the others' logs, which the servers can write. So it must be the issuer of an HSM's certificate.
     private string? FindRoot()
     {
         var (hsms, folders) = (Hsms, new TrailFolders(layout));
-        string[] places =
-        [
-            .. hsms.Select(hsm => layout.Hsm(hsm.Id)),
-            layout.Ceremony,
-            layout.Customer,
-            folders.Own,
-            .. Directory.Exists(folders.Copies) ? Directory.GetDirectories(folders.Copies) : [],
-        ];
-        return places
-            .Select(folder => CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))
-            .FirstOrDefault(root => hsms is [] ? File.Exists(root) : hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm))));
+        string[] logs = hsms is [] ? [] : [folders.Own, .. Directory.Exists(folders.Copies) ? Directory.GetDirectories(folders.Copies) : []];
+        string[] places = [.. hsms.Select(hsm => layout.Hsm(hsm.Id)), layout.Ceremony, layout.Customer, .. logs];
+        return places.Select(folder => ReadIssuer(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner), hsms)).FirstOrDefault(root => root is not null);
     }
 
-    private static bool IsIssuer(string rootFile, string file)
+    private string? ReadIssuer(string file, HsmRecord[] hsms)
     {
         try
         {
-            using var root = X509Certificate2.CreateFromPem(File.ReadAllText(rootFile));
-            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(file));
-            return root.Subject != certificate.Subject && new TrailTrust([root]).Accepts(certificate);
+            using var root = X509Certificate2.CreateFromPem(SavedText.ReadPemFile(file));
+            return hsms is [] || hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm))) ? root.ExportCertificatePem() + "\n" : null;
         }
         catch (Exception unusable) when (unusable is IOException or CryptographicException)
         {
-            return false;
+            return null;
         }
+    }
+
+    private static bool IsIssuer(X509Certificate2 root, string file)
+    {
+        using var certificate = File.Exists(file) ? X509Certificate2.CreateFromPem(File.ReadAllText(file)) : null;
+        return certificate is not null && root.Subject != certificate.Subject && new TrailTrust([root]).Accepts(certificate);
     }
 
     private string CertificateOf(HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "owner-hardware.crt");

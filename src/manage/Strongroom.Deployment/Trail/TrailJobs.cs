@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Strongroom.Forwarding;
-using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Trail;
 

@@ -89,8 +89,8 @@ internal static class KeyCommands
         }
         else
         {
-            Screen.Line($"export AWS_ACCESS_KEY_ID={key.Id}");
-            Screen.Line($"export AWS_SECRET_ACCESS_KEY={key.Secret}");
+            Screen.Line($"export AWS_ACCESS_KEY_ID={ShellWord.Quote(Printable.Text(key.Id))}");
+            Screen.Line($"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(Printable.Text(key.Secret))}");
         }
 
         return 0;

@@ -49,8 +49,8 @@ public sealed class ServerRoot : IDisposable
         try
         {
             // With an ACL, the group's bits are those of the users that it names.
-            var permitted = SharedFolder.IsShared(file) ? OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.GroupWrite : OwnerOnly;
-            if ((File.GetUnixFileMode(file) & ~permitted) != 0)
+            var mode = File.GetUnixFileMode(file);
+            if ((mode & ~OwnerOnly & ~(SharedFolder.IsShared(file) ? UnixFileMode.GroupRead | UnixFileMode.GroupWrite : 0)) != 0)
             {
                 throw new IdentityException(
                     $"Other users than its owner can read {file}. Run chmod 600 on it, and replace every access key, because others may know them."

@@ -14,7 +14,6 @@ using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Trail;
 using Strongroom.Files;
-using Strongroom.Kms.Maintenance;
 using Strongroom.ServiceHost.ConsoleApis;
 using Strongroom.ServiceHost.Monitoring;
 using Strongroom.WebConsole;

@@ -1,5 +1,3 @@
-using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Separation;

@@ -9,6 +9,7 @@ namespace Strongroom.Files;
 /// </summary>
 public static class SavedText
 {
+    private const int MaxPemLength = 16 << 20;
     private static readonly Encoding Utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
 
     /// <summary>Converts a text to UTF-8 without a byte-order mark.</summary>
@@ -52,7 +53,23 @@ public static class SavedText
     /// Reads a file with certificates or public keys. Only its PEM blocks are used. The text around them, for example the name of a
     /// subject, can have any encoding.
     /// </summary>
-    public static string ReadPemFile(string path) => Decode(File.ReadAllBytes(path));
+    /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
+    public static string ReadPemFile(string path)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+        using var content = new MemoryStream();
+        var piece = new byte[4096];
+        while (file.Read(piece) is var count and > 0)
+        {
+            content.Write(
+                piece,
+                0,
+                content.Length + count <= MaxPemLength ? count : throw new IOException($"Cannot read {path}: a PEM file can have at most 16 MiB.")
+            );
+        }
+
+        return Decode(content.ToArray());
+    }
 
     /// <inheritdoc cref="ReadPemFile"/>
     public static async Task<string> ReadPemFileAsync(string path, CancellationToken cancel) =>

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.Servers;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Store;
@@ -236,6 +237,8 @@ public sealed class KmsInBackups(Layout layout)
             File.Delete(authority);
         }
 
+        // The servers of the backup's machine could write their settings, so the files that these name are never lent.
+        new LentFiles(layout).Begin(() => []);
         foreach (var folder in Folders.Where(folder => Directory.Exists(Path.Combine(Arrival, folder))))
         {
             Directory.Move(Path.Combine(Arrival, folder), Path.Combine(layout.Root, folder));
