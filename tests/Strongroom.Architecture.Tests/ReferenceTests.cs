@@ -29,7 +29,7 @@ public sealed class ReferenceTests
         ("services", "Vault", "Aws"),
         ("services", "Xks", "Wire Client Aws"),
         ("manage", "Volumes", "Aws"),
-        ("manage", "Deployment", "Audit Forwarding Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks"),
+        ("manage", "Deployment", "Audit Forwarding Metrics Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks"),
         ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kms Deployment"),
         ("manage", "Evidence", "Trail Audit Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),

@@ -95,6 +95,21 @@ identities() {
             "https://$address:8200/v1/auth/token/lookup-self" && strongroom kmip create-client --user admin --name node --out node
 }
 
+every_call() { # of the XKS proxy, Vault's API and KMIP. persons.sh tries the other APIs
+    local path token sent
+    strongroom xks add-store --prefix team >xks.json && token=$(strongroom vault create-token --user admin --name walk) || return
+    for path in health keys/a/{metadata,encrypt,decrypt}; do
+        curl -sSk --noproxy '*' --aws-sigv4 aws:amz:eu-central-1:kms-xks-proxy -H 'Content-Type: application/json' -d '{}' -o /dev/null \
+            --user "$(jq -r '.. | objects | select(.RawSecretAccessKey) | "\(.AccessKeyId):\(.RawSecretAccessKey)"' xks.json)" "https://$address:8443/team/kms/xks/v1/$path" || return
+    done
+    for path in transit/{encrypt,decrypt,rewrap,sign,verify,datakey,keys,export}/a auth/token/lookup-self sys/mounts/a/tune a/data/1; do
+        curl -sSk --noproxy '*' -H "X-Vault-Token: $token" -o /dev/null "https://$address:8200/v1/$path" || return
+    done
+    sent=$(/usr/bin/python3 "$here/call_kmip.py" "$address" node) && strongroom trail list --json --lines 9999 >log || return
+    jq -es --argjson sent "$sent" 'def names($source): map(select(.eventSource == $source).eventName) | unique | length;
+        [names("xks.strongroom"), names("vault.strongroom"), (map(select(.eventName | startswith("Kmip"))) | length)] | debug == [4, 11, $sent]' log && ! grep -F "$token" log
+}
+
 pages() {
     local code
     code=$(strongroom console --json | jq -r .url | sed 's/.*code=//') && console login/once --data-urlencode "code=$code" >/dev/null || return
@@ -135,6 +150,7 @@ check "the CloudHSM API" clusters
 check "a custom key store" key_store
 check "renewed and new certificates" certificates
 check "users, tokens and KMIP clients" identities
+check "each call of these servers is logged" every_call
 check "the console" pages
 check "metrics, doctor and the log of calls" monitoring
 check "killed servers return" killed $servers "serve --part servers"

@@ -16,22 +16,22 @@ namespace Strongroom.ServiceHost;
 /// </summary>
 public static class ServersProcess
 {
-    public static async Task RunAsync(Layout layout, ILoggerFactory loggers, TimeProvider time, CancellationToken stop)
-    {
-        if (ServersUser.Find(layout) is { } user)
-        {
-            var folders = new ServersFolders(layout, user);
-            folders.Prepare(new ConsoleFiles(layout).CertificateFiles);
-            using var service = new ControlService(layout, new(), loggers, time) { Shared = folders };
-            await service.RunAsync(
-                (verb, cancel) => SupervisorSocket.AskAsync(layout.ServersSocket, verb, cancel),
-                () => LaunchedProgram.RunAsync(layout, isConsole: false, stop),
-                stop
-            );
-            return;
-        }
+    /// <summary>Runs both in this process.</summary>
+    public static Task RunAsync(Layout layout, ILoggerFactory loggers, TimeProvider time, CancellationToken stop) =>
+        RunServersAsync(layout, new ControlAnswers(), loggers, time, stop);
 
-        await RunServersAsync(layout, new ControlAnswers(), loggers, time, stop);
+    /// <summary>Runs the control plane, and has the servers launched as their user.</summary>
+    /// <param name="output">Gets the servers' messages.</param>
+    public static async Task RunControlPlaneAsync(Layout layout, uint user, Stream output, ILoggerFactory loggers, TimeProvider time, CancellationToken stop)
+    {
+        var folders = new ServersFolders(layout, user);
+        folders.Prepare(new ConsoleFiles(layout).CertificateFiles);
+        using var service = new ControlService(layout, new(), loggers, time) { Shared = folders };
+        await service.RunAsync(
+            (verb, cancel) => SupervisorSocket.AskAsync(layout.ServersSocket, verb, cancel),
+            () => LaunchedProgram.RunAsync(layout, isConsole: false, output, stop),
+            stop
+        );
     }
 
     /// <summary>Runs only the servers. This is the second process.</summary>

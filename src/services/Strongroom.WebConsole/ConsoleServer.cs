@@ -4,7 +4,6 @@ using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Separation;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole;

@@ -6,7 +6,6 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;

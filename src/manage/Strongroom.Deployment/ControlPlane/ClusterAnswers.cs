@@ -2,7 +2,6 @@ using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.ServerChanges;
 using Strongroom.Deployment.Status;
 

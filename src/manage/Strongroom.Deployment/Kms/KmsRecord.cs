@@ -48,4 +48,20 @@ public sealed record KmsRecord(
     /// A PEM file with the CAs that certify the hardware under attested programs. If null, answers are never encrypted for attested programs.
     /// </summary>
     public string? AttestationAuthorities { get; init; }
+
+    /// <summary>Returns the settings with another path for each file.</summary>
+    public KmsRecord WithFiles(Func<string, string> replace)
+    {
+        return this with
+        {
+            ProxyAuthorities = Of(ProxyAuthorities),
+            ProxyClientCertificate = Of(ProxyClientCertificate),
+            ProxyClientKey = Of(ProxyClientKey),
+            ClusterClientCertificate = Of(ClusterClientCertificate),
+            ClusterClientKey = Of(ClusterClientKey),
+            AttestationAuthorities = Of(AttestationAuthorities),
+        };
+
+        string? Of(string? file) => file is null ? null : replace(file);
+    }
 }

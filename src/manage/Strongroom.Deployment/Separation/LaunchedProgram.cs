@@ -14,10 +14,10 @@ public static class LaunchedProgram
     // The service's other variables may have secrets, such as those of the store for backups.
     private static readonly string[] PassedOn = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY", "SSL_CERT_", "OPENSSL_", "DOTNET_"];
 
-    /// <summary>Copies the program's output to this process's, until the program has ended.</summary>
+    /// <summary>Copies the program's output until the program has ended.</summary>
     /// <param name="stop">Ends the program.</param>
     /// <exception cref="DeploymentException">The launcher does not run.</exception>
-    public static async Task RunAsync(Layout layout, bool isConsole, CancellationToken stop)
+    public static async Task RunAsync(Layout layout, bool isConsole, Stream output, CancellationToken stop)
     {
         var name = isConsole ? ConsoleProgram.Name : ServersProgram.Name;
         using var socket = await ConnectAsync(layout, stop);
@@ -31,7 +31,7 @@ public static class LaunchedProgram
             .Environment.Where(variable => Array.Exists(PassedOn, beginning => variable.Key.StartsWith(beginning, StringComparison.OrdinalIgnoreCase)))
             .ToDictionary();
         using var stream = new NetworkStream(socket);
-        await using var output = Console.OpenStandardOutput();
+
         await stream.WriteAsync(
             Encoding.UTF8.GetBytes($"{name}\n{JsonSerializer.Serialize(variables, ControlJson.Default.DictionaryStringString)}\n"),
             CancellationToken.None

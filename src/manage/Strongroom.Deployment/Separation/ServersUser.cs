@@ -16,9 +16,10 @@ public static class ServersUser
     /// Returns the user's id. Returns null if the servers run as the owner. The answer must not depend on anything that the servers can change, or an attacker
     /// could have them started as the owner.
     /// </summary>
+    /// <param name="name">The value of <see cref="Variable"/>.</param>
     /// <exception cref="DeploymentException">The service names an unknown user.</exception>
-    public static uint? Find(Layout layout) =>
-        Environment.GetEnvironmentVariable(Variable) is not { Length: > 0 } name || FindObstacle(layout) is not null ? null
+    public static uint? Find(Layout layout, string? name) =>
+        name is not { Length: > 0 } || FindObstacle(layout) is not null ? null
         : UnixUser.Named(name) is { } user && user != UnixUser.Own ? user
         : throw new DeploymentException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
 

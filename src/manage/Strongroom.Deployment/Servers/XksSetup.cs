@@ -5,7 +5,6 @@ using System.Text;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Wire;
 using Strongroom.Xks;

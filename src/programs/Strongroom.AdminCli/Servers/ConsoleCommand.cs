@@ -154,9 +154,9 @@ internal static class ConsoleCommand
         using var factory = ProcessLog.Create();
         var layout = parsed.Layout();
         await (
-            ServersUser.Find(layout) is null
+            Supervision.ServeCommand.FindServersUser(layout) is null
                 ? new ConsoleServer(layout, factory, TimeProvider.System).RunAsync(stop.Token)
-                : LaunchedProgram.RunAsync(layout, isConsole: true, stop.Token)
+                : LaunchedProgram.RunAsync(layout, isConsole: true, Console.OpenStandardOutput(), stop.Token)
         );
         return stop.IsCancellationRequested ? 0 : 1;
     }

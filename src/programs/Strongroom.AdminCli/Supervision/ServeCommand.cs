@@ -27,6 +27,9 @@ internal static class ServeCommand
         return serve;
     }
 
+    /// <summary>Returns null if the servers run as DIR's owner.</summary>
+    public static uint? FindServersUser(Layout layout) => ServersUser.Find(layout, Environment.GetEnvironmentVariable(ServersUser.Variable));
+
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var stop = new CancellationTokenSource();
@@ -41,6 +44,14 @@ internal static class ServeCommand
                 "launcher" => new ServersLauncher(layout, loggers.CreateLogger("launcher")).RunAsync(stop.Token),
                 "servers" => ServersProcess.RunLaunchedAsync(layout, loggers, time, stop.Token),
                 "console" => new ConsoleServer(layout, loggers, time).RunAsync(stop.Token),
+                _ when FindServersUser(layout) is { } user => ServersProcess.RunControlPlaneAsync(
+                    layout,
+                    user,
+                    Console.OpenStandardOutput(),
+                    loggers,
+                    time,
+                    stop.Token
+                ),
                 _ => ServersProcess.RunAsync(layout, loggers, time, stop.Token),
             }
         );

@@ -1,6 +1,5 @@
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Separation;
 using Strongroom.Kms.Stores;
 
 namespace Strongroom.ServiceHost.KmsHosting;
@@ -18,7 +17,7 @@ internal sealed class DeployedClusters(Layout layout, ControlPlaneClient control
 
         var access = await control.AskAsync(ControlRequests.ReachCluster, id, cancel);
         var hsms = access.ToOptions(control);
-        if (new KmsFiles(layout).Read() is { } kms && new LentFiles(layout).Find(kms) is { ClusterClientCertificate: { } own, ClusterClientKey: var key })
+        if (new KmsFiles(layout).Read()?.WithFiles(new LentFiles(layout).Find) is { ClusterClientCertificate: { } own, ClusterClientKey: var key })
         {
             hsms = hsms with { ClientCertificate = ClientCertificateFiles.Read(own, key), ReadClientCertificate = null };
         }

@@ -1,7 +1,6 @@
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Separation;
 using Strongroom.Kms;
 using Strongroom.Kms.Stores;
 using Strongroom.Store.Etcd;
@@ -22,7 +21,7 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
 
         var hsms = await ClusterAccess.AskAsync(control, made.Cluster, cancel);
         var place = await control.AskAsync(ControlRequests.PlaceKms, cancel);
-        made = new LentFiles(layout).Find(made);
+        made = made.WithFiles(new LentFiles(layout).Find);
 
         // Short calls are fastest on few connections, because more of them are sent together. Long calls need a connection for each core.
         var client = hsms with

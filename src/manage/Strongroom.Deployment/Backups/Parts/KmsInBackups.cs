@@ -5,7 +5,6 @@ using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.Servers;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Store;

@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.Deployment.Kms;
 
-namespace Strongroom.Deployment.Separation;
+namespace Strongroom.Deployment;
 
 /// <summary>
 /// DIR/lent: copies of the owner's certificates and keys that the servers need, and that their user can only read. The control plane keeps the copies up to
@@ -17,22 +16,6 @@ public sealed class LentFiles(Layout layout)
 
     /// <summary>Returns the path that the servers must use for a file of their settings.</summary>
     public string Find(string file) => CopyIn(Folder, file) is var copy && File.Exists(copy) ? copy : file;
-
-    /// <summary>Returns the KMS's settings with such paths.</summary>
-    public KmsRecord Find(KmsRecord kms)
-    {
-        return kms with
-        {
-            ProxyAuthorities = Of(kms.ProxyAuthorities),
-            ProxyClientCertificate = Of(kms.ProxyClientCertificate),
-            ProxyClientKey = Of(kms.ProxyClientKey),
-            ClusterClientCertificate = Of(kms.ClusterClientCertificate),
-            ClusterClientKey = Of(kms.ClusterClientKey),
-            AttestationAuthorities = Of(kms.AttestationAuthorities),
-        };
-
-        string? Of(string? file) => file is null ? null : Find(file);
-    }
 
     /// <summary>Returns the path of the copy, or that of the file if the servers have no user of their own.</summary>
     public string Lend(string file)
