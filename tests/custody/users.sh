@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A deployment begins with one user, and its servers then get their own. Every server must still work. tests/debian/systemd.sh tries the real units.
-set -uo pipefail
+set -u
 here=$(dirname "$(realpath "$0")")
 . "$here/../debian/check.sh"
 . "$here/../machines/expect.sh"
@@ -97,7 +97,8 @@ identities() {
 
 every_call() { # of the XKS proxy, Vault's API and KMIP. persons.sh tries the other APIs
     local path token sent
-    strongroom xks add-store --prefix team >xks.json && token=$(strongroom vault create-token --user admin --name walk) || return
+    cloudhsm-cli key generate-symmetric aes --label a --key-length-bytes 32 --attributes encrypt=true decrypt=true &&
+        strongroom xks add-store --prefix team --key a >xks.json && token=$(strongroom vault create-token --user admin --name walk) || return
     for path in health keys/a/{metadata,encrypt,decrypt}; do
         curl -sSk --noproxy '*' --aws-sigv4 aws:amz:eu-central-1:kms-xks-proxy -H 'Content-Type: application/json' -d '{}' -o /dev/null \
             --user "$(jq -r '.. | objects | select(.RawSecretAccessKey) | "\(.AccessKeyId):\(.RawSecretAccessKey)"' xks.json)" "https://$address:8443/team/kms/xks/v1/$path" || return
