@@ -3,7 +3,7 @@ declare -A processors=([amd64]=x86_64 [arm64]=aarch64)
 
 # Prints the oldest glibc that can load the programs and libraries in $tree.
 needed_glibc() {
-    find "$tree$lib" -type f \( -name '*.so' -o -perm -u+x \) -exec readelf --version-info {} + | grep -oP 'GLIBC_\K[0-9.]+' | sort -V | tail -n 1
+    find "$tree$lib" -type f \( -name '*.so' -o -perm -u+x \) ! -name prepare-service -exec readelf --version-info {} + | grep -oP 'GLIBC_\K[0-9.]+' | sort -V | tail -n 1
 }
 
 # deb NAME SUMMARY [DEPENDS [FIELD…]]
