@@ -15,7 +15,7 @@ outside() { grep -vE "^$dir/($1)(/|\$)" || true; }
 ls "$dir"/hsms/hsm-*/{identity-key.sealed,control.sock} >/dev/null
 [ -n "$(try -w <<<"$dir/servers")" ]
 found=$(
-    { find "$dir" -mindepth 1 ! -type l ! -empty && printf '%s\n' "${@:3}"; } | outside "$own|$public|supervisor.pid" | try -r | sed 's/^/can read /'
+    { find "$dir" ! -type d ! -type l ! -empty && printf '%s\n' "${@:3}"; } | outside "$own|$public|supervisor.pid" | try -r | sed 's/^/can read /'
     find "$dir" ! -type l | outside "$own" | try -w | sed 's/^/can write /'
     sed -n 's/.*then \. "[$]STRONGROOM_DIR\(.*\)"; fi$/\1/p' "$dir/env" | { grep -E "^/($own)/" || true; } | sed 's/^/DIR\/env sources /'
 )
