@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A deployment begins with one user, and its servers then get their own. Every server must still work. tests/debian/systemd.sh tries the real units.
-set -u
+set -uo pipefail
 here=$(dirname "$(realpath "$0")")
 . "$here/../debian/check.sh"
 . "$here/../machines/expect.sh"
@@ -13,6 +13,7 @@ dir=$STRONGROOM_DIR launcher=
 trap 'strongroom stop; [ -z "$launcher" ] || kill "$launcher"; wait; cd /; rm -rf "$work"' EXIT
 
 as() { setpriv --reuid "$1" --regid "$(id -g "$1")" --init-groups "${@:2}"; }
+has() { grep -- "$1" >/dev/null; } # grep -q would break the pipe
 load() {
     # shellcheck source=/dev/null
     . "$dir/env" && PATH=$work/programs:$PATH
@@ -28,7 +29,7 @@ decrypts() { kms Decrypt "$(jq '{CiphertextBlob}' "$1")" | jq -e '.Plaintext == 
 encrypt() { kms Encrypt "{\"KeyId\": \"$1\", \"Plaintext\": \"c2VjcmV0\"}"; }
 certify() { as $owner bash -c "umask 077 && mkdir -p private && cd private &&
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$2 -keyout $1.key -out $1.crt"; }
-shows() { openssl s_client -connect "$address:$1" </dev/null 2>&1 | grep -q "CN *= *$2"; }
+shows() { { openssl s_client -connect "$address:$1" </dev/null 2>&1 || true; } | has "CN *= *$2"; }
 proxy() { strongroom xks serve --listen "$address:8443" --certificate "private/$1.crt" --certificate-key "private/$1.key" --user crypto_user --password-file d/customer/crypto_user.password; }
 pid_of() { pgrep -u "$1" -f "strongroom $2 --dir $dir\$"; }
 console() { curl -sSk --noproxy '*' --fail-with-body -b cookies -c cookies -H "Origin: https://$address:2280" "https://$address:2280/$1" "${@:2}"; }
@@ -108,26 +109,27 @@ every_call() { # of the XKS proxy, Vault's API and KMIP. persons.sh tries the ot
     done
     sent=$(/usr/bin/python3 "$here/call_kmip.py" "$address" node) && strongroom trail list --json --lines 9999 >log || return
     jq -es --argjson sent "$sent" 'def names($source): map(select(.eventSource == $source).eventName) | unique | length;
-        [names("xks.strongroom"), names("vault.strongroom"), (map(select(.eventName | startswith("Kmip"))) | length)] | debug == [4, 11, $sent]' log && ! grep -F "$token" log
+        [names("xks.strongroom"), names("vault.strongroom"), (map(select(.eventType == "AwsApiCall" and (.eventName | startswith("Kmip")))) | length)] | debug == [4, 11, $sent]' log && ! grep -F "$token" log
 }
 
 pages() {
     local code
     code=$(strongroom console --json | jq -r .url | sed 's/.*code=//') && console login/once --data-urlencode "code=$code" >/dev/null || return
-    console health | grep -q "$cluster" && console use/ca | cmp - d/client/endpoint-ca.crt && console "activity?action=CreateHsm" | grep -q "$cluster" || return
-    as $owner bash -c "umask 077 && echo '{\"accounts\": {\"*\": {\"rotate_within_days\": 77}}}' >d/key-rules.json" && console rules | grep -q '77 days' || return
+    console health | has "$cluster" && console use/ca | cmp - d/client/endpoint-ca.crt && console "activity?operation=CreateHsm" | has "$cluster" || return
+    as $owner bash -c "umask 077 && echo '{\"accounts\": {\"*\": {\"rotate_within_days\": 77}}}' >d/key-rules.json" && console rules | has '77 days' || return
     console cluster/login -d "id=$cluster&role=admin&user=admin" --data-urlencode "password=$(cat d/customer/admin.password)" >/dev/null &&
-        console "cluster?id=$cluster&tab=users" | grep -q crypto_user
+        console "cluster?id=$cluster&tab=users" | has crypto_user
 }
 
 monitoring() {
     curl -sS --noproxy '*' "http://$address:9224/metrics" >metrics && grep -q ^strongroom_backup_failing metrics && grep -q ^strongroom_certificate_expiry metrics &&
-        strongroom doctor && eventually eval 'strongroom trail list | grep CreateHsm' && eventually strongroom trail verify
+        strongroom doctor && strongroom kms access "$key" --json | jq -e '.[0] | (.principal | endswith("/admin")) and (.permissions | index("Decrypt"))' &&
+        eventually eval 'strongroom trail list --operation CreateHsm | grep CreateHsm' && eventually strongroom trail verify
 }
 
 killed() { # USER ARGUMENTS
     local before
-    before=$(pid_of $servers "serve --part servers") && kill -9 "$(pid_of "$1" "$2")" && eventually eval "[ ! -e /proc/$before ] || grep -q zombie /proc/$before/status" &&
+    before=$(pid_of $servers "serve --part servers") && kill -9 "$(pid_of "$1" "$2")" && eventually eval "[ ! -e /proc/$before ] || has zombie /proc/$before/status" &&
         eventually decrypts first.json && pid_of $servers "serve --part servers"
 }
 

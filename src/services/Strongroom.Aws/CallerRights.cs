@@ -53,10 +53,35 @@ public sealed class CallerRights
         Policy.Decide(_policies, NeedsValues ? new PolicyRequest(action, resource, Context) : PolicyRequest.WithoutValues(action, resource));
 
     /// <summary>Returns the best decision that a call could get, whatever its unknown values are. This does not authorise a call.</summary>
-    public Decision Forecast(string action, string resource, Known known) =>
-        !NeedsValues && known.HasFlag(Known.Arn)
+    public Decision Forecast(string action, string resource, Known known) => Forecast(action, resource, new Outlook(known));
+
+    /// <summary>Returns the decision that a call would get with this outlook. This does not authorise a call.</summary>
+    public Decision Forecast(string action, string resource, Outlook outlook) =>
+        !NeedsValues && outlook.Known.HasFlag(Known.Arn)
             ? Decide(action, resource)
-            : Policy.Decide([Policy.Widen(_policies, known)], new PolicyRequest(action, resource, Context));
+            : Policy.Decide([Policy.For(_policies, outlook)], new PolicyRequest(action, resource, Context));
+
+    /// <summary>Describes the conditions of the caller's own policies that a forecast can't decide.</summary>
+    public IEnumerable<string> DescribeOpen(Outlook outlook, PolicyRequest request) => Policy.DescribeOpen(_policies, outlook, request);
+
+    /// <summary>Returns another caller's rights at the same time and place, for forecasts.</summary>
+    public CallerRights Of(Caller other) => new(_identities!, other, Origin ?? default, _now, _service!);
+
+    /// <summary>Returns the users of an account, and a session of each of its roles. Also returns those of these ARNs that name a session of such a role.</summary>
+    public IEnumerable<(Caller Caller, bool IsAnySession)> CallersOf(string account, IEnumerable<string> named)
+    {
+        var roles = _identities!.Record.AllRoles().Where(role => role.Account == account).ToDictionary(role => role.Name);
+        var sessions =
+            from arn in named.Select(Partitions.Stored).Distinct()
+            let parts = arn.Split(':', 6) is ["arn", _, "sts", "", var owner, var resource] && owner == account ? resource.Split('/') : []
+            where parts is ["assumed-role", _, _] && roles.ContainsKey(parts[1])
+            select (Sts.RoleSessions.CallerOf(roles[parts[1]], parts[2]), false);
+        return _identities
+            .Record.Users.Where(user => user.Account == account)
+            .Select(user => (new Caller(user.Account, user.Arn, user.Id), false))
+            .Concat(roles.Values.Select(role => (Sts.RoleSessions.CallerOf(role, ""), true)))
+            .Concat(sessions);
+    }
 
     /// <summary>Throws the refusal that a call would certainly get. This does not authorise a call.</summary>
     /// <param name="action">For example iam:CreateUser.</param>

@@ -62,6 +62,7 @@ internal static class KmsOperations
             ["CreateKeyWithId"] = creation.CreateAsync,
             ["DescribeKey"] = reading.DescribeAsync,
             ["ListKeys"] = reading.ListAsync,
+            ["DescribeKeyAccess"] = new KeyAccessReport(state, access).DescribeAsync,
             ["ListKeyDetails"] = new KeyDetailsList(state, access, uses).ListAsync,
             ["GetPublicKey"] = reading.GetPublicKeyAsync,
             ["GetKeyLastUsage"] = reading.GetLastUsageAsync,

@@ -42,6 +42,11 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
         Assert.Equal(2, Where(evidence, "time", "seconds_ahead", "0").Length);
         Assert.Equal(1, (int)Single(evidence, "quorum", "service", "user")["facts"]!["approvals"]!);
 
+        var access = evidence["sections"]!["key_access"]!
+            .AsArray()
+            .Single(one => $"{one!["facts"]!["key"]}".EndsWith(Text("rotated.id"), StringComparison.Ordinal));
+        Assert.Contains(":user/admin (Policies): CancelKeyDeletion", $"{access!["text"]}", StringComparison.Ordinal);
+
         // The age of a KMS key counts from its rotation. The call refers to the HSM's signed event for that rotation.
         var rotation = Single(evidence, "kms_calls", "eventName", "RotateKeyOnDemand");
         Assert.Equal(["MakeKeyToken"], Operations(evidence, rotation));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
 using Strongroom.Deployment.KeyRules;
@@ -28,6 +29,9 @@ internal sealed record PresentState
 
     public required IReadOnlyList<KeyFacts> KmsKeys { get; init; }
 
+    /// <summary>The answers of DescribeKeyAccess by the key's ARN. Null if the KMS has refused it.</summary>
+    public IReadOnlyDictionary<string, JsonObject?> KmsAccess { get; init; } = new Dictionary<string, JsonObject?>();
+
     /// <summary>The time after the last answer.</summary>
     public required DateTimeOffset Time { get; init; }
 
@@ -48,6 +52,7 @@ internal sealed record PresentState
         }
 
         using var connection = kms is null ? null : new KmsConnection(kms, time);
+        var kmsKeys = connection is null ? [] : await KmsKeyList.ReadAsync(connection, cancel);
         return new PresentState
         {
             Cluster = cluster,
@@ -58,9 +63,28 @@ internal sealed record PresentState
             RequiresClientCertificates = await admin.GetMtlsEnforcementAsync(cancel),
             Keys = await ClusterKeyList.ReadAsync(admin, cluster, cancel),
             KmsRegion = kms?.Region,
-            KmsKeys = connection is null ? [] : await KmsKeyList.ReadAsync(connection, cancel),
+            KmsKeys = kmsKeys,
+            KmsAccess = await ReadAccessAsync(connection, kmsKeys, cancel),
             Time = time.GetUtcNow(),
         };
+    }
+
+    private static async Task<Dictionary<string, JsonObject?>> ReadAccessAsync(KmsConnection? kms, IReadOnlyList<KeyFacts> keys, CancellationToken cancel)
+    {
+        Dictionary<string, JsonObject?> answers = [];
+        foreach (var key in keys)
+        {
+            try
+            {
+                answers[key.Name] = await kms!.CallJsonAsync("DescribeKeyAccess", new() { ["KeyId"] = key.Name }, cancel);
+            }
+            catch (KmsClientException refused) when (refused.Message.StartsWith("The KMS refused", StringComparison.Ordinal))
+            {
+                answers[key.Name] = null;
+            }
+        }
+
+        return answers;
     }
 
     private static async Task<ObservedHsm> ObserveAsync(HsmClient admin, WireHsmPlace place, List<string> gaps, TimeProvider time, CancellationToken cancel)

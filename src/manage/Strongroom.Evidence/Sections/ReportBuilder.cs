@@ -37,6 +37,7 @@ internal static class ReportBuilder
             new("key_destructions", "Destruction of keys", Events(Topic.KeyDestruction)),
             new("key_changes", "Sharing and attributes of keys", Events(Topic.KeyChange)),
             new("key_ages", "Present keys and their ages", [.. keys.Ages()]),
+            new("key_access", "Who can use each KMS key", [.. KeyAccessStatements.Of(state)]),
             new("kms_calls", "Management of KMS keys and KMIP objects", calls),
             new("backups", "Backups and restores", [.. BackupStatements.All(history), .. BackupStatements.FailedTests(layout, state.Cluster, history.Period)]),
             new("logs", "Verification of the logs", [.. LogStatements.Verification(history, gaps)]),

@@ -35,6 +35,7 @@ internal static class KmsCommand
                     CreateAsync,
                     [.. admin, ApprovalPrompt.File]
                 ),
+                KmsAccessCommand.Create(),
                 KmsSeedCommand.Create(),
                 KmsRotateCommand.Create(),
                 CommandLineOptions.Command(

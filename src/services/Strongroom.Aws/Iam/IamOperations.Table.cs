@@ -21,8 +21,7 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
             .With("ListRoles", "", _ => "*", shown.ListRoles)
             .With("GetUser", "UserName", UserArn, call => Refusing(() => shown.Of(call, UserOf(Record, call))))
             .With("GetGroup", "GroupName", GroupArn, call => Refusing(() => IdentityDocuments.Of(call, GroupOf(Record, call), GroupArn(call))))
-            .With("GetRole", "RoleName", RoleArn, call => Refusing(() => shown.Of(call, RoleOf(Record, call))))
-            .With("SimulatePrincipalPolicy", "KeyArn Current Proposed?", _ => "*", call => KeyPolicyPreview.Of(call, identities.Read(), time.GetUtcNow()));
+            .With("GetRole", "RoleName", RoleArn, call => Refusing(() => shown.Of(call, RoleOf(Record, call))));
 
         Add("UserName", UserArn, "CreateUser", "DeleteUser", "CreateAccessKey");
         Add("UserName AccessKeyId Status", UserArn, "UpdateAccessKey");

@@ -13,6 +13,7 @@ internal sealed class Condition
     private readonly bool _needsMatch;
     private readonly string _key;
     private readonly string[] _wanted;
+    private readonly (string Name, string Key, string[] Wanted) _given;
 
     // The same condition without normalising; null unless it is about an encryption context.
     private readonly Condition? _exact;
@@ -33,6 +34,7 @@ internal sealed class Condition
     {
         (_key, _wanted, _isNamedByClient) = (normalize(key), Array.ConvertAll(wanted, normalize), ConditionKeys.IsNamedByClient(key));
         _wanted = _isNamedByClient ? _wanted : Array.ConvertAll(_wanted, Partitions.StoredIfGlobal);
+        _given = (name, key, wanted);
         var rest = name;
         if (rest.Split(':', 2) is [var quantifier, var quantified])
         {
@@ -75,6 +77,9 @@ internal sealed class Condition
     }
 
     public string Key => _key;
+
+    /// <summary>The condition as a part of a sentence.</summary>
+    public string Words => ConditionWords.Of(_given.Name, _given.Key, _given.Wanted);
 
     /// <summary>Whether the condition is false for every request that has no value for its key.</summary>
     public bool NeedsValue => !Holds(new Dictionary<string, string[]>(), isDenial: false);

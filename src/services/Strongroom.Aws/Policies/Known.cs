@@ -19,4 +19,7 @@ public enum Known
     Session = 8,
 
     All = Origin | Arn | Resource | Session,
+
+    /// <summary>The alias by which the call names its key, or that it uses none.</summary>
+    Alias = 16,
 }

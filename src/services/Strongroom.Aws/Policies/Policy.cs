@@ -30,9 +30,12 @@ public sealed class Policy
     /// <summary>Whether it has a Deny statement, or else an Allow statement.</summary>
     internal bool Has(bool denial) => Array.Exists(_statements, statement => statement.IsDenial == denial);
 
-    /// <summary>Returns a policy that allows all that these policies could allow. Only for forecasts.</summary>
-    internal static Policy Widen(IEnumerable<Policy> policies, Known known) =>
-        new(UnknownValues.Widen(policies.SelectMany(policy => policy._statements), known));
+    /// <summary>Returns these policies without the conditions that a forecast can't decide.</summary>
+    internal static Policy For(IEnumerable<Policy> policies, Outlook outlook) =>
+        new(UnknownValues.Rewrite(policies.SelectMany(policy => policy._statements), outlook));
+
+    internal static IEnumerable<string> DescribeOpen(IEnumerable<Policy> policies, Outlook outlook, PolicyRequest request) =>
+        UnknownValues.Describe(policies.SelectMany(policy => policy._statements), outlook, request);
 
     /// <summary>Decides by all policies of a caller. A Deny always wins. Without an Allow, the call is refused.</summary>
     public static Decision Decide(IEnumerable<Policy> policies, PolicyRequest request)

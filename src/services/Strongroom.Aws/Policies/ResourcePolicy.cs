@@ -84,8 +84,39 @@ public sealed class ResourcePolicy
     /// <inheritdoc cref="StatementCheck.FindIdle"/>
     public IEnumerable<string> FindIdleStatements() => StatementCheck.FindIdle(_statements);
 
-    /// <summary>Returns a policy that allows all that this one could allow. Only for forecasts.</summary>
-    public ResourcePolicy Widen(Known known) => NeedsValues ? new(UnknownValues.Widen(_statements, known)) : this;
+    /// <summary>Returns the policy without the conditions that a forecast can't decide.</summary>
+    public ResourcePolicy For(Outlook outlook) => NeedsValues ? new(UnknownValues.Rewrite(_statements, outlook)) : this;
+
+    /// <summary>Describes those conditions, as far as they matter for a caller's request.</summary>
+    public IEnumerable<string> DescribeOpen(Caller caller, Outlook outlook, PolicyRequest request) =>
+        UnknownValues.Describe(
+            _statements.Where(statement => statement.Principals!.Find(caller, statement.IsDenial) != Policies.Principals.Match.None),
+            outlook,
+            request
+        );
+
+    /// <summary>Whether a statement without conditions allows something to every caller.</summary>
+    public bool IsPublic =>
+        Array.Exists(_statements, statement => statement is { IsDenial: false, Conditions: [] } && statement.Principals!.Names.Contains("*"));
+
+    /// <summary>
+    /// Lists all that a statement could allow to a principal outside an account. Conditions can be true in some request, and denials can have exceptions. So
+    /// both are ignored, except conditions that name the account.
+    /// </summary>
+    public IEnumerable<(string Principal, string Action)> FindOutsiders(string account, IEnumerable<string> actions) =>
+        from statement in _statements
+        where !statement.IsDenial && !Array.Exists(statement.Conditions, condition => condition.AdmitsOnly(account))
+        let widest = statement with
+        {
+            Conditions = [],
+            Resources = ["*"],
+            ExceptResources = false,
+        }
+        from principal in statement.Principals!.Names
+        where principal != account && principal.Split(':').ElementAtOrDefault(4) != account
+        from action in actions
+        where widest.AppliesTo(PolicyRequest.WithoutValues(action, "*"))
+        select (principal, action);
 
     public ResourceDecision Decide(Caller caller, PolicyRequest request)
     {

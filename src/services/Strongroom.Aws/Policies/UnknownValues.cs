@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace Strongroom.Aws.Policies;
 
 /// <summary>
-/// Rewrites statements for a forecast, in which some condition keys have no known value yet. The result allows everything that the original
-/// statements could allow. So it must never decide a real call.
+/// Rewrites statements for a forecast, in which some condition keys have no known value yet. The result can allow more than the original
+/// statements. So it must never decide a real call.
 /// </summary>
 internal static class UnknownValues
 {
@@ -22,24 +22,49 @@ internal static class UnknownValues
             + "kms:ResourceAliases kms:TrailingDaysWithoutKeyUsage"
     );
 
-    public static Statement[] Widen(IEnumerable<Statement> statements, Known known) =>
+    public static Statement[] Rewrite(IEnumerable<Statement> statements, Outlook outlook) =>
         [
             .. from statement in statements
-            let conditions = Array.FindAll(statement.Conditions, condition => condition.Keys.All(key => IsKnown(key, known)))
-            let hasResource = (known.HasFlag(Known.Arn) && statement.Resources.SelectMany(Wildcards.VariablesOf).All(key => IsKnown(key, known)))
-                || (!statement.ExceptResources && statement.Resources.Contains("*"))
-            where !statement.IsDenial || (hasResource && conditions.Length == statement.Conditions.Length)
-            select statement with
+            let closed = Close(statement, outlook)
+            where statement.IsDenial == outlook.IsWorst || ReferenceEquals(closed, statement)
+            select closed,
+        ];
+
+    /// <summary>Describes the open conditions of the statements that can apply to a request.</summary>
+    public static IEnumerable<string> Describe(IEnumerable<Statement> statements, Outlook outlook, PolicyRequest request) =>
+        from statement in statements
+        let closed = Close(statement, outlook)
+        where !ReferenceEquals(closed, statement) && closed.AppliesTo(request)
+        let words = statement.Conditions.Except(closed.Conditions).Select(condition => condition.Words)
+        let resource = closed.Resources == statement.Resources
+            ? []
+            : (string[])[$"the key {(statement.ExceptResources ? "is not" : "is")} {string.Join(" or ", statement.Resources)}"]
+        select $"{(statement.IsDenial ? "not if" : "if")} {string.Join(" and ", words.Concat(resource))}";
+
+    // Returns the statement without its open conditions. Returns the same object if it has none.
+    private static Statement Close(Statement statement, Outlook outlook)
+    {
+        var conditions = Array.FindAll(statement.Conditions, condition => condition.Keys.All(key => IsKnown(key, outlook)));
+        var hasResource =
+            (outlook.Known.HasFlag(Known.Arn) && statement.Resources.SelectMany(Wildcards.VariablesOf).All(key => IsKnown(key, outlook)))
+            || (!statement.ExceptResources && statement.Resources.Contains("*"));
+        return hasResource && conditions.Length == statement.Conditions.Length
+            ? statement
+            : statement with
             {
                 Conditions = conditions,
                 Resources = hasResource ? statement.Resources : ["*"],
                 ExceptResources = hasResource && statement.ExceptResources,
-            },
-        ];
+            };
+    }
+
+    private static bool IsKnown(string key, Outlook outlook) =>
+        IsKnown(key, outlook.Known) || (outlook.Action is { } action && PolicyAction.All.GetValueOrDefault(action)?.CanHave(key) == false);
 
     private static bool IsKnown(string key, Known known) =>
         OfCaller.Contains(key)
         || (known.HasFlag(Known.Session) && key.Equals("aws:userid", StringComparison.OrdinalIgnoreCase))
+        || (known.HasFlag(Known.Alias) && key.Equals("kms:RequestAlias", StringComparison.OrdinalIgnoreCase))
         || ConditionKeys.IsAlwaysAbsent(key)
         || (known.HasFlag(Known.Origin) && OfOrigin.Contains(key))
         || (known.HasFlag(Known.Resource) && (OfKey.Contains(key) || key.StartsWith("aws:ResourceTag/", StringComparison.OrdinalIgnoreCase)));

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Strongroom.Aws.Policies;
 using Strongroom.Kms.Grants;
@@ -44,6 +45,15 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// </summary>
     /// <exception cref="AwsException">The key does not exist.</exception>
     public KnownKey RequireWithoutPolicy(AwsCall call) => Named(call, OperationRule.Of(call.Operation), call.Input.Text("KeyId")).Key;
+
+    /// <summary>Returns the key whose access a caller asks for. That shows what the key's policy and the account's IAM policies say.</summary>
+    public KnownKey RequireForReport(AwsCall call)
+    {
+        call.Rights.ForOtherResource().Require(KeyAccessReport.Permission, "*");
+        var key = Named(call, OperationRule.Of("GetKeyPolicy") with { TakesAlias = true }, call.Input.Text("KeyId")).Key;
+        Authorise(call, "GetKeyPolicy", key, null);
+        return key;
+    }
 
     /// <summary>Returns the key for a new KMIP client. A client works like a grant without constraints, so policies must allow kms:CreateGrant.</summary>
     public KnownKey RequireNewKmipClient(AwsCall call)
@@ -113,22 +123,33 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             is null;
 
     /// <summary>Returns why every such call would be refused, whatever its unknown values are, or else null. This does not authorise a call.</summary>
-    public string? Forecast(AwsCall call, string operation, KnownKey key, Known known)
+    public string? Forecast(AwsCall call, string operation, KnownKey key, Known known) => Forecast(call, operation, KeyView.Of(state, key), null, new(known));
+
+    /// <summary>Returns why a call would be refused with this outlook, or else null. This does not authorise a call.</summary>
+    /// <param name="alias">The alias by which the call names the key.</param>
+    public string? Forecast(AwsCall call, string operation, KeyView view, string? alias, Outlook outlook)
     {
-        var request = PolicyRequest.WithoutValues(OperationRule.Of(operation).Action, key.Arn);
+        var (key, rule) = (view.Key, OperationRule.Of(operation));
+        var request = PolicyRequest.WithoutValues(rule.Action, key.Arn);
         if (call.Rights.NeedsValues || key.Policy.NeedsValues)
         {
-            SetConditions(call, operation, key.Record, null, null);
+            SetConditions(call, operation, key.Record, null, alias, view.Aliases);
             request = new PolicyRequest(request.Action, key.Arn, call.Rights.Context);
         }
 
-        return Combine(
-            call,
-            operation,
-            key,
-            null,
-            (call.Rights.Forecast(request.Action, key.Arn, known), key.Policy.Widen(known).Decide(call.Caller, request))
-        );
+        // An empty encryption context meets no constraint of a grant. Without a context, constraints have no effect.
+        var context = outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt ? EncryptionContext.None : null;
+        var decisions = (call.Rights.Forecast(request.Action, key.Arn, outlook), key.Policy.For(outlook).Decide(call.Caller, request));
+        return Combine(call, operation, key, context, decisions, view.Grants);
+    }
+
+    /// <summary>Whether a denial certainly keeps a KMIP client from an operation. See <see cref="RequireForKmip"/>.</summary>
+    public bool IsDeniedToKmip(AwsCall call, string operation, KeyView view, Outlook outlook)
+    {
+        SetConditions(call, operation, view.Key.Record, null, null, view.Aliases);
+        var request = new PolicyRequest(OperationRule.Of(operation).Action, view.Key.Arn, call.Rights.Context);
+        return call.Rights.Forecast(request.Action, request.Resource, outlook) == Decision.Denied
+            || view.Key.Policy.For(outlook).Decide(call.Caller, request).IsDenied;
     }
 
     private string? Refuse(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)
@@ -144,12 +165,19 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     }
 
     // Returns the end of AWS's message, or null if the caller has permission.
-    private string? Combine(AwsCall call, string operation, KnownKey key, EncryptionContext? context, (Decision Own, ResourceDecision ByKey) decisions)
+    private string? Combine(
+        AwsCall call,
+        string operation,
+        KnownKey key,
+        EncryptionContext? context,
+        (Decision Own, ResourceDecision ByKey) decisions,
+        KeyGrants? grants = null
+    )
     {
         var (own, byKey) = decisions;
         return own == Decision.Denied ? "with an explicit deny in an identity-based policy"
             : byKey.IsDenied ? "with an explicit deny in a resource-based policy"
-            : IsAllowed(call, key, own, byKey) || GrantRules.Allow(state.GrantsOf(key.Record.Name), call, operation, context, own) ? null
+            : IsAllowed(call, key, own, byKey) || GrantRules.Allow(grants ?? state.GrantsOf(key.Record.Name), call, operation, context, own) ? null
             : byKey.AllowsAccount ? $"because no identity-based policy allows the kms:{operation} action"
             : $"because no resource-based policy allows the kms:{operation} action";
     }
@@ -171,7 +199,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             )
         );
 
-    private void SetConditions(AwsCall call, string operation, KeyRecord key, EncryptionContext? context, string? alias)
+    private void SetConditions(AwsCall call, string operation, KeyRecord key, EncryptionContext? context, string? alias, ImmutableSortedSet<string>? all = null)
     {
         RequestConditions.ForgetKey(call);
         RequestConditions.AddRequest(call, operation);
@@ -182,7 +210,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             call.Rights.Context["kms:RequestAlias"] = [alias];
         }
 
-        if (state.AliasesOf(key.Name) is { Count: > 0 } aliases)
+        if ((all ?? state.AliasesOf(key.Name)) is { Count: > 0 } aliases)
         {
             call.Rights.Context["kms:ResourceAliases"] = [.. aliases];
         }

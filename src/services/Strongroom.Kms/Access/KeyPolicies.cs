@@ -71,9 +71,14 @@ internal static class KeyPolicies
             throw KmsErrors.Policy(malformed.Message);
         }
 
-        if (policy.Principals.Any(principal => !call.Rights.Knows(principal)))
+        if (policy.Principals.Where(principal => !call.Rights.Knows(principal)).ToArray() is [_, ..] unknown)
         {
-            throw KmsErrors.Policy("Policy contains a statement with one or more invalid principals.");
+            // Programs compare AWS's message, so only the preview names the principals.
+            throw KmsErrors.Policy(
+                call.Operation == "DescribeKeyAccess"
+                    ? $"These principals do not exist: {string.Join(", ", unknown)}"
+                    : "Policy contains a statement with one or more invalid principals."
+            );
         }
 
         return call.Input.Flag("BypassPolicyLockoutSafetyCheck") || CanChange(call, key, policy)
@@ -81,7 +86,8 @@ internal static class KeyPolicies
             : throw KmsErrors.Policy("The new key policy will not allow you to update the key policy in the future.");
     }
 
-    private static bool CanChange(AwsCall call, KeyRecord key, ResourcePolicy policy)
+    /// <summary>Whether the caller could change a policy again. The values of the request's condition keys must already be set.</summary>
+    public static bool CanChange(AwsCall call, KeyRecord key, ResourcePolicy policy)
     {
         const string Action = "kms:PutKeyPolicy";
         var decision = policy.Decide(call.Caller, new PolicyRequest(Action, key.Arn, call.Rights.Context));

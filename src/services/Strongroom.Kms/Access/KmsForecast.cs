@@ -8,6 +8,12 @@ internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
 {
     public void Check(AwsCall call)
     {
+        if (call.Operation == "DescribeKeyAccess")
+        {
+            call.Rights.RequirePossible(KeyAccessReport.Permission, "*");
+            call = call with { Operation = "GetKeyPolicy" };
+        }
+
         var action = call.Operation == "ListKeyDetails" ? "kms:ListKeys" : $"kms:{call.Operation}";
         var (name, alias) = (call.Input.OptionalText("KeyId"), call.Input.OptionalText("AliasName"));
         if (call.Operation is "CreateAlias" or "DeleteAlias")

@@ -69,5 +69,12 @@ internal sealed record OperationRule(string Operation, KeyNeed Need, bool TakesA
     /// <summary>The name of the permission.</summary>
     public string Action { get; } = $"kms:{Operation}";
 
+    /// <summary>The operations that fit a key and that its policy decides, by name.</summary>
+    public static IEnumerable<OperationRule> For(KeyRecord key) =>
+        All
+            .Values.Where(rule => rule.Operation is not ("ListAliases" or "ReplaceKeyPolicy") && (rule.Usage ?? key.Usage) == key.Usage)
+            .Where(rule => key.Spec == KeyKinds.Symmetric || !rule.Operation.StartsWith("GenerateDataKey", StringComparison.Ordinal))
+            .OrderBy(rule => rule.Operation, StringComparer.Ordinal);
+
     public static OperationRule Of(string operation) => All[operation];
 }

@@ -21,12 +21,18 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
     {
         var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MaxEvents);
         var (user, key, action, show, account) = (Wanted("User"), Wanted("Key"), Wanted("Action"), Wanted("Show"), call.Caller.AccountId);
-        var request = Wanted("Request");
+        var (request, ids) = (Wanted("Request"), Wanted("KeyIds").Split(' ', StringSplitOptions.RemoveEmptyEntries));
         var (from, until) = (Moment("From") ?? DateTimeOffset.MinValue, Moment("Until") ?? DateTimeOffset.MaxValue);
 
         ulong[][] terms =
         [
-            .. new[] { user, key, request }.Where(IsWhole).Select(text => new[] { TrailTerms.Of(text) }),
+            .. new[] { user, ids is [] ? key : "", request }.Where(IsWhole).Select(text => new[] { TrailTerms.Of(text) }),
+            .. ids is [_, ..] && key.StartsWith("alias/", StringComparison.Ordinal)
+                ?
+                [
+                    [.. ids.Append(key).Select(TrailTerms.Of)],
+                ]
+                : Array.Empty<ulong[]>(),
             .. show is "changes" or "refused"
                 ?
                 [
@@ -38,7 +44,7 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
         // Most other lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
         string[] needed =
         [
-            .. new[] { user.Split(':')[^1], key, action, request }.Where(text =>
+            .. new[] { user.Split(':')[^1], ids is [] ? key : "", action, request }.Where(text =>
                 text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/' or ':')
             ),
         ];
@@ -88,10 +94,14 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
                     ($"{logged["recipientAccountId"]}" is { Length: > 0 } recipient ? recipient : call.Rights.FirstAccount) == account
                     || resources.Any(arn => arn.Split(':').ElementAtOrDefault(4) == account)
                 )
-                && IsUser($"{logged["userIdentity"]?["arn"] ?? logged["userIdentity"]?["invokedBy"]}", user)
+                && (
+                    IsUser($"{logged["userIdentity"]?["arn"] ?? logged["userIdentity"]?["invokedBy"]}", user)
+                    || IsUser($"{logged["userIdentity"]?["sessionContext"]?["sourceIdentity"]}", user)
+                )
                 && Has(logged["requestID"], request)
                 && Has(logged["eventName"], action)
-                && (Has(logged["requestParameters"], key) || resources.Any(arn => arn.Contains(key, StringComparison.OrdinalIgnoreCase)))
+                && ids.Append(key)
+                    .Any(name => Has(logged["requestParameters"], name) || resources.Any(arn => arn.Contains(name, StringComparison.OrdinalIgnoreCase)))
                 && show switch
                 {
                     "changes" => $"{logged["readOnly"]}" == "false",

@@ -105,7 +105,7 @@ internal sealed class ConsoleCalls(
             new ConsoleApi("signin").With("ConsoleLogin", "Method", null, _ => []),
             new ConsoleApi("cloudtrail").With(
                 "LookupEvents",
-                "Limit User? Key? Action? Request? Show? From? Until?",
+                "Limit User? Key? KeyIds? Action? Request? Show? From? Until?",
                 _ => "*",
                 (call, cancel) => control.AskAsync(ControlRequests.LookUpEvents, ForwardedCall.Of(call), cancel)
             ),

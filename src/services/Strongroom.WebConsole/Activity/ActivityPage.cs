@@ -9,7 +9,7 @@ internal static class ActivityPage
     private const string Section = "Activity";
     private const int PageSize = 50,
         MaxNewerPages = 100,
-        MaxExported = 10_000;
+        ExportPageSize = 10_000;
 
     private static readonly string[] Filters = ["user", "key", "operation", "request", "show", "hours", "from", "until"];
 
@@ -84,37 +84,43 @@ internal static class ActivityPage
     public static async Task<Reply> ExportAsync(Visit visit)
     {
         var timeline = await OpenAsync(visit);
-        var (events, hasMore) = await timeline.ReadAsync(MaxExported, withAuditLogs: true);
+        var isJson = visit["format"] == "json";
+        var (first, hasMore) = await ReadAsync();
+        string[] headings = ["time", "source", "user", "operation", "target", "error", "address", "request id", "role assumed by", "account"];
+        var file = isJson ? new Download("activity.jsonl", "application/jsonl", first) : new("activity.csv", "text/csv", [.. Csv.Of(headings, []), .. first]);
+        return file with { Rest = hasMore ? ReadRestAsync() : null };
 
-        // An auditor could mistake an incomplete export for a complete one.
-        if (hasMore || timeline.Gaps.Count > 0)
+        async IAsyncEnumerable<byte[]> ReadRestAsync()
         {
-            throw timeline.Gaps.FirstOrDefault()
-                ?? new RefusedException($"More than {Count(MaxExported)} events match. Choose a shorter time, and export each part.");
+            while (hasMore)
+            {
+                (var page, hasMore) = await ReadAsync();
+                yield return page;
+            }
         }
 
-        return visit["format"] == "json"
-            ? new Download("activity.jsonl", "application/jsonl", Encoding.UTF8.GetBytes(string.Concat(events.Select(one => one.Logged.ToJsonString() + "\n"))))
-            : new Download(
-                "activity.csv",
-                "text/csv",
-                Csv.Of(
-                    ["time", "source", "user", "operation", "target", "error", "address", "request id"],
-                    events.Select(one =>
-                        new[]
-                        {
-                            one.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
-                            one.Source,
-                            one.User,
-                            one.Action,
-                            one.Target,
-                            one.Error,
-                            one.Address,
-                            one.Request,
-                        }
-                    )
-                )
-            );
+        // An auditor could mistake an incomplete export for a complete one.
+        async Task<(byte[], bool)> ReadAsync()
+        {
+            var (events, isCut) = await timeline.ReadAsync(ExportPageSize, withAuditLogs: true);
+            return timeline.Gaps is [var gap, ..] ? throw gap
+                : isJson ? (Encoding.UTF8.GetBytes(string.Concat(events.Select(one => one.Logged.ToJsonString() + "\n"))), isCut)
+                : (Csv.Rows(events.Select(RowOf)), isCut);
+        }
+
+        static string[] RowOf(TimelineEvent one) =>
+            [
+                one.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture),
+                one.Source,
+                one.User,
+                one.Action,
+                one.Target,
+                one.Error,
+                one.Address,
+                one.Request,
+                one.AssumedBy,
+                one.Account,
+            ];
     }
 
     public static async Task<Reply> VerifyAsync(Visit visit)
@@ -123,20 +129,25 @@ internal static class ActivityPage
         return new Done("activity");
     }
 
-    // The log names keys by their ids, so an alias is looked up first.
+    // The log names keys by their ids, and the table shows them by their aliases. So the text is looked up as an alias, in each region.
     private static async Task<Timeline> OpenAsync(Visit visit)
     {
-        var alias =
-            visit["key"].StartsWith("alias/", StringComparison.Ordinal) ? visit["key"]
-            : visit["key"].Contains('/', StringComparison.Ordinal) ? "alias/" + visit["key"]
-            : null;
-        var named = alias is null ? null : await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = alias });
-        var timeline = new Timeline(
-            visit,
-            named?["KeyMetadata"].Text("KeyId") ?? visit["key"],
-            visit.IsSet("request") ? "all" : visit["show"].OrNull() ?? "uses"
-        );
-        if (alias == visit["key"] && named is null)
+        var (text, ids, isHidden) = (visit["key"], new List<string>(), false);
+        var alias = text.StartsWith("alias/", StringComparison.Ordinal) ? text : "alias/" + text;
+        var regions =
+            text is "" || text.Contains(':', StringComparison.Ordinal)
+                ? []
+                : (await visit.TryAsync("strongroom", "ListRegions", [])).Texts("Regions").Union([visit.Region]);
+        foreach (var region in regions)
+        {
+            var refusal = await visit.Calls.ForecastAsync("kms:DescribeKey", new() { ["KeyId"] = alias }, region, visit.Cancel);
+            var found = refusal is null ? await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = alias }, region) : null;
+            ids.AddRange(found is null ? [] : [found["KeyMetadata"].Text("KeyId")]);
+            isHidden |= found is null && refusal is null or { IsDenial: true };
+        }
+
+        var timeline = new Timeline(visit, text, visit.IsSet("request") ? "all" : visit["show"].OrNull() ?? "uses") { KeysOfAlias = [.. ids.Distinct()] };
+        if (isHidden || (alias == text && ids is []))
         {
             timeline.Gaps.Add(new RefusedException($"The key of {alias} can't be looked up, so calls that used its id are missing. Search for the key's id."));
         }

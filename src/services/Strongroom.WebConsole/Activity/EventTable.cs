@@ -11,7 +11,7 @@ internal static class EventTable
         return events.Length == 0
             ? H($"""<p class="empty">No events match.</p>""")
             : H(
-                $"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{events.Select(one => Rows(one, aliases))}</tbody></table>"""
+                $"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{events.Select(one => Rows(one, aliases, visit.Session.Person.Account))}</tbody></table>"""
             );
     }
 
@@ -45,7 +45,7 @@ internal static class EventTable
         static JsonNode? Find(JsonNode? list, string arn) => Array.Find(list.Items("Aliases"), alias => alias.Text("TargetKeyId") == arn.ShortName());
     }
 
-    private static Html Rows(TimelineEvent one, Dictionary<string, string> aliases)
+    private static Html Rows(TimelineEvent one, Dictionary<string, string> aliases, string account)
     {
         var kind =
             one.IsOfCluster ? "cluster"
@@ -60,17 +60,26 @@ internal static class EventTable
         var facts = Facts(
             ("Request id", Id(one.Request)),
             ("User", Id(one.User)),
+            ("Role assumed by", Id(one.AssumedBy)),
             ("KMIP client", Id(one.Logged["requestParameters"].Text("clientName"))),
             ("Source", one.Source),
             ("Error", one.Logged.Text("errorMessage").OrNull() ?? one.Error)
         );
         return $"""
-            <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(kind)} {one.User.ShortName()}</td>
+            <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(kind)} {CallerOf(one, account)}</td>
             <td class="operation"><button type="button" class="expands" aria-expanded="false">{one.Action}</button></td>
             <td class="target" title="{one.Target}">{target}</td><td class="address" title="{one.Address}">{one.Address}</td>
             <td class="outcome" title="{one.Error}">{ResultOf(one.Error)}</td></tr>
             <tr class="details" hidden><td colspan="{Headings.Length}">{facts}{Code(one.Logged.Indented())}</td></tr>
             """;
+    }
+
+    // A session's name proves nothing, and users of different accounts can have the same name.
+    internal static string CallerOf(TimelineEvent one, string account)
+    {
+        return one.AssumedBy is "" ? NameOf(one.User) : $"{NameOf(one.AssumedBy)} as {NameOf(one.User)}";
+
+        string NameOf(string arn) => arn.Split(':') is ["arn", _, _, _, var owner, ..] && owner != account ? $"{arn.ShortName()} of {owner}" : arn.ShortName();
     }
 
     private static Html ResultOf(string error) =>

@@ -36,9 +36,12 @@ internal sealed class Timeline(Visit visit, string key, string show)
         AuditOperation.UseKeyToken,
     ];
 
-    private readonly DateTimeOffset? _from =
-            Moment(visit["from"]) ?? (visit.IsSet("hours") ? visit.Site.Time.GetUtcNow().AddHours(-Math.Min(visit.Number("hours"), MaxHours)) : null),
-        _until = Moment(visit["before"]) ?? Moment(visit["until"]);
+    private readonly DateTimeOffset? _from = Moment(visit["from"])
+        ?? (visit.IsSet("hours") ? visit.Site.Time.GetUtcNow().AddHours(-Math.Min(visit.Number("hours"), MaxHours)) : null);
+    private DateTimeOffset? _until = Moment(visit["before"]) ?? Moment(visit["until"]);
+
+    /// <summary>The keys that have the searched text as their alias. Calls about them match too.</summary>
+    public string[] KeysOfAlias { get; init; } = [];
 
     /// <summary>Why events may be missing.</summary>
     public List<RefusedException> Gaps { get; } = [];
@@ -46,24 +49,27 @@ internal sealed class Timeline(Visit visit, string key, string show)
     /// <summary>The result of the last verification of the logs of calls. Null if there was none.</summary>
     public JsonNode? Verification { get; private set; }
 
+    /// <summary>Each call continues after the events of the one before.</summary>
     /// <returns>The events, newest first, and whether there are older ones.</returns>
     public async Task<(TimelineEvent[] Events, bool HasMore)> ReadAsync(int count, bool withAuditLogs)
     {
         List<TimelineEvent> events = [];
-        await TryAsync("", async () => events.AddRange(await CallsAsync(count + Extra)));
+        var wanted = count + Math.Max(Extra, count / 2);
+        await TryAsync("", async () => events.AddRange(await CallsAsync(wanted)));
         foreach (var (cluster, login) in visit.Session.Clusters.Where(one => withAuditLogs && one.Value is { Role: Role.Admin, Challenge: null }))
         {
             await TryAsync(cluster, async () =>
             {
                 foreach (var hsm in (await login.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), visit.Cancel)).Hsms)
                 {
-                    await TryAsync(hsm.Hsm, async () => events.AddRange(await AuditAsync(login.Client, hsm, count + Extra)));
+                    await TryAsync(hsm.Hsm, async () => events.AddRange(await AuditAsync(login.Client, hsm, wanted)));
                 }
             });
         }
 
         var ordered = events.OrderByDescending(one => one.Time).ToArray();
         var page = ordered.TakeWhile((one, index) => index < count || one.Time == ordered[count - 1].Time).ToArray();
+        _until = page is [.., var last] ? last.Time : _until;
         return (page, page.Length < ordered.Length);
     }
 
@@ -95,6 +101,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
                 ["Limit"] = count.ToString(CultureInfo.InvariantCulture),
                 ["User"] = visit["user"].OrNull(),
                 ["Key"] = key.OrNull(),
+                ["KeyIds"] = string.Join(' ', KeysOfAlias).OrNull(),
                 ["Action"] = visit["operation"].OrNull(),
                 ["Request"] = visit["request"].OrNull(),
                 ["Show"] = show,

@@ -29,6 +29,12 @@ internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string 
     /// <summary>Whether the user is a cluster's user. Such a user can have the same name as an IAM user.</summary>
     public bool IsOfCluster => Logged["hsm"] is not null;
 
+    /// <summary>The ARN of the user who assumed the role. Unlike the session's name, the caller can't choose it. Empty for other callers.</summary>
+    public string AssumedBy => (Logged["userIdentity"]?["sessionContext"]).Text("sourceIdentity");
+
+    /// <summary>The caller's account. Empty if the caller has none.</summary>
+    public string Account => Logged["userIdentity"].Text("accountId");
+
     public string Address => Logged.Text(IsOfCluster ? "address" : "sourceIPAddress");
 
     /// <summary>Empty for the events of an HSM.</summary>

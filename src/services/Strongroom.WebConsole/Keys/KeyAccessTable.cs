@@ -1,43 +1,47 @@
 namespace Strongroom.WebConsole.Keys;
 
-/// <summary>Who has access to a key, by its policy, by IAM policies and by grants.</summary>
+/// <summary>Shows the answers of the KMS's DescribeKeyAccess.</summary>
 internal static class KeyAccessTable
 {
     private const int MaxShown = 5;
-
     private static readonly string[] Important = ["Decrypt", "Encrypt", "Sign", "PutKeyPolicy", "ScheduleKeyDeletion"];
 
-    public static async Task<Html> OfAsync(Visit visit, ShownKey key, string policy)
+    public static async Task<Html> OfAsync(Visit visit, ShownKey key)
     {
-        var now = await visit.IamAsync("SimulatePrincipalPolicy", new() { ["KeyArn"] = key.Details.Text("Arn"), ["Current"] = policy });
-        var grants = await visit.TryAsync("kms", "ListGrants", new() { ["KeyId"] = key.Name });
-        (string Principal, string Through, string[] Actions)[] ways =
-        [
-            .. now.Items("Access").Select(one => (one.Text("Principal"), "Policies", one.Texts("Actions").Except(one.Texts("Conditional")).ToArray())),
-            .. now.Items("Access").Select(one => (one.Text("Principal"), "Policies, with conditions", one.Texts("Conditional"))),
-            .. grants.Items("Grants").Select(one => (one.Text("GranteePrincipal"), "A grant", one.Texts("Operations"))),
-        ];
-        var rows = ways.Where(way => way.Actions.Length > 0)
-            .OrderBy(way => way.Principal, StringComparer.Ordinal)
-            .Select(way => new[] { way.Principal.Split($":{visit.Session.Person.Account}:")[^1], way.Through, Permissions(way.Actions) });
-        return Join(
-            OtherAccounts(now.Items("OtherAccounts")),
-            Table(["User or role", "Through", "Permissions"], rows, "No user or role of this account has access."),
-            When(grants is null, Hint("Grants can give more access. To see them, you need kms:ListGrants.")),
-            When(grants.Flag("Truncated"), Hint("The key has more grants than are listed here. See the tab Grants."))
-        );
+        var report = await key.AskAsync(visit, "DescribeKeyAccess");
+        var rows = report.Items("Access").Select(one => new[] { NameOf(visit, one), one.Text("Through"), Permissions(one) });
+        return Join(Warnings(report), Table(["User or role", "Through", "Permissions"], rows, "No user or role of this account has access."));
     }
 
-    public static Html? OtherAccounts(JsonNode[] others) =>
-        When(others.Length > 0, Notice("warn", $"<p>This policy can give access to other accounts:</p>{others.Select(OtherAccount)}"));
-
-    public static Html Permissions(string[] names)
+    /// <summary>Shows who gains and who loses by a change.</summary>
+    public static Html OfChange(Visit visit, JsonObject report)
     {
-        string[] ordered = [.. names.OrderByDescending(Important.Contains)];
+        var (gains, losses) = (report.Items("Gains").ToLookup(one => NameOf(visit, one)), report.Items("Losses").ToLookup(one => NameOf(visit, one)));
+        var rows =
+            from name in gains.Select(one => one.Key).Union(losses.Select(one => one.Key)).Order(StringComparer.Ordinal)
+            select new[] { name, Join(gains[name].Select(Permissions)), Join(losses[name].Select(Permissions)) };
+        return Table(["User or role", "Gains", "Loses"], rows, "Nobody gains or loses a permission.");
+    }
+
+    public static Html Warnings(JsonObject report) =>
+        Join(
+            When(report.Flag("IsPublic"), Notice("bad", "This policy gives access to every account.")),
+            When(
+                report.Items("OtherAccounts") is [_, ..],
+                Notice("warn", $"<p>Other accounts can get access:</p>{report.Items("OtherAccounts").Select(OtherAccount)}")
+            )
+        );
+
+    private static string NameOf(Visit visit, JsonNode entry) =>
+        entry.Text("Principal") is "*" ? "Each caller" : entry.Text("Principal").Split($":{visit.Session.Person.Account}:")[^1];
+
+    private static Html Permissions(JsonNode entry)
+    {
+        string[] ordered = [.. entry.Texts("Actions").OrderByDescending(Important.Contains)];
         var rest = H($""" <details class="more"><summary>{ordered.Length - MaxShown} more</summary>{string.Join(", ", ordered.Skip(MaxShown))}</details>""");
-        return Join(string.Join(", ", ordered.Take(MaxShown)), When(ordered.Length > MaxShown, rest));
+        return $"<div>{Below(Join(string.Join(", ", ordered.Take(MaxShown)), When(ordered.Length > MaxShown, rest)), entry.Text("Conditions"))}</div>";
     }
 
     private static Html OtherAccount(JsonNode other) =>
-        $"""<div>{(other.Text("Principal") == "*" ? "Each caller who meets the conditions" : other.Text("Principal"))}: {Permissions(other.Texts("Actions"))}</div>""";
+        $"""<div>{(other.Text("Principal") == "*" ? "Each caller that the policy admits" : other.Text("Principal"))}: {string.Join(", ", other.Texts("Actions").OrderByDescending(Important.Contains))}</div>""";
 }

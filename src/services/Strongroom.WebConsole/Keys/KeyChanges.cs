@@ -41,6 +41,11 @@ internal static class KeyChanges
             await RequireAliasOfKeyAsync(visit, item);
         }
 
+        if (await AccessPreview.AskAsync(visit, operation, change.Input) is { } question)
+        {
+            return question;
+        }
+
         change.Input["KeyId"] = operation.EndsWith("Alias", StringComparison.Ordinal) ? null : visit.Id;
         await visit.KmsAsync(operation, change.Input);
         return new Done(To("key", ("id", visit.Id), ("tab", change.Tab)), change.Message);

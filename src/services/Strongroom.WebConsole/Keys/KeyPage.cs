@@ -35,10 +35,19 @@ internal static class KeyPage
         {
             Parent = (KeyListPage.Section, "keys"),
             State = Badge(key.State),
-            Actions = ActionsOf(key, title, key.Identity(lastUse)),
+            Actions = ActionsOf(key, title, Join(key.Identity(lastUse), OtherRegions(key))),
             Commands = [$"aws kms {command} --key-id {key.Name}"],
         };
     }
+
+    private static Html? OtherRegions(ShownKey key) =>
+        When(
+            key.Relatives is [_, ..],
+            Notice(
+                "warn",
+                $"This does not change the same key in {string.Join(", ", key.Relatives.Select(one => one.Text("Region")))}. It decrypts the same data there."
+            )
+        );
 
     private static Html?[] ActionsOf(ShownKey key, string title, Html identity) =>
         key.State.EndsWith("Deletion", StringComparison.Ordinal)

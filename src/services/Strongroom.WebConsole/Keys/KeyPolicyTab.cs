@@ -16,7 +16,7 @@ internal static class KeyPolicyTab
                 Field.Editor("Policy in JSON", "policy", InLines(policy), rows: Math.Clamp(InLines(policy).AsSpan().Count('\n') + 2, 12, 30))
             );
         });
-        return Join(policy is null ? null : await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key, policy)), editor);
+        return Join(policy is null ? null : await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key)), editor);
     }
 
     /// <summary>Refuses to overwrite a change that somebody made while the editor was open.</summary>
@@ -32,42 +32,23 @@ internal static class KeyPolicyTab
     {
         var key = await ShownKey.ReadAsync(visit);
         var current = await ReadAsync(visit, key.Name);
-        var preview = await visit.IamAsync(
-            "SimulatePrincipalPolicy",
+        var report = await visit.KmsAsync(
+            "DescribeKeyAccess",
             new()
             {
-                ["KeyArn"] = key.Details.Text("Arn"),
-                ["Current"] = current,
-                ["Proposed"] = visit.Exact("policy").OrNull() ?? "{}",
+                ["KeyId"] = key.Name,
+                ["Change"] = new JsonObject { ["Policy"] = visit.Exact("policy").OrNull() ?? "{}" },
             }
         );
-        var others = preview.Items("OtherAccounts");
+        var locksOut = report.Flag("LocksOut");
         return new Fragment(
             Join(
-                When(preview.Flag("LocksOut"), Notice("bad", "With this policy, you could not change the policy again. The KMS will refuse it.")),
-                When(preview.Flag("IsPublic"), Notice("bad", "This policy gives access to every account.")),
-                KeyAccessTable.OtherAccounts(others),
-                When(!preview.Flag("LocksOut") && others.Length == 0, Notice("good", "The policy is valid, and admits no other account.")),
-                When(
-                    !Conditional(current).SetEquals(Conditional(visit["policy"])),
-                    Notice("warn", "A statement with conditions changes. That can widen access in ways that the table does not show.")
-                ),
+                When(locksOut, Notice("bad", "With this policy, you could not change the policy again. The KMS will refuse it.")),
+                KeyAccessTable.Warnings(report),
+                When(!locksOut && report.Items("OtherAccounts") is [], Notice("good", "The policy is valid, and admits no other account.")),
                 TextDiff.Of(InLines(current), visit.Exact("policy")),
-                Table(
-                    ["User or role", "Gains", "Loses"],
-                    preview
-                        .Items("Changes")
-                        .Select(change =>
-                            new[]
-                            {
-                                change.Text("Principal").Split(':')[^1],
-                                KeyAccessTable.Permissions(change.Texts("Gains")),
-                                KeyAccessTable.Permissions(change.Texts("Loses")),
-                            }
-                        ),
-                    "No user or role of this account gains or loses a permission."
-                ),
-                Hint("The preview does not include grants.")
+                KeyAccessTable.OfChange(visit, report),
+                When(!locksOut, AccessPreview.Confirmation(visit, "PutKeyPolicy", report))
             )
         );
     }
@@ -76,13 +57,4 @@ internal static class KeyPolicyTab
         (await visit.KmsAsync("GetKeyPolicy", new() { ["KeyId"] = key, ["PolicyName"] = "default" })).Text("Policy");
 
     private static string InLines(string policy) => policy.Trim().Contains('\n', StringComparison.Ordinal) ? policy : JsonNode.Parse(policy)!.Indented();
-
-    private static HashSet<string> Conditional(string policy)
-    {
-        var statements = JsonNode.Parse(policy)!["Statement"];
-        return
-        [
-            .. (statements as JsonArray ?? Enumerable.Repeat(statements, 1)).Where(one => one?["Condition"] is not null).Select(one => one!.ToJsonString()),
-        ];
-    }
 }

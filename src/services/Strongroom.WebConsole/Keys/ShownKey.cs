@@ -15,6 +15,12 @@ internal sealed record ShownKey(string Name, JsonNode Details)
             ("Key id", Details.Text("KeyId"))
         );
 
+    /// <summary>The primary key and the replicas in other regions. They decrypt the same data, and each has its own state and policy.</summary>
+    public JsonNode[] Relatives =>
+        Details["MultiRegionConfiguration"] is { } all
+            ? [.. all.Items("ReplicaKeys").Prepend(all["PrimaryKey"]).OfType<JsonNode>().Where(key => key.Text("Arn") != Details.Text("Arn"))]
+            : [];
+
     /// <summary>The key's name on its page. People type it to confirm a deletion.</summary>
     public string TitleOf(string[] aliases) => aliases.FirstOrDefault()?.ShortName() ?? Name.ShortName();
 

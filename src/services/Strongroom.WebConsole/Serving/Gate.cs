@@ -53,6 +53,12 @@ internal sealed class Gate(Site site)
 #pragma warning restore CA1031
         {
             var refusal = Failures.Explain(visit, failure);
+            if (http.Response.HasStarted)
+            {
+                http.Abort();
+                return;
+            }
+
             var status = refusal.Code switch
             {
                 "InternalFailure" => StatusCodes.Status500InternalServerError,
@@ -77,6 +83,16 @@ internal sealed class Gate(Site site)
     {
         (http.Response.ContentType, http.Response.ContentLength) = (type, content.Length);
         return http.Response.Body.WriteAsync(content, http.RequestAborted).AsTask();
+    }
+
+    private static async Task StreamAsync(HttpContext http, Download file)
+    {
+        http.Response.ContentType = file.Type;
+        await http.Response.Body.WriteAsync(file.Content, http.RequestAborted);
+        await foreach (var piece in file.Rest!)
+        {
+            await http.Response.Body.WriteAsync(piece, http.RequestAborted);
+        }
     }
 
     private static async Task WritePageAsync(Visit visit, Page page) => await WriteHtmlAsync(visit, await Frame.OfAsync(page, visit));
@@ -163,7 +179,7 @@ internal sealed class Gate(Site site)
                 return WriteHtmlAsync(visit, fragment.Body);
             case Download file:
                 headers.ContentDisposition = $"attachment; filename=\"{file.Name}\"";
-                return WriteAsync(http, file.Type, file.Content);
+                return file.Rest is null ? WriteAsync(http, file.Type, file.Content) : StreamAsync(http, file);
         }
 
         var done = (Done)reply;

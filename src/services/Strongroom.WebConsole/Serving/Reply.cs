@@ -26,4 +26,8 @@ internal sealed record Done(string Address, string Message = "", string Tone = "
 /// <summary>Shown below the form that was sent.</summary>
 internal sealed record Fragment(Html Body) : Reply;
 
-internal sealed record Download(string Name, string Type, byte[] Content) : Reply;
+internal sealed record Download(string Name, string Type, byte[] Content) : Reply
+{
+    /// <summary>Sent after the content, piece by piece. If it fails, the connection is cut, so that the browser reports the file as incomplete.</summary>
+    public IAsyncEnumerable<byte[]>? Rest { get; init; }
+}

@@ -18,7 +18,7 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     }
 
     /// <summary>Whether libcrypto has both algorithms. With a FIPS module: whether the module has them.</summary>
-    public static bool IsAvailable { get; } = Has("ML-DSA-44") && Has("ML-KEM-512");
+    public static bool IsAvailable { get; } = Has("ML-DSA-44") && Has("ML-KEM-512") && CanSign("ML-DSA-44");
 
     /// <summary>Whether BouncyCastle may be used for a key that does not open here. It must not replace a FIPS module that has the algorithm.</summary>
     public static bool MayFallBack => !(IsAvailable && FipsProvider);
@@ -133,6 +133,15 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     {
         EVP_PKEY_free(handle);
         return true;
+    }
+
+    // libcrypto 3.0 can hold the keys of a newer FIPS module, but does not know the functions with which that module signs.
+    private static bool CanSign(string name)
+    {
+        var signature = EVP_SIGNATURE_fetch(Context, name, Properties);
+        EVP_SIGNATURE_free(signature);
+        ERR_clear_error();
+        return signature != 0;
     }
 
     private static bool Has(string name)

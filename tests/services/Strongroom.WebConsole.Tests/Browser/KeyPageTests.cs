@@ -44,7 +44,10 @@ public sealed class KeyPageTests(ServedConsole console)
         Assert.StartsWith("Decrypt, Encrypt", await tab.TextAsync("tr:has-text('user/bob') [data-label=Gains]"), StringComparison.Ordinal);
         Assert.StartsWith("Decrypt, Encrypt", await tab.TextAsync("tr:has-text('user/alice') [data-label=Loses]"), StringComparison.Ordinal);
         await tab.CheckAsync("policy");
-        await tab.SubmitAsync("Save policy");
+        await tab.PressAsync("Save policy");
+        await tab.SeeAsync("Nothing is saved yet");
+        await Assert.ThrowsAsync<KmsClientException>(() => EncryptAsync("bob", "alias/payments"));
+        await tab.SubmitAsync("Confirm");
         await EncryptAsync("bob", "alias/payments");
         await Assert.ThrowsAsync<KmsClientException>(() => EncryptAsync("alice", "alias/payments"));
 
@@ -83,9 +86,17 @@ public sealed class KeyPageTests(ServedConsole console)
         await tab.SeeAsync(Hostile);
 
         await tab.FollowAsync("Grants");
-        await tab.DoAsync("Create grant", null, ("Grantee", grantee), ("Encrypt", "yes"));
+        await tab.PressAsync("Create grant");
+        await tab.FillAsync(("Grantee", grantee), ("Encrypt", "yes"));
+        await tab.PressAsync("Create grant");
+        Assert.Equal("Encrypt", await tab.TextAsync("tr:has-text('user/grantee') [data-label=Gains]"));
+        await tab.CheckAsync("grant-preview");
+        await tab.SubmitAsync("Confirm");
         await EncryptAsync("grantee", id);
-        await tab.DoAsync("Revoke");
+        await tab.PressAsync("Revoke");
+        await tab.PressAsync("Revoke");
+        Assert.Equal("Encrypt", await tab.TextAsync("dialog tr:has-text('user/grantee') [data-label=Loses]"));
+        await tab.SubmitAsync("Confirm");
         await Assert.ThrowsAsync<KmsClientException>(() => EncryptAsync("grantee", id));
 
         await tab.FollowAsync("Details");

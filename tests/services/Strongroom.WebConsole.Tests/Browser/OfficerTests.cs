@@ -58,7 +58,7 @@ public sealed class OfficerTests(ShopConsole shop)
         await using var tab = await shop.LogInAsync("olivia");
         await tab.GoAsync("key?id=alias/staging/payments&tab=policy");
         Assert.Matches(
-            @"user/checkout-service\s+Policies\s+Decrypt, Encrypt, GenerateDataKey\s+user/dana\s+A grant\s+Encrypt, Decrypt",
+            @"user/checkout-service\s+Policies\s+Decrypt, Encrypt, GenerateDataKey\s+user/dana\s+A grant\s+Decrypt, Encrypt",
             await tab.TextAsync("table")
         );
         var policy = await tab.Page.GetByLabel("Policy in JSON").InputValueAsync();

@@ -1,10 +1,8 @@
-using System.Text.Json.Nodes;
-using Strongroom.Aws.Iam;
-using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
 
-namespace Strongroom.Aws.Tests.Iam;
+namespace Strongroom.Aws.Tests.Policies;
 
-public sealed class KeyPolicyPreviewTests
+public sealed class OutsiderTests
 {
     private const string Own = "111111111111",
         Other = "444455556666";
@@ -28,17 +26,7 @@ public sealed class KeyPolicyPreviewTests
     {
         var conditions = condition.Length == 0 ? "" : $$""","Condition":{{{condition}}}""";
         var policy = $$"""{"Statement":[{"Effect":"Allow","Principal":{"AWS":"{{principal}}"},"Action":"kms:Decr*","Resource":"*"{{conditions}}}]}""";
-        var input = new JsonObject
-        {
-            ["KeyArn"] = $"arn:aws:kms:xx-central-1:{Own}:key/1",
-            ["Current"] = policy,
-            ["Proposed"] = policy,
-        };
-        var call = new AwsCall("SimulatePrincipalPolicy", input, new Caller(Own, $"arn:aws:iam::{Own}:user/a", "AIDA"), "xx-central-1", "");
-        var known = new KnownIdentities(new IdentityRecord(IdentityRecord.CurrentFormat, [Own, Other], [], []));
-        Assert.Equal(
-            isListed ? $$"""[{"Principal":"{{principal}}","Actions":["Decrypt"]}]""" : "[]",
-            KeyPolicyPreview.Of(call, known, DateTimeOffset.UnixEpoch)["OtherAccounts"]!.ToJsonString()
-        );
+        var found = ResourcePolicy.Parse(policy, ResourcePolicy.MaxKeyPolicyLength).FindOutsiders(Own, ["kms:Encrypt", "kms:Decrypt"]);
+        Assert.Equal(isListed ? [(principal, "kms:Decrypt")] : [], found);
     }
 }

@@ -1,0 +1,47 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+
+namespace Strongroom.Evidence.Sections;
+
+/// <summary>Statements about who can use each KMS key now.</summary>
+internal static class KeyAccessStatements
+{
+    public static IEnumerable<EvidenceStatement> Of(PresentState state) =>
+        state.KmsAccess.Select(key => key.Value is { } report ? Known(key.Key, report) : Unknown(key.Key));
+
+    private static EvidenceStatement Known(string key, JsonObject report)
+    {
+        var (own, others) = (report["Access"]!.AsArray(), report["OtherAccounts"]!.AsArray());
+        var outside = others.Count == 0 ? "" : $" Other accounts can get at most: {Describe(others)}.";
+        return new(
+            $"Access to the KMS key {key}: {(own.Count == 0 ? "nobody in its account" : Describe(own))}.{outside}",
+            EvidenceStatement.Observed,
+            new JsonObject
+            {
+                ["key"] = key,
+                ["access"] = own.DeepClone(),
+                ["other_accounts"] = others.DeepClone(),
+            }
+        )
+        {
+            NeedsAttention = report.Flag("IsPublic"),
+        };
+    }
+
+    private static EvidenceStatement Unknown(string key) =>
+        new(
+            $"The access to the KMS key {key} was not read. That needs iam:SimulatePrincipalPolicy, and kms:GetKeyPolicy for the key.",
+            EvidenceStatement.Observed,
+            new JsonObject { ["key"] = key }
+        );
+
+    private static string Describe(JsonArray entries) =>
+        string.Join(
+            ". ",
+            entries
+                .OfType<JsonObject>()
+                .Select(one =>
+                    $"{one["Principal"]} ({one["Through"]}): {string.Join(", ", one.Texts("Actions"))}{(one["Conditions"] is { } words ? $", {words}" : "")}"
+                )
+        );
+}

@@ -1,0 +1,42 @@
+namespace Strongroom.Aws.Policies;
+
+/// <summary>Says in words what a valid condition requires.</summary>
+internal static class ConditionWords
+{
+    // By the end of the operator's name. The first row that fits counts.
+    private static readonly (string Ending, string Words)[] Comparisons =
+    [
+        ("NotEqualsIgnoreCase", "is, in any case, not"),
+        ("EqualsIgnoreCase", "is, in any case,"),
+        ("DateLessThanEquals", "is not after"),
+        ("DateLessThan", "is before"),
+        ("DateGreaterThanEquals", "is not before"),
+        ("DateGreaterThan", "is after"),
+        ("LessThanEquals", "is at most"),
+        ("LessThan", "is less than"),
+        ("GreaterThanEquals", "is at least"),
+        ("GreaterThan", "is more than"),
+        ("NotIpAddress", "is not in"),
+        ("IpAddress", "is in"),
+        ("NotLike", "does not match"),
+        ("Like", "matches"),
+        ("NotEquals", "is not"),
+        ("", "is"),
+    ];
+
+    public static string Of(string name, string key, string[] wanted)
+    {
+        const string IfExists = "IfExists";
+        var subject = name.Split(':')[0] switch
+        {
+            "ForAnyValue" => $"a value of {key}",
+            "ForAllValues" => $"each value of {key}",
+            _ => key,
+        };
+        var comparison = name.Split(':')[^1].Replace(IfExists, "", StringComparison.Ordinal);
+        return comparison == "Null"
+            ? $"{key} is {string.Join(" or ", wanted.Select(value => bool.Parse(value) ? "missing" : "present"))}"
+            : $"{subject} {(name.EndsWith(IfExists, StringComparison.Ordinal) ? "is missing or " : "")}"
+                + $"{Array.Find(Comparisons, row => comparison.EndsWith(row.Ending, StringComparison.Ordinal)).Words} {string.Join(" or ", wanted.Select(value => $"\"{value}\""))}";
+    }
+}

@@ -1,0 +1,49 @@
+namespace Strongroom.WebConsole.Keys;
+
+/// <summary>Shows who gains and who loses access before a change of a key is saved, and lets the person confirm exactly that.</summary>
+internal static class AccessPreview
+{
+    private const string Seen = "seen";
+
+    /// <summary>Returns null if the change can be saved: it affects nobody's access, or the person has confirmed its effect, or may not see it.</summary>
+    /// <param name="input">The input of the KMS's operation.</param>
+    public static async Task<Reply?> AskAsync(Visit visit, string operation, JsonObject input)
+    {
+        var change = ChangeOf(operation, input.DeepClone().AsObject());
+        var report = change is null ? null : await visit.TryAsync("kms", "DescribeKeyAccess", new() { ["KeyId"] = visit.Id, ["Change"] = change });
+
+        // The KMS refuses a policy that locks its author out.
+        if (report is null || report.Flag("LocksOut") || (report.Items("Gains"), report.Items("Losses")) is ([], []) || visit[Seen] == MarkOf(report))
+        {
+            return null;
+        }
+
+        var question = Notice("warn", "Nothing is saved yet. This change affects who can use the key.");
+        return new Fragment(Join(question, KeyAccessTable.Warnings(report), KeyAccessTable.OfChange(visit, report), Confirmation(visit, operation, report)));
+    }
+
+    /// <summary>A form that sends the present form's values again, and saves them if their effect is still the same.</summary>
+    public static Html Confirmation(Visit visit, string operation, JsonObject report)
+    {
+        var values = visit.Form.Where(field => field.Key != Seen).SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
+        var address = new ShownKey(visit.Id, new JsonObject()).Change(operation, visit.Http.Request.Query["item"].ToString().OrNull());
+        return Form.Of(address, Form.Submit("Confirm"), Join(values), Field.Hidden(Seen, MarkOf(report)));
+    }
+
+    private static string MarkOf(JsonObject report) => Logins.Secrets.Hash($"{report["Gains"]}{report["Losses"]}");
+
+    private static JsonObject? ChangeOf(string operation, JsonObject input)
+    {
+        input.Remove("Name");
+        return operation switch
+        {
+            "PutKeyPolicy" => new() { ["Policy"] = input.Text("Policy") },
+            "CreateAlias" => new() { ["AddedAlias"] = input.Text("AliasName") },
+            "DeleteAlias" => new() { ["RemovedAlias"] = input.Text("AliasName") },
+            "TagResource" or "UntagResource" => input,
+            "CreateGrant" => new() { ["Grant"] = Aws.Members.Compact(input) },
+            "RevokeGrant" => new() { ["RevokedGrant"] = input.Text("GrantId") },
+            _ => null,
+        };
+    }
+}

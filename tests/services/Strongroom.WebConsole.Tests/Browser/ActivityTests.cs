@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+using Strongroom.Deployment.Clients;
+using Strongroom.WebConsole.Activity;
+
+namespace Strongroom.WebConsole.Tests.Browser;
+
+/// <summary>Activity finds keys and people, and exports any number of events.</summary>
+[Collection<InBrowser>]
+public sealed class ActivityTests(ServedConsole console)
+{
+    [Theory]
+    [InlineData("billing")]
+    [InlineData("alias/billing2")]
+    [InlineData("team/billing")]
+    public async Task Search_for_a_shown_alias_finds_calls_that_used_the_id(string name)
+    {
+        var key = await CreateKeyAsync([]);
+        await console.KmsAsync(
+            "admin",
+            "CreateAlias",
+            new() { ["AliasName"] = "alias/" + name.Replace("alias/", "", StringComparison.Ordinal), ["TargetKeyId"] = key }
+        );
+        await console.KmsAsync("admin", "DisableKey", new() { ["KeyId"] = key });
+        using var admin = await HttpPerson.LogInAsync(console);
+        Assert.Contains("DisableKey", await admin.GetAsync($"activity/export?key={name}"), StringComparison.Ordinal);
+
+        var blind = $"blind{name.Length}";
+        console.AddUser(blind, "cloudtrail:LookupEvents");
+        using var auditor = await HttpPerson.LogInAsync(console, blind);
+        Assert.Contains("be looked up", await auditor.GetAsync($"activity?key={name}"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Export_has_each_event_once_beyond_its_first_pages()
+    {
+        const int Calls = 21_000;
+        var key = await CreateKeyAsync([]);
+        using var kms = new KmsConnection(EndpointEnvironment.KmsAccessOf(console.Layout, _ => null));
+        await Parallel.ForAsync(0, Calls, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, cancel) =>
+            await kms.CallAsync("Encrypt", new() { ["KeyId"] = key, ["Plaintext"] = "eA==" }, cancel)
+        );
+        using var admin = await HttpPerson.LogInAsync(console);
+        var rows = (await admin.GetAsync($"activity/export?key={key}&operation=Encrypt")).Split("\r\n", StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal((Calls + 1, Calls + 1), (rows.Length, rows.Distinct().Count()));
+    }
+
+    [Fact]
+    public async Task Dialog_names_the_regions_in_which_a_key_stays_usable()
+    {
+        var key = await CreateKeyAsync(new() { ["MultiRegion"] = true });
+        await console.KmsAsync("admin", "ReplicateKey", new() { ["KeyId"] = key, ["ReplicaRegion"] = "xx-west-1" });
+        await using var tab = await console.LogInAsync();
+        await tab.GoAsync($"key?id={key}");
+        await tab.PressAsync("Disable");
+        Assert.Contains("does not change the same key in xx-west-1", await tab.TextAsync("dialog[open]"), StringComparison.Ordinal);
+        await tab.CheckAsync("disable-replicated-key");
+    }
+
+    [Theory]
+    [InlineData("x;=1+1;", "x;'=1+1;")]
+    [InlineData("x\t @SUM(A1)", "x\t' @SUM(A1)")]
+    [InlineData("x\n\"-1", "x\n'\"\"-1")]
+    [InlineData("a-b; c=d", "a-b; c=d")]
+    public void Cell_stays_text_with_each_separator(string text, string written) =>
+        Assert.Equal(
+            $"\"{written}\"\r\n",
+            System.Text.Encoding.UTF8.GetString(
+                Markup.Csv.Rows([
+                    [text],
+                ])
+            )
+        );
+
+    [Theory]
+    [InlineData("user/olga", "", "111111111111", "olga")]
+    [InlineData("user/olga", "", "222222222222", "olga of 111111111111")]
+    [InlineData("assumed-role/admins/carol@example.com", "arn:aws:iam::111111111111:user/otto", "111111111111", "otto as admins/carol@example.com")]
+    [InlineData("assumed-role/admins/carol", "arn:aws:iam::333333333333:user/otto", "111111111111", "otto of 333333333333 as admins/carol")]
+    public void Caller_is_never_named_only_by_a_name_that_it_chose(string caller, string assumedBy, string reader, string shown)
+    {
+        var identity = new JsonObject
+        {
+            ["arn"] = $"arn:aws:iam::111111111111:{caller}",
+            ["sessionContext"] = new JsonObject { ["sourceIdentity"] = assumedBy },
+        };
+        Assert.Equal(shown, EventTable.CallerOf(TimelineEvent.OfCall(new JsonObject { ["eventTime"] = "2026-01-01", ["userIdentity"] = identity }), reader));
+    }
+
+    private async Task<string> CreateKeyAsync(JsonObject input) => (await console.KmsAsync("admin", "CreateKey", input))!["KeyMetadata"]!["KeyId"]!.ToString();
+}
