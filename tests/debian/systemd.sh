@@ -155,7 +155,7 @@ init_hands_over() { # in a second service, with a folder for backups outside its
   "password_files": { "admin": "secret", "alice": "secret", "bob": "secret" }, "backups": "/mnt/b backups" }
 END_OF_FILE
     inside $init </dev/null && inside systemctl is-enabled strongroom@b && inside systemctl is-active strongroom@b || return
-    inside grep -rl '^strongroom-backup 3 ' "/mnt/b backups" && until_true inside strongroom status --dir "$home" || return
+    inside strongroom ready --dir "$home" && inside grep -rl '^strongroom-backup 3 ' "/mnt/b backups" && until_true inside strongroom status --dir "$home" || return
     # A service that lacks the setting is reported, and init repairs it.
     inside rm /etc/systemd/system/strongroom@b.service.d/folders.conf && inside systemctl daemon-reload && inside systemctl restart strongroom@b || return
     inside strongroom unseal --dir "$home" <<<"$secret" && refuses "has not reached" inside strongroom backup --dir "$home" --region xx-central-1 || return
@@ -170,6 +170,19 @@ ExecStartPre=/bin/sh -c 'touch $folder/file; ln -s /etc $folder/soft; ln $folder
 END_OF_FILE
     inside systemctl daemon-reload && inside systemctl restart $unit && inside test -f $folder/file && ! inside ls $folder | grep -E 'soft|hard|pipe' &&
         until_true inside strongroom status --dir /var/lib/strongroom-b
+}
+
+hidden_certificate() { # the service has its own /tmp
+    inside runuser -u strongroom-b -- openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=b -keyout /tmp/b.key -out /tmp/b.crt &&
+        refuses "service can't read /tmp/b.crt" inside strongroom console enable --dir /var/lib/strongroom-b --certificate /tmp/b.crt --certificate-key /tmp/b.key
+}
+
+restored_service() { # which is still enabled
+    local home=/var/lib/strongroom-b
+    inside systemctl stop strongroom@b && inside find $home -mindepth 1 -delete || return
+    inside strongroom restore --dir $home --from "/mnt/b backups" --ceremony /media/b/roots --ceremony-passphrase-file /media/b/secret \
+        --as alice --as bob --as-password-file /media/b/secret --as-password-file /media/b/secret <<<"$secret" &&
+        inside systemctl is-active strongroom@b && closed $home sr-servers-b /media/b/secret
 }
 
 machines() { # machines.md with the services m and n, whose etcd runs in their sandboxes
@@ -219,6 +232,8 @@ check "backups are written where the caller wants them" backups
 check "init hands the deployment to its service, and its backups arrive" init_hands_over
 check "after a new installation, the servers' user can read no secret" closed /var/lib/strongroom-b sr-servers-b /media/b/secret
 check "the servers can create no links" makes_no_links
+check "a certificate that the service can't read is refused" hidden_certificate
+check "a restore hands the deployment to its service" restored_service
 inside systemctl disable --now strongroom@b || true
 inside strongroom stop --dir /var/lib/strongroom-b || true
 check "init and join hand their machines to services, which return after a reboot" machines

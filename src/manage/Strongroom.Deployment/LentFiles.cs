@@ -27,10 +27,7 @@ public sealed class LentFiles(Layout layout)
 
         using var turn = TakeTurn();
         var copy = CopyIn(Folder, file);
-        if (!File.Exists(copy + OfSource))
-        {
-            PrivateFile.Write(copy + OfSource, file);
-        }
+        PrivateFile.Write(copy + OfSource, file);
 
         if (layout.HasServersUser)
         {
@@ -73,6 +70,20 @@ public sealed class LentFiles(Layout layout)
         foreach (var source in Directory.GetFiles(Folder, "*" + OfSource))
         {
             Update(File.ReadAllText(source), source[..^OfSource.Length]);
+        }
+    }
+
+    /// <summary>Deletes the copies of all other files, except those that were lent since a time. A command lends a file before the settings name it.</summary>
+    internal void KeepOnly(IEnumerable<string> used, DateTime lentSince)
+    {
+        using var turn = TakeTurn();
+        foreach (var source in Directory.GetFiles(Folder, "*" + OfSource).Except(used.Select(file => CopyIn(Folder, file) + OfSource)))
+        {
+            if (File.GetLastWriteTimeUtc(source) < lentSince)
+            {
+                File.Delete(source[..^OfSource.Length]);
+                File.Delete(source);
+            }
         }
     }
 

@@ -24,8 +24,8 @@ public static class ServersProcess
     /// <param name="output">Gets the servers' messages.</param>
     public static async Task RunControlPlaneAsync(Layout layout, uint user, Stream output, ILoggerFactory loggers, TimeProvider time, CancellationToken stop)
     {
-        var folders = new ServersFolders(layout, user);
-        folders.Prepare(new ConsoleFiles(layout).CertificateFiles);
+        var folders = new ServersFolders(layout, user, new ConsoleFiles(layout).CertificateFiles);
+        folders.Prepare();
         using var service = new ControlService(layout, new(), loggers, time) { Shared = folders };
         await service.RunAsync(
             (verb, cancel) => SupervisorSocket.AskAsync(layout.ServersSocket, verb, cancel),

@@ -36,10 +36,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
 
         // The servers' user can write the present settings, so only files that the change itself names are lent.
         var named = change(ConsoleFiles.Default(endpoint));
-        foreach (var file in new[] { named.Certificate, named.Key }.OfType<string>())
-        {
-            new LentFiles(layout).Lend(file);
-        }
+        ServiceUnit.Lend(layout, [.. new[] { named.Certificate, named.Key }.OfType<string>()]);
 
         ListenAddress.RequireFree(IPEndPoint.Parse(settings.Listen), present?.Listen);
         await ApplyAsync(settings, cancel);

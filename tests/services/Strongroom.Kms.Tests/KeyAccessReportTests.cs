@@ -21,6 +21,8 @@ public sealed class KeyAccessReportTests(KmsWorld world)
         """ "StringEquals":{"kms:EncryptionContext:team":"shop"} """,
         """ "Null":{"kms:EncryptionContext:team":"true"} """,
         """ "StringLike":{"aws:userid":"*:test"} """,
+        """ "Bool":{"kms:GrantIsForAWSResource":"false"} """,
+        """ "Bool":{"aws:SecureTransport":"false"} """,
     ];
 
     [Fact]
@@ -98,6 +100,79 @@ public sealed class KeyAccessReportTests(KmsWorld world)
         Assert.Equal(["Encrypt"], Entries(report, "Losses", world.UserArn("without-tag")).Single().Texts("Actions"));
         Assert.Empty(Entries(report, "Gains", world.UserArn("admin")));
         Assert.Empty((await CallAsync("ListResourceTags", new() { ["KeyId"] = key }))["Tags"]!.AsArray());
+    }
+
+    // Each row has the statements before and after a change that gives USER, SESSION or another account more. Its reverse takes that away.
+    [Theory]
+    [InlineData("Allow OTHER team", "Allow OTHER")]
+    [InlineData("Allow OTHER, Deny OTHER team", "Allow OTHER")]
+    [InlineData("Allow USER team, Deny USER plain", "Allow USER team, Allow USER, Deny USER plain")]
+    [InlineData("Allow USER team", "Allow USER team, Allow USER alias")]
+    [InlineData("Allow ROLE, Deny SESSION team", "Allow ROLE")]
+    [InlineData("Allow ROLE, Deny SESSION", "Allow ROLE")]
+    [InlineData("Deny SESSION", "Allow ROLE, Deny SESSION")]
+    public async Task Wider_policy_is_a_gain_and_its_reverse_a_loss(string narrow, string wide)
+    {
+        var (key, name) = (await world.KeyAsync(), $"wider{Guid.NewGuid():N}");
+        world.AddUser(name, null);
+        await world.AddRoleAsync(name, null);
+        await CallAsync("CreateAlias", new() { ["TargetKeyId"] = key, ["AliasName"] = $"alias/{name}" });
+        var words = new Dictionary<string, string>
+        {
+            ["OTHER"] = world.OtherAccount,
+            ["USER"] = world.UserArn(name),
+            ["ROLE"] = $"arn:aws:iam::{world.Account}:role/{name}",
+            ["SESSION"] = $"arn:aws:sts::{world.Account}:assumed-role/{name}/one",
+            ["team"] = """ "StringEquals":{"kms:EncryptionContext:team":"a"} """,
+            ["plain"] = """ "Bool":{"aws:SecureTransport":"false"} """,
+            ["alias"] = $$""" "StringEquals":{"kms:RequestAlias":"alias/{{name}}"} """,
+        };
+        foreach (var (before, after, list) in new[] { (narrow, wide, "Gains"), (wide, narrow, "Losses") })
+        {
+            await CallAsync("PutKeyPolicy", new() { ["KeyId"] = key, ["Policy"] = PolicyOf(before) });
+            var report = await CallAsync(
+                "DescribeKeyAccess",
+                new()
+                {
+                    ["KeyId"] = key,
+                    ["Change"] = new JsonObject { ["Policy"] = PolicyOf(after) },
+                }
+            );
+            Assert.Equal(["Decrypt"], Assert.Single(report[list]!.AsArray())!.AsObject().Texts("Actions"));
+            Assert.True(
+                narrow.StartsWith("Allow USER", StringComparison.Ordinal) || report[list == "Gains" ? "Losses" : "Gains"]!.AsArray().Count == 0,
+                $"{report}"
+            );
+        }
+
+        string PolicyOf(string text) =>
+            Policy(
+                text.Split(", ")
+                    .Select(one => one.Split(' '))
+                    .Select(one => Statement(one[0], words[one[1]], "kms:Decrypt", one.Length > 2 ? words[one[2]] : ""))
+                    .Append(Statement("Allow", world.UserArn("admin"), "kms:*", ""))
+            );
+    }
+
+    [Fact]
+    public async Task Grants_are_shown_only_to_callers_who_may_list_them()
+    {
+        var (key, grantee) = (await world.KeyAsync(), world.UserArn("hidden-grantee"));
+        world.AddUser("hidden-grantee", null);
+        var asker = world.AddUser("without-grants", """{"Statement":{"Effect":"Allow","Action":["iam:*","kms:GetKeyPolicy"],"Resource":"*"} }""");
+        await CallAsync(
+            "CreateGrant",
+            new()
+            {
+                ["KeyId"] = key,
+                ["GranteePrincipal"] = grantee,
+                ["Operations"] = new JsonArray("Decrypt"),
+            }
+        );
+        var report = (await world.CallAsync(asker, "DescribeKeyAccess", new() { ["KeyId"] = key })).Ok;
+        Assert.Empty(Entries(report, "Access", grantee));
+        Assert.Equal(["kms:ListGrants", "kms:ListKmipClients"], report.Texts("MissingPermissions"));
+        Assert.Single(Entries(await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = key }), "Access", grantee));
     }
 
     [Theory]

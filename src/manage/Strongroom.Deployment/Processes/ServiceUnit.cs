@@ -78,6 +78,24 @@ public static partial class ServiceUnit
     /// <summary>Whether the supervisor of DIR can read a file. Also true if no supervisor runs.</summary>
     public static bool CanRead(Layout layout, string file) => Can(layout, file, Read);
 
+    /// <summary>Lends the servers files that a command's options name.</summary>
+    /// <exception cref="RefusalException">The service can't read one of them. Then none is lent.</exception>
+    public static void Lend(Layout layout, IReadOnlyCollection<string> files)
+    {
+        if (files.FirstOrDefault(file => !CanRead(layout, file)) is { } hidden)
+        {
+            throw new RefusalException(
+                $"Nothing was changed: the service can't read {hidden}. Its sandbox hides /home and /tmp.",
+                "Move the file, for example to /etc/strongroom, and repeat the command."
+            );
+        }
+
+        foreach (var file in files)
+        {
+            new LentFiles(layout).Lend(file);
+        }
+    }
+
     internal static string? NameFor(string directory) =>
         directory == Home ? "strongroom"
         : directory.StartsWith(Home + "-", StringComparison.Ordinal) && directory[(Home.Length + 1)..] is { Length: > 0 } name && !name.Contains('/')

@@ -1,7 +1,9 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers;
@@ -11,7 +13,8 @@ namespace Strongroom.Deployment.Separation;
 
 /// <summary>Gives the servers' user the folders that it needs, and no others. Every step can be repeated. Thread-safe.</summary>
 /// <param name="user">The id of the servers' user.</param>
-public sealed class ServersFolders(Layout layout, uint user)
+/// <param name="ofConsole">Returns the files that the console's settings name.</param>
+public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofConsole)
 {
     private readonly LentFiles _lent = new(layout);
     private readonly TrailFolders _trail = new(layout);
@@ -20,8 +23,7 @@ public sealed class ServersFolders(Layout layout, uint user)
     public uint User => user;
 
     /// <summary>Call this before the servers start. The first call moves a deployment that had only one user.</summary>
-    /// <param name="ofConsole">Returns the files that the console's settings name.</param>
-    public void Prepare(Func<string?[]> ofConsole)
+    public void Prepare()
     {
         _lent.Begin(() =>
             layout.HasServersUser ? [] : new[] { OfKms, OfXks, ofConsole }.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0)
@@ -55,6 +57,19 @@ public sealed class ServersFolders(Layout layout, uint user)
         if (!SharedFolder.IsShared(_trail.Present))
         {
             Share(Create(_trail.Present), canWrite: true);
+        }
+    }
+
+    /// <summary>Takes back the files that no settings name any more. The servers can keep a file this way, but can't get one.</summary>
+    public void EndLoans()
+    {
+        try
+        {
+            _lent.KeepOnly(OfKms().Concat(OfXks()).Concat(ofConsole()).Concat(OfEtcd()).OfType<string>().ToArray(), DateTime.UtcNow.AddMinutes(-5));
+        }
+        catch (Exception invalid) when (invalid is DeploymentException or IdentityException)
+        {
+            // The files may be needed again when the settings are repaired.
         }
     }
 
@@ -157,6 +172,17 @@ public sealed class ServersFolders(Layout layout, uint user)
                 kms.AttestationAuthorities,
             ]
             : [];
+
+    private List<string?> OfEtcd()
+    {
+        List<string?> files = [];
+        foreach (var (store, members) in DeploymentFile.Read(layout).Clusters.Select(cluster => new ClusterStore(layout, cluster).FollowedKmsLocation))
+        {
+            files.AddRange([members, .. EtcdAccess.Parse(store) is { } etcd ? [etcd.Ca, etcd.Certificate, etcd.Key] : Array.Empty<string>()]);
+        }
+
+        return files;
+    }
 
     private string?[] OfXks() => XksSetup.FileOf(layout).Read() is { } xks ? [xks.Certificate, xks.CertificateKey, xks.ClientAuthority] : [];
 }

@@ -5,6 +5,7 @@ using System.Text;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Wire;
 using Strongroom.Xks;
@@ -40,8 +41,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
             await client.LoginAsync(UserType.User, user, password, cancel);
         }
 
-        string[] given = wanted.ClientAuthority is { Length: > 0 } ? [certificate, key, authority!] : [certificate, key];
-        Array.ForEach(given, file => new LentFiles(layout).Lend(file));
+        ServiceUnit.Lend(layout, wanted.ClientAuthority is { Length: > 0 } ? [certificate, key, authority!] : [certificate, key]);
         var served = Change(old =>
         {
             var clients = ClientsOf(old, wanted.ClientAuthority, wanted.ClientName);

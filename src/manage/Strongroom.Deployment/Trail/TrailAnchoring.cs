@@ -117,6 +117,7 @@ internal sealed class TrailAnchoring(Layout layout)
     private async Task<T?> AskAsync<T>(Func<HsmRecord, ControlClient, CancellationToken, Task<(string Cause, T? Answer)>> ask, CancellationToken cancel)
         where T : class
     {
+        List<string> causes = [];
         foreach (var hsm in Hsms.Where(hsm => layout.HasJoined(hsm.Id)))
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -124,18 +125,22 @@ internal sealed class TrailAnchoring(Layout layout)
             try
             {
                 await using var control = new ControlClient(layout.ControlSocket(hsm.Id));
-                (Cause, var answer) = await ask(hsm, control, limit.Token);
+                var (cause, answer) = await ask(hsm, control, limit.Token);
                 if (answer is not null)
                 {
                     return answer;
                 }
+
+                causes.Add($"{hsm.Hsm}: {cause}");
             }
             catch (Exception silent)
                 when (silent is HsmRefusedException or HsmUnreachableException or OperationCanceledException && !cancel.IsCancellationRequested)
             {
-                Cause = silent is HsmRefusedException ? $"{hsm.Hsm} runs an earlier release" : $"{hsm.Hsm} does not answer";
+                causes.Add(silent is HsmRefusedException ? $"{hsm.Hsm} runs an earlier release" : $"{hsm.Hsm} does not answer");
             }
         }
+
+        Cause = causes is [] ? "this machine has no HSM" : string.Join("; ", causes);
 
         return null;
     }

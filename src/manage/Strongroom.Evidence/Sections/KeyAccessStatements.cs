@@ -13,6 +13,9 @@ internal static class KeyAccessStatements
     {
         var (own, others) = (report["Access"]!.AsArray(), report["OtherAccounts"]!.AsArray());
         var outside = others.Count == 0 ? "" : $" Other accounts can get at most: {Describe(others)}.";
+        outside += report.Texts("MissingPermissions") is [_, ..] missing
+            ? $" Grants or KMIP clients can give more access. Listing them needs {string.Join(" and ", missing)}."
+            : "";
         return new(
             $"Access to the KMS key {key}: {(own.Count == 0 ? "nobody in its account" : Describe(own))}.{outside}",
             EvidenceStatement.Observed,

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Sandbox;
@@ -8,7 +10,7 @@ namespace Strongroom.AdminCli.Init;
 
 /// <summary>
 /// The last step of <c>strongroom init</c> in the folder of an installed systemd service: lets the service run the deployment, and makes the first backup
-/// through it. <c>join</c>, and a <c>restore</c> that creates an etcd, end with it too, but without the backup. Only root can do that, so root's process does it after the other steps have run as the folder's owner (<see cref="DeploymentOwner"/>).
+/// through it. <c>join</c>, and a <c>restore</c> that creates an etcd or finds the service enabled, end with it too, but without the backup. Only root can do that, so root's process does it after the other steps have run as the folder's owner (<see cref="DeploymentOwner"/>).
 /// </summary>
 internal sealed class ServiceHandOver(Layout layout, string service)
 {
@@ -39,7 +41,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     public async Task<int> RunAsync(CancellationToken cancel)
     {
         var isMachine = MachineList.Find(layout) is not null;
-        if (!IsOfInit && !isMachine)
+        if (!IsOfInit && !isMachine && ServiceUnit.Enabled(layout) is null)
         {
             return 0;
         }
@@ -64,6 +66,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         }
 
         await SystemctlAsync(["enable", "--quiet", "--now", service], cancel);
+        await AwaitServersAsync(cancel);
         Screen.Done($"the service {service} runs {layout.Root}, also after each start of this machine");
         if (before is null)
         {
@@ -79,6 +82,26 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         string[] backup = ["backup", "--dir", layout.Root, "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)];
         var code = await RunAsync(Environment.ProcessPath!, backup, cancel);
         return code == 0 && isMachine ? await RunAsync(Environment.ProcessPath!, ["machine", "invite", "--dir", layout.Root], cancel) : code;
+    }
+
+    // The service replaces the servers that a command has started. If the new ones don't come up, the status says why.
+    private async Task AwaitServersAsync(CancellationToken cancel)
+    {
+        string[] wanted =
+            !new EndpointFiles(layout).Exist ? []
+            : IsOfInit && new KmsFiles(layout).Read() is not null ? [ChildReport.EndpointName, ChildReport.KmsName]
+            : [ChildReport.EndpointName];
+        for (var poll = new PollTimer(RestartWithin / 2); !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            if (await RunsAsync(layout.SupervisorSocket, ["servers"]) && await RunsAsync(layout.ServersSocket, wanted))
+            {
+                return;
+            }
+        }
+
+        async Task<bool> RunsAsync(string socket, string[] names) =>
+            await SupervisorSocket.AskAsync(socket, SupervisorVerb.Report, cancel) is { } reports
+            && names.All(name => reports.Any(report => (report.Name, report.State) == (name, ChildState.Running)));
     }
 
     private async Task SystemctlAsync(string[] arguments, CancellationToken cancel)

@@ -36,9 +36,16 @@ internal static class KmsAccessCommand
                 one.Text("Principal"),
                 one.Text("Through"),
                 new(string.Join(", ", one.Texts("Actions"))) { Data = one["Actions"]!.DeepClone() },
-                list == "Access" ? one.OptionalText("Conditions") ?? "" : "at most, as the other account's policies and all conditions allow",
+                list == "Access"
+                    ? one.OptionalText("Conditions") ?? ""
+                    : $"at most, as denials and the other account's policies allow {one.OptionalText("Conditions")}".TrimEnd(),
             };
         Results.Print(parsed, ["principal", "through", "permissions", "conditions"], [.. rows]);
+        if (report.Texts("MissingPermissions") is [_, ..] missing)
+        {
+            Screen.Note($"Grants or KMIP clients can give more access. To see them, you need {string.Join(" and ", missing)}.");
+        }
+
         return 0;
     }
 }

@@ -21,7 +21,9 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
             .With("ListRoles", "", _ => "*", shown.ListRoles)
             .With("GetUser", "UserName", UserArn, call => Refusing(() => shown.Of(call, UserOf(Record, call))))
             .With("GetGroup", "GroupName", GroupArn, call => Refusing(() => IdentityDocuments.Of(call, GroupOf(Record, call), GroupArn(call))))
-            .With("GetRole", "RoleName", RoleArn, call => Refusing(() => shown.Of(call, RoleOf(Record, call))));
+            .With("GetRole", "RoleName", RoleArn, call => Refusing(() => shown.Of(call, RoleOf(Record, call))))
+            // The KMS answers, so only this permission is checked here.
+            .With("SimulatePrincipalPolicy", "", _ => "*", _ => []);
 
         Add("UserName", UserArn, "CreateUser", "DeleteUser", "CreateAccessKey");
         Add("UserName AccessKeyId Status", UserArn, "UpdateAccessKey");

@@ -103,20 +103,23 @@ public sealed class ResourcePolicy
     /// Lists all that a statement could allow to a principal outside an account. Conditions can be true in some request, and denials can have exceptions. So
     /// both are ignored, except conditions that name the account.
     /// </summary>
-    public IEnumerable<(string Principal, string Action)> FindOutsiders(string account, IEnumerable<string> actions) =>
-        from statement in _statements
+    /// <returns>Also the statement's conditions in words, and those of all denials that name the action.</returns>
+    public IEnumerable<(string Principal, string Action, string Conditions, string Denials)> FindOutsiders(string account, IEnumerable<string> actions) =>
+        from action in actions
+        let applying = Array.FindAll(_statements, statement =>
+            (statement with { Conditions = [], Resources = ["*"], ExceptResources = false }).AppliesTo(PolicyRequest.WithoutValues(action, "*"))
+        )
+        let denials = string.Join(
+            ';',
+            applying
+                .Where(statement => statement.IsDenial)
+                .Select(denial => $"{denial.Principals!.Except} {string.Join(',', [.. denial.Principals.Names, .. denial.Resources])} {WordsOf(denial)}")
+        )
+        from statement in applying
         where !statement.IsDenial && !Array.Exists(statement.Conditions, condition => condition.AdmitsOnly(account))
-        let widest = statement with
-        {
-            Conditions = [],
-            Resources = ["*"],
-            ExceptResources = false,
-        }
         from principal in statement.Principals!.Names
         where principal != account && principal.Split(':').ElementAtOrDefault(4) != account
-        from action in actions
-        where widest.AppliesTo(PolicyRequest.WithoutValues(action, "*"))
-        select (principal, action);
+        select (principal, action, WordsOf(statement), denials);
 
     public ResourceDecision Decide(Caller caller, PolicyRequest request)
     {
@@ -140,6 +143,9 @@ public sealed class ResourcePolicy
 
         return new ResourceDecision(false, allowsCaller, allowsAccount);
     }
+
+    private static string WordsOf(Statement statement) =>
+        statement.Conditions is [] ? "" : $"if {string.Join(" and ", statement.Conditions.Select(condition => condition.Words))}";
 
     private static ResourcePolicy AboutItself(Statement[] statements) =>
         new([

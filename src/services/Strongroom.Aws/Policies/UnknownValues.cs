@@ -26,7 +26,7 @@ internal static class UnknownValues
         [
             .. from statement in statements
             let closed = Close(statement, outlook)
-            where statement.IsDenial == outlook.IsWorst || ReferenceEquals(closed, statement)
+            where ReferenceEquals(closed, statement) || (statement.IsDenial ? outlook is { IsWorst: true, IgnoresOpenDenials: false } : !outlook.IsWorst)
             select closed,
         ];
 
@@ -58,8 +58,12 @@ internal static class UnknownValues
             };
     }
 
+    // A forecast for an action is about all calls of a user, and only those with temporary credentials have a value for MFA.
     private static bool IsKnown(string key, Outlook outlook) =>
-        IsKnown(key, outlook.Known) || (outlook.Action is { } action && PolicyAction.All.GetValueOrDefault(action)?.CanHave(key) == false);
+        outlook.Action is not { } action
+            ? IsKnown(key, outlook.Known)
+            : !key.Equals("aws:MultiFactorAuthPresent", StringComparison.OrdinalIgnoreCase)
+                && (IsKnown(key, outlook.Known) || PolicyAction.All.GetValueOrDefault(action)?.CanHave(key) == false);
 
     private static bool IsKnown(string key, Known known) =>
         OfCaller.Contains(key)

@@ -9,16 +9,32 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     /// <summary>Callers need this permission, and kms:GetKeyPolicy for the key.</summary>
     public const string Permission = "iam:SimulatePrincipalPolicy";
 
-    /// <summary>In place of what gives a permission: the role has it, but this one session does not.</summary>
-    public const string Excepted = "Denied to this session";
+    // In place of what gives a permission: the role has it, but this one session does not.
+    private const string Excepted = "Denied to this session";
+    private const int MaxConditionsLength = 2000;
+
+    // A report's time grows with the number of users. So reports run one at a time, on threads that other calls don't need.
+    private static readonly SemaphoreSlim Turn = new(1);
 
     public async Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
         var now = KeyView.Of(state, access.RequireForReport(call));
+        string[] hidden =
+        [
+            .. access.Allows(call with { Rights = call.Rights.ForOtherResource() }, "ListGrants", now.Key) ? [] : (string[])["kms:ListGrants"],
+            .. call.Rights.ForOtherResource().Decide("kms:ListKmipClients", "*") == Decision.Allowed ? [] : (string[])["kms:ListKmipClients"],
+        ];
+        now = hidden.Contains("kms:ListGrants") ? now with { Grants = KeyGrants.None } : now;
         var next = call.Input["Change"] is JsonObject change ? Apply(call, now, change) : now;
-
-        // The time grows with the number of users, and other calls must not wait for it.
-        return await Task.Factory.StartNew(() => Describe(call, now, next, cancel), cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await Turn.WaitAsync(cancel);
+        try
+        {
+            return await Task.Factory.StartNew(() => Describe(call, now, next, hidden, cancel), cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        }
+        finally
+        {
+            Turn.Release();
+        }
     }
 
     private static KeyView Apply(AwsCall call, KeyView view, JsonObject change)
@@ -69,45 +85,68 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
                 {
                     ["Principal"] = same.Key.Principal,
                     ["Through"] = same.Key.Through,
-                    ["Actions"] = Members.Array(same.Order(StringComparer.Ordinal).Select(name => (JsonNode)name)),
-                    ["Conditions"] = same.Key.Conditions is "" ? null : same.Key.Conditions,
+                    ["Actions"] = Members.Array(same.Distinct().Order(StringComparer.Ordinal).Select(name => (JsonNode)name)),
+                    ["Conditions"] =
+                        same.Key.Conditions is "" ? null
+                        : same.Key.Conditions.Length > MaxConditionsLength ? $"{same.Key.Conditions[..MaxConditionsLength]}… and more conditions"
+                        : same.Key.Conditions,
                 }
             )
         );
 
-    // Returns what the first list permits and the second does not. A permission with other conditions counts, unless the second list has it without any.
-    private static IEnumerable<KeyPermission> Beyond(KeyPermission[] first, KeyPermission[] second)
+    // Returns what the first list permits and the second does not. A permission on another basis counts, unless the second list has it without a condition.
+    private static KeyPermission[] Beyond(KeyPermission[] first, KeyPermission[] second)
     {
-        var had = second.Where(one => one.Through != Excepted).Select(one => (one.Principal, one.Operation, one.Conditions)).ToHashSet();
-        return first
-            .Where(one =>
-                one.Through != Excepted && !had.Contains((one.Principal, one.Operation, "")) && !had.Contains((one.Principal, one.Operation, one.Conditions))
-            )
-            .Concat(second.Where(one => one.Through == Excepted).Except(first).Select(one => one with { Through = "Its role" }));
+        var had = second.Select(one => (one.Principal, one.Operation, one.Basis)).ToHashSet();
+        return WithoutSessionsLikeRoles([
+            .. first.Where(one => !had.Contains((one.Principal, one.Operation, "")) && !had.Contains((one.Principal, one.Operation, one.Basis))),
+        ]);
     }
 
-    private JsonObject Describe(AwsCall call, KeyView now, KeyView next, CancellationToken cancel)
+    private static KeyPermission[] WithoutSessionsLikeRoles(KeyPermission[] permissions)
     {
-        var permissions = new KeyPermissions(call, state, access, next);
-        var (own, others) = (permissions.OfOwnAccount(cancel), permissions.OfOtherAccounts().ToArray());
+        var all = permissions.Select(one => (one.Principal, one.Operation, one.Basis)).ToHashSet();
+        return Array.FindAll(permissions, one => one.Role is null || !all.Contains((one.Role, one.Operation, one.Basis)));
+    }
+
+    private static IEnumerable<KeyPermission> FindExcepted(KeyPermission[] permissions, IEnumerable<Caller> sessions, string region)
+    {
+        var byPrincipal = permissions.ToLookup(one => one.Principal, one => one.Operation);
+        return from session in sessions
+            let name = Partitions.Shown(session.Arn, region)
+            from operation in byPrincipal[Partitions.Shown(session.RoleArn!, region)].Except(byPrincipal[name])
+            select new KeyPermission(name, Excepted, operation, "", "");
+    }
+
+    private JsonObject Describe(AwsCall call, KeyView now, KeyView next, string[] hidden, CancellationToken cancel)
+    {
+        var proposed = new KeyPermissions(call, access, next);
+        var present = ReferenceEquals(now, next) ? proposed : new(call, access, now);
+        var callers = call.Rights.CallersOf(now.Key.Record.Account, proposed.Named.Concat(present.Named)).ToArray();
+        var sessions = callers.Where(one => one is { IsAnySession: false, Caller.RoleArn: not null }).Select(one => one.Caller);
+        var (own, others) = (OfOwnAccount(proposed), proposed.OfOtherAccounts().ToArray());
         var report = new JsonObject
         {
             ["KeyArn"] = now.Key.Arn,
-            ["Access"] = Show(own),
+            ["Access"] = Show(WithoutSessionsLikeRoles(own).Concat(FindExcepted(own, sessions, call.Region))),
             ["OtherAccounts"] = Show(others),
             ["IsPublic"] = next.Key.Policy.IsPublic,
+            ["MissingPermissions"] = Members.Array(hidden.Select(name => (JsonNode)name)),
         };
-        if (!ReferenceEquals(now, next))
+        if (present != proposed)
         {
-            var present = new KeyPermissions(call, state, access, now);
-            KeyPermission[] before = [.. present.OfOwnAccount(cancel), .. present.OfOtherAccounts()],
+            KeyPermission[] before = [.. OfOwnAccount(present), .. present.OfOtherAccounts()],
                 after = [.. own, .. others];
             (report["Gains"], report["Losses"]) = (Show(Beyond(after, before)), Show(Beyond(before, after)));
+            RequestConditions.AddRequest(call, "PutKeyPolicy");
             report["LocksOut"] =
                 now.Key.Record.Policy != next.Key.Record.Policy
                 && !KeyPolicies.CanChange(call, next.Key.Record, ResourcePolicy.Parse(next.Key.Record.Policy, ResourcePolicy.MaxKeyPolicyLength));
         }
 
         return report;
+
+        KeyPermission[] OfOwnAccount(KeyPermissions permissions) =>
+            [.. permissions.OfCallers(callers, cancel), .. hidden.Contains("kms:ListKmipClients") ? [] : permissions.OfKmipClients(state.Kmip)];
     }
 }

@@ -3,130 +3,180 @@ using Strongroom.Kms.Grants;
 
 namespace Strongroom.Kms.Access;
 
-/// <summary>An operation that a principal can use with a key.</summary>
-/// <param name="Through">What gives the permission.</param>
-/// <param name="Conditions">Empty if every call is permitted. Otherwise what decides it, in words.</param>
-internal sealed record KeyPermission(string Principal, string Through, string Operation, string Conditions);
-
 /// <summary>Finds out who can use a key, by asking <see cref="KeyAccess"/> for each caller and operation.</summary>
-/// <param name="asking">The call that asks. Its time and region apply.</param>
-internal sealed class KeyPermissions(AwsCall asking, KmsState state, KeyAccess access, KeyView view)
+internal sealed class KeyPermissions
 {
     private const string ByPolicies = "Policies",
         ByGrant = "A grant";
-    private const int MaxConditions = 10;
     private const Known Facts = Known.Arn | Known.Resource | Known.Alias;
-    private readonly KeyRecord _key = view.Key.Record;
-    private readonly KeyView _withoutGrants = view with { Grants = KeyGrants.None };
+    private readonly AwsCall _asking;
+    private readonly KeyAccess _access;
+    private readonly GrantSummary _grants;
+    private readonly KeyView _view,
+        _withoutGrants;
 
-    /// <summary>Lists the permissions of the key's own account. A role's session is listed only where it differs from the role.</summary>
-    public List<KeyPermission> OfOwnAccount(CancellationToken cancel)
+    /// <param name="asking">The call that asks. Its time and region apply.</param>
+    public KeyPermissions(AwsCall asking, KeyAccess access, KeyView view)
     {
-        var named = ResourcePolicy.Parse(_key.Policy, ResourcePolicy.MaxKeyPolicyLength).Principals.Concat(view.Grants.ByGrantee.Keys);
-        var rules = OperationRule.For(_key).ToArray();
-        var (found, ofRoles) = (new List<KeyPermission>(), new Dictionary<(string, string), KeyPermission?>());
-        foreach (var (caller, isAnySession) in asking.Rights.CallersOf(_key.Account, named))
+        (_asking, _access, _grants) = (asking, access, new(view.Grants));
+        (_view, _withoutGrants) = (view with { Grants = _grants.Grants }, view with { Grants = KeyGrants.None });
+    }
+
+    /// <summary>The principals that the key's policy and grants name.</summary>
+    public IEnumerable<string> Named => Written.Principals.Concat(_view.Grants.ByGrantee.Keys);
+
+    private KeyRecord Key => _view.Key.Record;
+
+    // With the principals' ARNs in place of their ids.
+    private ResourcePolicy Written => ResourcePolicy.Parse(Key.Policy, ResourcePolicy.MaxKeyPolicyLength);
+
+    public List<KeyPermission> OfCallers(IEnumerable<(Caller Caller, bool IsAnySession)> callers, CancellationToken cancel)
+    {
+        var (rules, found) = (OperationRule.For(Key).ToArray(), new List<KeyPermission>());
+        foreach (var (caller, isAnySession) in callers)
         {
             cancel.ThrowIfCancellationRequested();
-            var (call, name) = (CallOf(caller), Shown(isAnySession ? caller.RoleArn! : caller.Arn));
-            foreach (var rule in rules)
-            {
-                var own = Find(call, name, rule, isAnySession ? Facts : Facts | Known.Session);
-                if (isAnySession)
+            var (name, role) = isAnySession ? (caller.RoleArn!, null) : (caller.Arn, caller.RoleArn);
+            found.AddRange(
+                from rule in rules
+                let own = Find(caller, rule, isAnySession ? Facts : Facts | Known.Session)
+                where own is not null
+                select own with
                 {
-                    ofRoles[(caller.RoleArn!, rule.Operation)] = own;
+                    Principal = Shown(name),
+                    Role = role is null ? null : Shown(role),
                 }
-                else if (caller.RoleArn is { } role && ofRoles[(role, rule.Operation)] is { } ofRole)
-                {
-                    own =
-                        own is null ? new(name, KeyAccessReport.Excepted, rule.Operation, "")
-                        : own.Conditions == ofRole.Conditions ? null
-                        : own;
-                }
-
-                found.AddRange(own is null ? [] : [own]);
-            }
+            );
         }
 
-        found.AddRange(OfKmipClients());
         return found;
     }
 
     /// <summary>Lists the most that callers of other accounts could get. Their own policies decide the rest, and are not shown.</summary>
     public IEnumerable<KeyPermission> OfOtherAccounts()
     {
-        var actions = OperationRule.For(_key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action);
-        var byPolicy = ResourcePolicy.Parse(_key.Policy, ResourcePolicy.MaxKeyPolicyLength).FindOutsiders(_key.Account, actions);
+        var ofKey = string.Join(' ', _view.Aliases.Concat(Key.Tags.Select(tag => $"{tag}").Order(StringComparer.Ordinal)));
+        var byPolicy =
+            from one in Written.FindOutsiders(Key.Account, OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action))
+            let basis = one.Conditions + one.Denials
+            let needsKey = basis.Contains("ResourceTag", StringComparison.OrdinalIgnoreCase) || basis.Contains("Alias", StringComparison.OrdinalIgnoreCase)
+            select new KeyPermission(one.Principal, ByPolicies, one.Action.Split(':')[1], one.Conditions, needsKey ? basis + ofKey : basis);
         var byGrants =
-            from grant in view.Grants.ById.Values
-            where grant.Grantee.Split(':').ElementAtOrDefault(4) != _key.Account
-            from operation in grant.Operations
-            select new KeyPermission(Shown(grant.Grantee), ByGrant, operation, "");
-        return byPolicy.Select(one => new KeyPermission(one.Principal, ByPolicies, one.Action.Split(':')[1], "")).Concat(byGrants).Distinct();
+            from grant in _view.Grants.ById.Values
+            where grant.Grantee.Split(':').ElementAtOrDefault(4) != Key.Account
+            let constraints = _grants.ConstraintsOf(grant)
+            select new KeyPermission(Shown(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash);
+        return byPolicy.Concat(byGrants).Distinct();
     }
 
-    private static string? Describe(GrantRecord grant) =>
-        (grant.ContextEquals ?? grant.ContextSubset) is { Count: > 0 } wanted
-            ? $"if the encryption context {(grant.ContextEquals is null ? "contains" : "is")} {string.Join(", ", wanted.Select(entry => $"{entry.Key}={entry.Value}").Order(StringComparer.Ordinal))}"
-            : null;
-
-    private KeyPermission? Find(AwsCall call, string principal, OperationRule rule, Known known)
+    /// <summary>A client makes its new objects under its own key, and reads the objects of its scope under theirs.</summary>
+    public IEnumerable<KeyPermission> OfKmipClients(Kmip.KmipIndex kmip)
     {
-        // Only conditions can tell the names of a key apart.
-        var needsValues = call.Rights.NeedsValues || view.Key.Policy.NeedsValues;
-        string?[] names = rule.TakesAlias && needsValues ? [null, .. view.Aliases] : [null];
-        var (best, worst) = (new Outlook(known, rule.Action), new Outlook(known, rule.Action, IsWorst: true));
-        var possible = Array.FindAll(names, name => Allows(view, name, best));
-        if (possible is [])
+        var clients = kmip.Clients.Where(client => (client.Account, client.Region) == (Key.Account, Key.Region) && client.HasUser(_asking)).ToArray();
+        var scopes = clients is [] ? [] : kmip.Objects.Where(one => one.Key == Key.Id).Select(one => one.Scope).ToHashSet();
+        return from client in clients
+            from operation in client.Key == Key.Id ? ["Decrypt", "GenerateDataKey"]
+            : scopes.Contains(client.Place) ? ["Decrypt"]
+            : Array.Empty<string>()
+            let call = CallOf(new(client.Account, client.UserArn, client.UserId))
+            let outlook = new Outlook(Facts | Known.Session, $"kms:{operation}")
+            where !_access.IsDeniedToKmip(call, operation, _view, outlook)
+            let denials = OpenConditions(call, outlook).SelectMany(source => source).Where(IsDenial)
+            let words = string.Join("; ", denials.Prepend($"only for the KMIP objects of the scope {client.Scope}, as the user's policies allow"))
+            select new KeyPermission(Shown(client.UserArn), $"The KMIP client {client.Name}", operation, words, client.Name + words);
+    }
+
+    private static bool IsDenial(string words) => words.StartsWith("not ", StringComparison.Ordinal);
+
+    private KeyPermission? Find(Caller caller, OperationRule rule, Known known)
+    {
+        // Each operation needs a call of its own, because it leaves values of condition keys there. Only conditions can tell the names of a key apart.
+        var call = CallOf(caller);
+        string?[] names = rule.TakesAlias && (call.Rights.NeedsValues || _view.Key.Policy.NeedsValues) ? [null, .. _view.Aliases] : [null];
+        var possible = names.Select(name => (Name: name ?? "its id", Found: Find(call, rule, name, known))).Where(one => one.Found is not null).ToArray();
+        if (possible is [] || LimitOf(call, rule, possible[0].Found!.Through) is not { } limit)
         {
             return null;
         }
 
-        var open = Array.FindAll(possible, name => !Allows(view, name, worst));
-        var through = Array.Exists(possible, name => Allows(_withoutGrants, name, open is [] ? worst : best)) ? ByPolicies : ByGrant;
-        string[] byName =
-            possible.Length == names.Length ? [] : [$"only if the call names the key by {string.Join(" or ", possible.Select(name => name ?? "its id"))}"];
-        string[] words = [.. byName, .. open.SelectMany(DescribeOpen).Distinct().Order(StringComparer.Ordinal)];
-        var more = words.Length > MaxConditions ? $"; and {words.Length - MaxConditions} more conditions" : "";
-        return new(principal, through, rule.Operation, string.Join("; ", words.Take(MaxConditions)) + more);
-
-        bool Allows(KeyView seen, string? alias, Outlook outlook) => access.Forecast(call, rule.Operation, seen, alias, outlook) is null;
-
-        string[] DescribeOpen(string? alias)
-        {
-            _ = Allows(view, alias, best); // sets the values of the condition keys
-            var request = new PolicyRequest(rule.Action, view.Key.Arn, call.Rights.Context);
-            var grants = ((string[])[call.Caller.Arn, call.Caller.PrincipalArn, $"arn:aws:iam::{_key.Account}:root"])
-                .SelectMany(view.Grants.Of)
-                .Where(grant => rule.Usage is not null && grant.Operations.Contains(rule.Operation) && GrantRules.IsFor(grant, call.Caller));
-            return
-            [
-                .. call.Rights.DescribeOpen(best, request),
-                .. view.Key.Policy.DescribeOpen(call.Caller, best, request),
-                .. grants.Select(Describe).OfType<string>(),
-            ];
-        }
+        var ways = possible.GroupBy(one => one.Found!.Conditions, one => one.Name).ToArray();
+        var words =
+            ways is [var all] && possible.Length == names.Length
+                ? [all.Key]
+                : ways.Select(way =>
+                    $"{(ways.Length == 1 ? "only " : "")}if the call names the key by {string.Join(" or ", way)}{(way.Key is "" ? "" : $", {way.Key}")}"
+                );
+        var conditions = string.Join("; ", words.Append(limit).Where(text => text.Length > 0));
+        var through = Array.Exists(possible, one => one.Found!.Through == ByPolicies) ? ByPolicies : ByGrant;
+        return new("", through, rule.Operation, conditions, conditions + string.Concat(possible.Select(one => one.Found!.Basis).Distinct()));
     }
 
-    // A client makes its new objects under its own key, and reads the objects of its scope under theirs.
-    private IEnumerable<KeyPermission> OfKmipClients()
+    private KeyPermission? Find(AwsCall call, OperationRule rule, string? alias, Known known)
     {
-        var clients = state.Kmip.Clients.Where(client => (client.Account, client.Region) == (_key.Account, _key.Region) && client.HasUser(asking)).ToArray();
-        var scopes = clients is [] ? [] : state.Kmip.Objects.Where(one => one.Key == _key.Id).Select(one => one.Scope).ToHashSet();
-        return from client in clients
-            from operation in client.Key == _key.Id ? ["Decrypt", "GenerateDataKey"]
-            : scopes.Contains(client.Place) ? ["Decrypt"]
-            : Array.Empty<string>()
-            where !access.IsDeniedToKmip(CallOf(new(client.Account, client.UserArn, client.UserId)), operation, view, new(Facts | Known.Session))
-            select new KeyPermission(
-                Shown(client.UserArn),
-                $"The KMIP client {client.Name}",
-                operation,
-                $"only for the KMIP objects of the scope {client.Scope}, as the user's policies allow"
-            );
+        var (best, worst) = (new Outlook(known, rule.Action), new Outlook(known, rule.Action, IsWorst: true));
+        var isCertain = Allows(_view, worst);
+        if (!isCertain && !Allows(_view, best))
+        {
+            return null;
+        }
+
+        var through = Allows(_withoutGrants, isCertain ? worst : best) ? ByPolicies : ByGrant;
+        if (isCertain)
+        {
+            return new("", through, rule.Operation, "", "");
+        }
+
+        // If something allows the call without a condition, only the denials matter.
+        var needsCondition = !Allows(_view, worst with { IgnoresOpenDenials = true });
+        var grants = ((string[])[call.Caller.Arn, call.Caller.PrincipalArn, $"arn:aws:iam::{Key.Account}:root"])
+            .SelectMany(_view.Grants.Of)
+            .Where(grant => needsCondition && rule.Usage is not null && grant.Operations[0] == rule.Operation && GrantRules.IsFor(grant, call.Caller))
+            .Select(_grants.ConstraintsOf)
+            .Distinct()
+            .ToArray();
+        var open = Array.ConvertAll(OpenConditions(call, best), source => Array.FindAll(source, words => needsCondition || IsDenial(words)));
+        var request = new PolicyRequest(rule.Action, _view.Key.Arn, call.Rights.Context);
+        var decisions =
+            from outlook in needsCondition ? [best, worst with { IgnoresOpenDenials = true }] : Array.Empty<Outlook>()
+            select $"{call.Rights.Forecast(request.Action, request.Resource, outlook)} {_view.Key.Policy.For(outlook).Decide(call.Caller, request)}";
+        var shown = open.SelectMany(source => source)
+            .Concat(grants.Select(grant => grant.Words))
+            .Where(words => words.Length > 0)
+            .Distinct()
+            .Order(StringComparer.Ordinal);
+        var basis = open.Select(source => string.Join(';', source)).Concat(grants.Select(grant => grant.Hash)).Concat(decisions);
+        return new("", through, rule.Operation, string.Join("; ", shown), string.Join('|', basis));
+
+        bool Allows(KeyView seen, Outlook outlook) => _access.Forecast(call, rule.Operation, seen, alias, outlook) is null;
     }
 
-    private AwsCall CallOf(Caller caller) => new("", [], caller, asking.Region, "") { Rights = asking.Rights.Of(caller) };
+    // What an operation checks besides the permission for the key, in words. Null if that always fails.
+    private string? LimitOf(AwsCall call, OperationRule rule, string through)
+    {
+        return rule.Operation == "CreateGrant" && through == ByGrant ? "only within the limits of that grant"
+            : !rule.Operation.EndsWith("Alias", StringComparison.Ordinal) || AllowsAliases(isWorst: true) ? ""
+            : AllowsAliases(isWorst: false) ? "only for the aliases that the caller's own policies allow"
+            : null;
 
-    private string Shown(string arn) => Partitions.Shown(arn, asking.Region);
+        bool AllowsAliases(bool isWorst) =>
+            _asking
+                .Rights.Of(call.Caller)
+                .Forecast(rule.Action, AliasRecord.ArnOf(Key.Region, Key.Account, "alias/any"), new Outlook(Known.None, rule.Action, isWorst))
+            == Decision.Allowed;
+    }
+
+    // Those of the caller's own policies, and those of the key's policy. A forecast must have set the values of the condition keys.
+    private string[][] OpenConditions(AwsCall call, Outlook outlook)
+    {
+        var request = new PolicyRequest(outlook.Action!, _view.Key.Arn, call.Rights.Context);
+        return
+        [
+            [.. call.Rights.DescribeOpen(outlook, request).Distinct().Order(StringComparer.Ordinal)],
+            [.. _view.Key.Policy.DescribeOpen(call.Caller, outlook, request).Distinct().Order(StringComparer.Ordinal)],
+        ];
+    }
+
+    private AwsCall CallOf(Caller caller) => new("", [], caller, _asking.Region, "") { Rights = _asking.Rights.Of(caller) };
+
+    private string Shown(string arn) => Partitions.Shown(arn, _asking.Region);
 }

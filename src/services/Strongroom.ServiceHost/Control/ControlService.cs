@@ -54,6 +54,9 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
                 .. _trail.Loops,
                 ("the CloudHSM API", _api.RunAsync),
                 ("sharing files", cancel => Background.RepeatAfterPauseAsync(Interval, TimeProvider.System, step => Task.Run(ShareFiles, step), cancel)),
+                ("taking back files", cancel =>
+                    Background.RepeatAfterPauseAsync(60 * Interval, TimeProvider.System, step => Task.Run(() => Shared?.EndLoans(), step), cancel)
+                ),
                 ("following the records", new RecordFollower(layout, time, _log).RunAsync),
                 ("sharing settings", new SettingFollower(layout, askServers, _log).RunAsync),
                 ("keeping the member of etcd", member.RunAsync),

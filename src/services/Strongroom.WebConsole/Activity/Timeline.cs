@@ -40,6 +40,12 @@ internal sealed class Timeline(Visit visit, string key, string show)
         ?? (visit.IsSet("hours") ? visit.Site.Time.GetUtcNow().AddHours(-Math.Min(visit.Number("hours"), MaxHours)) : null);
     private DateTimeOffset? _until = Moment(visit["before"]) ?? Moment(visit["until"]);
 
+    // Taken once, so that a logout during an export makes it fail instead of leaving events out.
+    private readonly KeyValuePair<string, ClusterLogin>[] _clusters =
+    [
+        .. visit.Session.Clusters.Where(one => one.Value is { Role: Role.Admin, Challenge: null }),
+    ];
+
     /// <summary>The keys that have the searched text as their alias. Calls about them match too.</summary>
     public string[] KeysOfAlias { get; init; } = [];
 
@@ -56,7 +62,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         List<TimelineEvent> events = [];
         var wanted = count + Math.Max(Extra, count / 2);
         await TryAsync("", async () => events.AddRange(await CallsAsync(wanted)));
-        foreach (var (cluster, login) in visit.Session.Clusters.Where(one => withAuditLogs && one.Value is { Role: Role.Admin, Challenge: null }))
+        foreach (var (cluster, login) in withAuditLogs ? _clusters : [])
         {
             await TryAsync(cluster, async () =>
             {
@@ -128,6 +134,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         var source = new AuditSource(client);
         var filter = new EntryFilter(Key: handle, Failures: show == "refused", From: _from, Until: _until);
         var segments = AuditSource.Wanted((await source.ListAsync(visit.Cancel)).Segments, 0, _from).ToList();
+        segments.RemoveAll(segment => AuditTime.FromMicroseconds((long)segment.Opened) > _until?.AddDays(1)); // An HSM's clock may have gone back.
         var entries = await NewestEntries.FindAsync(segments, segment => ReadAsync(source, segment), Takes, count);
         return entries.Select(entry => TimelineEvent.OfAudit(JsonNode.Parse(JsonLines.ToText(entry))!));
 

@@ -10,7 +10,7 @@ internal static class AccessPreview
     public static async Task<Reply?> AskAsync(Visit visit, string operation, JsonObject input)
     {
         var change = ChangeOf(operation, input.DeepClone().AsObject());
-        var report = change is null ? null : await visit.TryAsync("kms", "DescribeKeyAccess", new() { ["KeyId"] = visit.Id, ["Change"] = change });
+        var report = change is null ? null : await DescribeAsync(visit, change);
 
         // The KMS refuses a policy that locks its author out.
         if (report is null || report.Flag("LocksOut") || (report.Items("Gains"), report.Items("Losses")) is ([], []) || visit[Seen] == MarkOf(report))
@@ -28,6 +28,21 @@ internal static class AccessPreview
         var values = visit.Form.Where(field => field.Key != Seen).SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
         var address = new ShownKey(visit.Id, new JsonObject()).Change(operation, visit.Http.Request.Query["item"].ToString().OrNull());
         return Form.Of(address, Form.Submit("Confirm"), Join(values), Field.Hidden(Seen, MarkOf(report)));
+    }
+
+    // Any other failure stops the change, because its effect is not known. The change itself reports invalid input in its own words.
+    private static async Task<JsonObject?> DescribeAsync(Visit visit, JsonObject change)
+    {
+        try
+        {
+            return await visit.MayAsync("iam:SimulatePrincipalPolicy")
+                ? await visit.KmsAsync("DescribeKeyAccess", new() { ["KeyId"] = visit.Id, ["Change"] = change })
+                : null;
+        }
+        catch (RefusedException refusal) when (refusal.IsDenial || refusal.Code == "ValidationException")
+        {
+            return null;
+        }
     }
 
     private static string MarkOf(JsonObject report) => Logins.Secrets.Hash($"{report["Gains"]}{report["Losses"]}");

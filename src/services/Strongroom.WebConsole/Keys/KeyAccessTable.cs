@@ -27,6 +27,10 @@ internal static class KeyAccessTable
         Join(
             When(report.Flag("IsPublic"), Notice("bad", "This policy gives access to every account.")),
             When(
+                report.Texts("MissingPermissions") is [_, ..],
+                Hint($"Grants or KMIP clients can give more access. To see them, you need {string.Join(" and ", report.Texts("MissingPermissions"))}.")
+            ),
+            When(
                 report.Items("OtherAccounts") is [_, ..],
                 Notice("warn", $"<p>Other accounts can get access:</p>{report.Items("OtherAccounts").Select(OtherAccount)}")
             )
@@ -43,5 +47,5 @@ internal static class KeyAccessTable
     }
 
     private static Html OtherAccount(JsonNode other) =>
-        $"""<div>{(other.Text("Principal") == "*" ? "Each caller that the policy admits" : other.Text("Principal"))}: {string.Join(", ", other.Texts("Actions").OrderByDescending(Important.Contains))}</div>""";
+        $"""<div>{(other.Text("Principal") == "*" ? "Each caller that the policy admits" : other.Text("Principal"))}: {string.Join(", ", other.Texts("Actions").OrderByDescending(Important.Contains))} {other.Text("Conditions")}</div>""";
 }

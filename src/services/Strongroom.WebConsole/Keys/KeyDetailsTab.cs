@@ -18,16 +18,7 @@ internal static class KeyDetailsTab
             ("Key store", Id(details.Text("CustomKeyStoreId"))),
             ("Key material expires", Time(details.Moment("ValidTo"))),
             ("Multi-Region", Words(details["MultiRegionConfiguration"].Text("MultiRegionKeyType"))),
-            (
-                "Same key in",
-                key.Relatives is []
-                    ? null
-                    : Join(
-                        key.Relatives.Select(one =>
-                            H($"<div>{Link(To("key", ("id", one.Text("Arn")), ("region", one.Text("Region"))), one.Text("Region"))}</div>")
-                        )
-                    )
-            ),
+            ("Same key in", string.Join(", ", key.Relatives.Select(one => one.Text("Region")))),
             ("ARN", Id(details.Text("Arn")))
         );
         var describe = Form.Dialog(

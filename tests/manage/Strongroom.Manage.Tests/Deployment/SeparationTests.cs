@@ -41,6 +41,22 @@ public sealed class SeparationTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true, 1, true)]
+    [InlineData(false, -1, true)]
+    [InlineData(false, 1, false)]
+    public void Copy_stays_only_while_it_is_used_or_new(bool isUsed, int hoursLater, bool stays)
+    {
+        var (lent, key) = (new LentFiles(Layout), Path.Combine(_folder.Path, "private.key"));
+        File.WriteAllText(key, "secret");
+        lent.Begin(() => []);
+        Directory.CreateDirectory(Layout.Servers);
+        var copy = lent.Lend(key);
+        lent.KeepOnly(isUsed ? [key] : [], DateTime.UtcNow.AddHours(hoursLater));
+        lent.Refresh();
+        Assert.Equal(stays, File.Exists(copy));
+    }
+
+    [Theory]
     [InlineData("kms/trail", "../trail", false)]
     [InlineData("kms/trail", "/", true)]
     [InlineData("kms/records/kms.db", "/missing", true)]

@@ -1,0 +1,47 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Strongroom.Kms.Access;
+
+/// <summary>A key's grants, reduced to one for each grantee and operation. So a report's time does not grow with grants times users.</summary>
+internal sealed class GrantSummary
+{
+    private const int MaxNamed = 5;
+    private static readonly Dictionary<string, string> Unmet = new() { [""] = "" };
+    private readonly Dictionary<string, (string Words, string Hash)> _constraints = [];
+
+    public GrantSummary(KeyGrants grants)
+    {
+        var groups = from grant in grants.ById.Values from operation in grant.Operations group grant by (grant.Grantee, grant.GranteeId, Operation: operation);
+        foreach (var (index, same) in groups.Index())
+        {
+            string?[] all = [.. same.Select(Describe).Distinct().Order(StringComparer.Ordinal)];
+            var one = same.First() with
+            {
+                Id = $"{index}",
+                Operations = [same.Key.Operation],
+                ContextSubset = null,
+                ContextEquals = all[0] is null ? null : Unmet,
+            };
+            Grants = Grants.With(one);
+            if (all[0] is not null)
+            {
+                var more = all.Length > MaxNamed ? $" or meets one of {all.Length - MaxNamed} more grants" : "";
+                var hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', all))));
+                _constraints[one.Id] = ($"if the encryption context {string.Join(" or ", all.Take(MaxNamed))}{more}", hash);
+            }
+        }
+    }
+
+    /// <summary>A constraint of these grants is met by no encryption context.</summary>
+    public KeyGrants Grants { get; } = KeyGrants.None;
+
+    /// <summary>Returns the real constraints of one of <see cref="Grants"/> in words, and a hash of all of them. Both are empty if it has none.</summary>
+    public (string Words, string Hash) ConstraintsOf(GrantRecord grant) => _constraints.GetValueOrDefault(grant.Id, ("", ""));
+
+    private static string? Describe(GrantRecord grant) =>
+        grant.ContextEquals is { Count: 0 } ? "is empty"
+        : (grant.ContextEquals ?? grant.ContextSubset) is { Count: > 0 } wanted
+            ? $"{(grant.ContextEquals is null ? "contains" : "is")} {string.Join(", ", wanted.Select(entry => $"{entry.Key}={entry.Value}").Order(StringComparer.Ordinal))}"
+        : null;
+}
