@@ -1,6 +1,6 @@
 namespace Strongroom.Aws.Policies;
 
-/// <summary>What a forecast knows of a call, and what it assumes about the rest.</summary>
+/// <summary>A forecast's facts about a call, and its assumption about the rest.</summary>
 /// <param name="Action">Its calls never have the condition keys of other actions' parameters. Null: they may have any.</param>
 /// <param name="IsWorst">Whether every open condition is decided against the caller. Otherwise each is decided in the caller's favour.</param>
 public readonly record struct Outlook(Known Known, string? Action = null, bool IsWorst = false)

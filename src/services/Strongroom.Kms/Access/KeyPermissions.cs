@@ -90,7 +90,7 @@ internal sealed class KeyPermissions
 
     private KeyPermission? Find(Caller caller, OperationRule rule, Known known)
     {
-        // Each operation needs a call of its own, because it leaves values of condition keys there. Only conditions can tell the names of a key apart.
+        // Each operation needs a call of its own, because it leaves values of condition keys there. A key's names differ only under conditions.
         var call = CallOf(caller);
         string?[] names = rule.TakesAlias && (call.Rights.NeedsValues || _view.Key.Policy.NeedsValues) ? [null, .. _view.Aliases] : [null];
         var possible = names.Select(name => (Name: name ?? "its id", Found: Find(call, rule, name, known))).Where(one => one.Found is not null).ToArray();
@@ -150,7 +150,7 @@ internal sealed class KeyPermissions
         bool Allows(KeyView seen, Outlook outlook) => _access.Forecast(call, rule.Operation, seen, alias, outlook) is null;
     }
 
-    // What an operation checks besides the permission for the key, in words. Null if that always fails.
+    // Describes the check that an operation makes besides the permission for the key. Null if that always fails.
     private string? LimitOf(AwsCall call, OperationRule rule, string through)
     {
         return rule.Operation == "CreateGrant" && through == ByGrant ? "only within the limits of that grant"

@@ -174,7 +174,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         }
     }
 
-    // The console also asks for permissions that are no operations, so the input has no model here.
+    // The console also asks for permissions that are not operations, so the input has no model here.
     private Dictionary<string, string[]> ReadConditions(CloudHsmService api, ForwardedCall forwarded)
     {
         var call = forwarded.ToCall(api.Model.SigningName, _files.Identities.Read(), time.GetUtcNow());
