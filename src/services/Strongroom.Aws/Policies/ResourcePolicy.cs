@@ -84,8 +84,42 @@ public sealed class ResourcePolicy
     /// <inheritdoc cref="StatementCheck.FindIdle"/>
     public IEnumerable<string> FindIdleStatements() => StatementCheck.FindIdle(_statements);
 
-    /// <summary>Returns a policy that allows all that this one could allow. Only for forecasts.</summary>
-    public ResourcePolicy Widen(Known known) => NeedsValues ? new(UnknownValues.Widen(_statements, known)) : this;
+    /// <summary>Returns the policy without the conditions that a forecast can't decide.</summary>
+    public ResourcePolicy For(Outlook outlook) => NeedsValues ? new(UnknownValues.Rewrite(_statements, outlook)) : this;
+
+    /// <summary>Describes those conditions, as far as they matter for a caller's request.</summary>
+    public IEnumerable<string> DescribeOpen(Caller caller, Outlook outlook, PolicyRequest request) =>
+        UnknownValues.Describe(
+            _statements.Where(statement => statement.Principals!.Find(caller, statement.IsDenial) != Policies.Principals.Match.None),
+            outlook,
+            request
+        );
+
+    /// <summary>Whether a statement without conditions allows something to every caller.</summary>
+    public bool IsPublic =>
+        Array.Exists(_statements, statement => statement is { IsDenial: false, Conditions: [] } && statement.Principals!.Names.Contains("*"));
+
+    /// <summary>
+    /// Lists all that a statement could allow to a principal outside an account. Conditions can be true in some request, and denials can have exceptions. So
+    /// both are ignored, except conditions that name the account.
+    /// </summary>
+    /// <returns>Also the statement's conditions in words, and those of all denials that name the action.</returns>
+    public IEnumerable<(string Principal, string Action, string Conditions, string Denials)> FindOutsiders(string account, IEnumerable<string> actions) =>
+        from action in actions
+        let applying = Array.FindAll(_statements, statement =>
+            (statement with { Conditions = [], Resources = ["*"], ExceptResources = false }).AppliesTo(PolicyRequest.WithoutValues(action, "*"))
+        )
+        let denials = string.Join(
+            ';',
+            applying
+                .Where(statement => statement.IsDenial)
+                .Select(denial => $"{denial.Principals!.Except} {string.Join(',', [.. denial.Principals.Names, .. denial.Resources])} {WordsOf(denial)}")
+        )
+        from statement in applying
+        where !statement.IsDenial && !Array.Exists(statement.Conditions, condition => condition.AdmitsOnly(account))
+        from principal in statement.Principals!.Names
+        where principal != account && principal.Split(':').ElementAtOrDefault(4) != account
+        select (principal, action, WordsOf(statement), denials);
 
     public ResourceDecision Decide(Caller caller, PolicyRequest request)
     {
@@ -109,6 +143,9 @@ public sealed class ResourcePolicy
 
         return new ResourceDecision(false, allowsCaller, allowsAccount);
     }
+
+    private static string WordsOf(Statement statement) =>
+        statement.Conditions is [] ? "" : $"if {string.Join(" and ", statement.Conditions.Select(condition => condition.Words))}";
 
     private static ResourcePolicy AboutItself(Statement[] statements) =>
         new([
