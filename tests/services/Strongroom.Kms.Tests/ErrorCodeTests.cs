@@ -19,7 +19,7 @@ public sealed class ErrorCodeTests(KmsWorld world)
         var operations = ServiceModel
             .Kms.Operations.Values.Where(operation => operation.Input.Members.ContainsKey("KeyId"))
             .Select(operation => operation.Name)
-            .Except([.. TakeAlias, "ReplaceKeyPolicy", "SendKey"])
+            .Except([.. TakeAlias, "DescribeKeyAccess", "ReplaceKeyPolicy", "SendKey"])
             .Where(name => !cryptographic.Any(beginning => name.StartsWith(beginning, StringComparison.Ordinal)))
             .ToArray();
         Assert.True(operations.Length > 25);

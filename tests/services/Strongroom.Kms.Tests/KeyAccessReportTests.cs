@@ -42,7 +42,7 @@ public sealed class KeyAccessReportTests(KmsWorld world)
             {
                 var preview = await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = key, ["Change"] = change }, Region);
                 await CallAsync(operation, input, Region);
-                Assert.Equal($"{preview["Access"]}", $"{(await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = key }, Region))["Access"]}");
+                Assert.Equal(OwnEntries(preview), OwnEntries(await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = key }, Region)));
                 names.AddRange(operation == "CreateAlias" ? [input.Text("AliasName")] : []);
             }
 
@@ -184,6 +184,10 @@ public sealed class KeyAccessReportTests(KmsWorld world)
         var asker = world.AddUser($"asker{Guid.NewGuid():N}", $$"""{"Statement":{"Effect":"Allow","Action":["{{actions}}"],"Resource":"*"} }""");
         Assert.Equal(result, (await world.CallAsync(asker, "DescribeKeyAccess", new() { ["KeyId"] = await world.KeyAsync() })).Result);
     }
+
+    // Other tests add users meanwhile.
+    private static IEnumerable<string> OwnEntries(JsonObject report) =>
+        report["Access"]!.AsArray().Select(entry => $"{entry}").Where(entry => entry.Contains("/reported", StringComparison.Ordinal));
 
     private static string Policy(IEnumerable<string> statements) => $$"""{"Version":"2012-10-17","Statement":[{{string.Join(',', statements)}}]}""";
 
