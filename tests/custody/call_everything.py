@@ -1,4 +1,4 @@
-"""Calls each operation of the KMS, STS and the CloudHSM API without parameters, and prints its event's source and name. Then sends two refused requests."""
+"""Calls each operation of the KMS, STS and the CloudHSM API without parameters, and prints its event's source and name. Then sends three refused requests."""
 import contextlib
 import os
 import ssl
@@ -24,6 +24,10 @@ for service, source in (("kms", "kms"), ("cloudhsmv2", "cloudhsm"), ("sts", "sts
 forger = boto3.client("kms", os.environ["AWS_REGION"], endpoint_url=URL, config=CONFIG, aws_access_key_id=os.environ["AWS_ACCESS_KEY_ID"], aws_secret_access_key="x")
 with contextlib.suppress(ClientError):
     forger.list_keys()
+
+swapped = boto3.client("kms", os.environ["AWS_REGION"], endpoint_url=URL, config=CONFIG, aws_access_key_id="swapped0secret0of0forty0characters000000", aws_secret_access_key="x")
+with contextlib.suppress(ClientError):
+    swapped.list_keys()
 
 tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=os.environ["AWS_CA_BUNDLE"]))
 with contextlib.suppress(urllib.error.HTTPError):

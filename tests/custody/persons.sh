@@ -102,6 +102,7 @@ eventually strongroom ready
 
 echo "each operation and each command is in the log"
 refused . strongroom user create --name mine --as "alice:$(cat alice.secret)"
+refused . strongroom iam key disable --access-key-id "$(jq -r .secret_access_key access)"
 jq -nc '{eventTime: "2020-01-01T00:00:00.000Z", eventName: "Backdated"}' >backdated.event
 mv backdated.event "$1/commands/"
 eventually sh -c 'strongroom trail list --since 1h --json | grep Backdated'
@@ -115,7 +116,7 @@ logged '.eventSource == "vault.strongroom" and .errorCode'
 strongroom trail list --json --lines 9999 >log
 jq -r '"\(.eventSource) \(.eventName)"' log | sort -u | comm -23 <(sort called) - >said
 [ ! -s said ]
-if grep -F -e "$(jq -r .secret_access_key access)" -e "$(cat alice.secret)" log; then false; fi
+if grep -F -e "$(jq -r .secret_access_key access)" -e "$(cat alice.secret)" -e swapped0secret log; then false; fi
 
 echo "a receiver gets the calls, and their signed heads"
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=siem -addext subjectAltName=IP:127.0.0.1 -keyout siem.key -out siem.crt 2>said

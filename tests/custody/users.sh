@@ -138,6 +138,15 @@ without_launcher() { # the servers must never fall back to the owner
     eventually refused "unit does not run" strongroom status && ! decrypts first.json && launch && eventually decrypts first.json
 }
 
+ended_login() { # a search must not succeed with only the public keys
+    {
+        echo "login --username crypto_user --role crypto-user --password $(cat d/customer/crypto_user.password)"
+        eventually grep -q '"role"' answers >&2 && strongroom cluster rotate-key --end-logins --as admin --as-password-file d/customer/admin.password >&2
+        echo "key list"
+    } | cloudhsm-cli interactive >answers
+    cat answers && grep -q '"role"' answers && ! grep matched_keys answers && grep -q 'log in again' answers
+}
+
 restored() {
     strongroom backup --out whole.backup && chown $owner whole.backup && cp -a d/ceremony d/customer/admin.password . &&
         cp -a "$(echo d/hsms/*/root.key | cut -d ' ' -f 1)" root.key && strongroom stop || return
@@ -159,6 +168,7 @@ check "metrics, doctor and the log of calls" monitoring
 check "killed servers return" killed $servers "serve --part servers"
 check "a killed control plane returns with new servers" killed $owner serve
 check "the servers wait for their launcher" without_launcher
+check "an ended login lists no keys" ended_login
 check "all new files are closed too" "$here/as-servers.sh" "$dir" $servers
 check "a backup is restored" restored
 [ "$failed" = 0 ] || strongroom logs --hsm servers --lines 40

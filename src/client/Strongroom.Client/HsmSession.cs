@@ -105,6 +105,10 @@ public sealed class HsmSession : IAsyncDisposable
         CancellationToken cancel = default
     ) => _client.CallAsync<SearchKeysRequest, SearchKeysReply>(new(Id, query, after, skip, limit, count, types), cancel);
 
+    /// <summary>Whether the client is still logged in. After a login has ended, searches succeed, but find only public objects.</summary>
+    public async Task<bool> IsLoggedInAsync(CancellationToken cancel = default) =>
+        (await _client.CallAsync<GetSessionInfoRequest, GetSessionInfoReply>(new(Id), cancel).ConfigureAwait(false)).State is not (0 or 2); // CKS_…_PUBLIC_SESSION
+
     /// <summary>C_GetAttributeValue. Each result has its own return value.</summary>
     public async Task<WireAttributeResult[]> GetAttributesAsync(ulong handle, ulong[] types, CancellationToken cancel = default) =>
         (await _client.CallAsync<GetAttributesRequest, GetAttributesReply>(new(Id, handle, types), cancel).ConfigureAwait(false)).Results;

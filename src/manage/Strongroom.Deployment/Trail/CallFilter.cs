@@ -95,6 +95,7 @@ public sealed record CallFilter
         call.NamedKey == key
         || call.NamedAlias == key
         || call.Keys.Any(arn =>
-            arn == key || (LoggedCall.IdIn(arn) is var id && (id == KeyOfAlias || (key.Length >= ShortId && id.StartsWith(key, StringComparison.Ordinal))))
+            arn == key
+            || (LoggedCall.IdIn(arn) is var id && (id == KeyOfAlias || (key.Length >= ShortId && id.StartsWith(key, StringComparison.OrdinalIgnoreCase))))
         );
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
+using Strongroom.Aws.Signatures;
 using Strongroom.Deployment.Clients;
 
 namespace Strongroom.AdminCli.Kms;
@@ -14,7 +15,7 @@ internal static class KmsAccessCommand
     {
         var command = CommandLineOptions.Command(
             "access",
-            "List who can use a KMS key, and on which conditions.",
+            "List who has permissions for a KMS key, and on which conditions. It asks with the shell's AWS credentials, or those of DIR/env. They need kms:GetKeyPolicy and iam:SimulatePrincipalPolicy.",
             "strongroom kms access alias/orders",
             RunAsync,
             CommandLineOptions.Directory,
@@ -26,7 +27,9 @@ internal static class KmsAccessCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        using var kms = new KmsConnection(EndpointEnvironment.KmsAccessOf(parsed.Layout(), Environment.GetEnvironmentVariable), retries: KmsRetries.Throttled);
+        var access = EndpointEnvironment.KmsAccessOf(parsed.Layout(), Environment.GetEnvironmentVariable);
+        var region = parsed.GetValue(Key)!.Split(':') is ["arn", _, "kms", var named, ..] && RegionName.IsValid(named) ? named : access.Region;
+        using var kms = new KmsConnection(access with { Region = region }, retries: KmsRetries.Throttled);
         var report = await kms.CallJsonAsync("DescribeKeyAccess", new() { ["KeyId"] = parsed.GetValue(Key) }, cancel);
         var rows =
             from list in (string[])["Access", "OtherAccounts"]
@@ -35,12 +38,17 @@ internal static class KmsAccessCommand
             {
                 one.Text("Principal"),
                 one.Text("Through"),
-                new(string.Join(", ", one.Texts("Actions"))) { Data = one["Actions"]!.DeepClone() },
                 list == "Access"
                     ? one.OptionalText("Conditions") ?? ""
                     : $"at most, as denials and the other account's policies allow {one.OptionalText("Conditions")}".TrimEnd(),
+                new(string.Join(", ", one.Texts("Actions"))) { Data = one["Actions"]!.DeepClone() },
             };
-        Results.Print(parsed, ["principal", "through", "permissions", "conditions"], [.. rows]);
+        Results.Print(parsed, ["principal", "through", "conditions", "permissions"], [.. rows]);
+        if (report.Text("KeyState") is not "Enabled" and var state)
+        {
+            Screen.Note($"The key's state is {state}, so it can't be used now. The list shows the permissions.");
+        }
+
         if (report.Texts("MissingPermissions") is [_, ..] missing)
         {
             Screen.Note($"Grants or KMIP clients can give more access. To see them, you need {string.Join(" and ", missing)}.");

@@ -42,6 +42,11 @@ internal static class CallFilterOptions
             Until = Time(parsed, Until) ?? DateTimeOffset.MaxValue,
         };
 
+        if (filter.Key is { Length: < CallFilter.ShortId } start && start.All(letter => char.IsAsciiHexDigit(letter) || letter == '-'))
+        {
+            Screen.Note($"A key is found only by at least {CallFilter.ShortId} characters of its id.");
+        }
+
         if (filter.Key is not { } key || !LoggedCall.ResourceOf(key).StartsWith(LoggedCall.AliasPrefix, StringComparison.Ordinal))
         {
             return filter;

@@ -67,7 +67,7 @@ internal sealed partial class CommandLog : IDisposable
     public void Describe(string operation, string? account, Dictionary<string, string> input)
     {
         (_event["eventSource"], _event["eventName"], _event["recipientAccountId"]) = ("iam.amazonaws.com", operation, Cut(account ?? ""));
-        _event["requestParameters"] = MembersOf(input);
+        _event["requestParameters"] = MembersOf(input.Where(member => member.Key != "AccessKeyId" || LoggedCaller.IsKeyId(member.Value)));
     }
 
     public void Answer(Dictionary<string, string> output) =>

@@ -65,20 +65,10 @@ internal sealed class KeyFilter
         CancellationToken cancel
     )
     {
-        if (_reference is { } reference)
-        {
-            return await FindReferenceAsync(session, reference, skip, count, types, cancel);
-        }
-
-        var page = await session.SearchAsync(_query, 0, (ulong)skip, Page(count), count: true, types, cancel);
-        var (total, keys) = ((long)page.Total, page.Keys.ToList());
-        while (page.More && keys.Count < count && page.Keys.Length > 0)
-        {
-            page = await session.SearchAsync(_query, keys[^1].Handle, 0, Page(count - keys.Count), count: false, types, cancel);
-            keys.AddRange(page.Keys);
-        }
-
-        return (total, keys);
+        var found = await (
+            _reference is { } reference ? FindReferenceAsync(session, reference, skip, count, types, cancel) : SearchAsync(session, skip, count, types, cancel)
+        );
+        return await session.IsLoggedInAsync(cancel) ? found : throw new CommandRefusedException("Your login has ended. Run logout, and log in again.");
     }
 
     /// <summary>Returns the only key that matches.</summary>
@@ -89,6 +79,25 @@ internal sealed class KeyFilter
         return total == 1 && keys.Count == 1
             ? keys[0].Handle
             : throw new CommandRefusedException($"Key selection criteria matched {total} keys. Refine selection criteria to select a single key.");
+    }
+
+    private async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> SearchAsync(
+        HsmSession session,
+        int skip,
+        int count,
+        ulong[] types,
+        CancellationToken cancel
+    )
+    {
+        var page = await session.SearchAsync(_query, 0, (ulong)skip, Page(count), count: true, types, cancel);
+        var (total, keys) = ((long)page.Total, page.Keys.ToList());
+        while (page.More && keys.Count < count && page.Keys.Length > 0)
+        {
+            page = await session.SearchAsync(_query, keys[^1].Handle, 0, Page(count - keys.Count), count: false, types, cancel);
+            keys.AddRange(page.Keys);
+        }
+
+        return (total, keys);
     }
 
     // Searches for the first key after the previous number. The key exists if the result has this reference.

@@ -29,6 +29,10 @@ public static class LoggedCaller
         json.WriteEndObject();
     }
 
+    /// <summary>Whether a text that a caller has given as an access key's id may be logged. Another text may be a secret in the wrong place.</summary>
+    public static bool IsKeyId(string text) =>
+        text.Length is >= 16 and <= 30 && text.All(letter => char.IsAsciiLetterUpper(letter) || char.IsAsciiDigit(letter));
+
     private static ReadOnlySpan<char> NameIn(string arn) => arn.AsSpan(arn.LastIndexOf('/') + 1);
 
     // The caller can choose any name for its session. So the log also contains the role, and who assumed it.

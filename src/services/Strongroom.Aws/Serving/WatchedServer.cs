@@ -59,9 +59,12 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
         }
 
         call.Origin = CallOrigin.Of(http, call.Origin.Region);
-        call.AccessKeyId = http.Request.Headers.Authorization.ToString().Split("Credential=") is [_, var credential]
-            ? string.Concat(credential.Split('/')[0].Take(32))
-            : null;
+        call.AccessKeyId =
+            http.Request.Headers.Authorization.ToString().Split("Credential=") is [_, var credential]
+            && credential.Split('/')[0] is var id
+            && LoggedCaller.IsKeyId(id)
+                ? id
+                : null;
         return Log.WriteAsync(call);
     }
 

@@ -128,6 +128,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         var report = new JsonObject
         {
             ["KeyArn"] = now.Key.Arn,
+            ["KeyState"] = KeyStates.Of(now.Key.Record, state.IsAvailable(now.Key.Record)).ToString(),
             ["Access"] = Show(WithoutSessionsLikeRoles(own).Concat(FindExcepted(own, sessions, call.Region))),
             ["OtherAccounts"] = Show(others),
             ["IsPublic"] = next.Key.Policy.IsPublic,

@@ -101,8 +101,10 @@ internal sealed class ConsoleCalls(
                     passwords.Delete(id);
                     return new JsonObject { ["Id"] = id };
                 }),
-            // This operation only writes an event.
-            new ConsoleApi("signin").With("ConsoleLogin", "Method", null, _ => []),
+            // These operations only write an event.
+            new ConsoleApi("signin")
+                .With("ConsoleLogin", "Method", null, _ => [])
+                .With("ConsoleLogout", "", null, _ => []),
             new ConsoleApi("cloudtrail").With(
                 "LookupEvents",
                 "Limit User? Key? KeyIds? Action? Request? Show? From? Until?",

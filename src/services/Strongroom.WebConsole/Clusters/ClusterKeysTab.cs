@@ -59,6 +59,11 @@ internal static class ClusterKeysTab
         WireQueryTerm[] query = visit.IsSet("text") ? [new((ulong)QueryOperator.Like, Cka.Label, Encoding.UTF8.GetBytes($"*{visit["text"]}*"))] : [];
         ulong[] types = [Cka.Label, Cka.Class, Cka.KeyType, Cka.Id, Cka.ValueLen, Cka.ModulusBits, .. Flags.Select(flag => flag.Type)];
         var found = await session.SearchAsync(query, HandleOf(visit["after"]) ?? 0, 0, PageSize + 1, count: false, types, visit.Cancel);
+        if (!await session.IsLoggedInAsync(visit.Cancel))
+        {
+            throw new RefusedException($"Your login to {cluster.Id} has ended. Log out of the cluster, and log in again.");
+        }
+
         var keys = found.Keys.Take(PageSize).ToArray();
         var terms = await Task.WhenAll(keys.Select(key => login.Client.GetKeyInfoAsync(key.Handle, visit.Cancel)));
         var uses = await LastKeyUses.ShowAsync(visit, login.Client, [.. keys.Select(key => key.Handle)]);

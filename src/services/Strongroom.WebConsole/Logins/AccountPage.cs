@@ -14,7 +14,10 @@ internal static class AccountPage
             ("Logged in", Below(Time(session.Began), $"with {session.Method}")),
             ("Region", visit.Region)
         );
-        var body = Join(Card("This session", facts), person.SessionName is null ? Card("Password and authenticator app", LoginForm(visit)) : null);
+        var body = Join(
+            Card("This session", facts),
+            person.SessionName is null ? Card("Password and authenticator app", LoginForm(visit)) : OtherRoles(session)
+        );
         return Task.FromResult<Reply>(new Page("Account", person.Name, body) { Commands = ["aws sts get-caller-identity"] });
     }
 
@@ -45,6 +48,15 @@ internal static class AccountPage
             "account",
             $"Your password is set. Your app's key is {(visit.IsSet("code") ? "the new one" : "unchanged")}. Your other sessions have ended."
         );
+    }
+
+    private static Html? OtherRoles(BrowserSession session)
+    {
+        var buttons =
+            from role in session.Roles
+            where role.Person != session.Person
+            select Form.Button($"Switch to {role.Person.Arn.ShortName()}", To("account/role", ("id", role.Person.Id)));
+        return When(session.Roles.Length > 1, Card("Your other roles", Actions([.. buttons])));
     }
 
     // A one-time address is also the way to replace a forgotten password.

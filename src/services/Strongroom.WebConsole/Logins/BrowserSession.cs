@@ -31,6 +31,9 @@ internal sealed class BrowserSession(Person person, string method, DateTimeOffse
     /// <summary>The browser's IP address at the login.</summary>
     public string Client { get; init; } = "";
 
+    /// <summary>After a company login, the roles of all of the person's groups, each with the time at which its session would end.</summary>
+    public (Person Person, DateTimeOffset End)[] Roles { get; set; } = [];
+
     /// <summary>The region of addresses that name none.</summary>
     public required string Region
     {

@@ -26,6 +26,8 @@ internal static class CompanyLogin
             State = Derive(secret, "state"),
             Nonce = Derive(secret, "nonce"),
             Parameters = { ["code_challenge"] = Secrets.Hash(Derive(secret, "verifier")), ["code_challenge_method"] = "S256" },
+            // The provider's own session would otherwise log the person in again without a question.
+            Prompt = Cookies.LoggedOut.Read(visit.Site, visit.Http) is null ? null : OpenIdConnectPrompt.Login,
             EnableTelemetryParameters = false,
         };
         Cookies.CompanyLogin.Write(visit, $"{secret} {next}");
@@ -48,7 +50,8 @@ internal static class CompanyLogin
 
         var claims = await ReadClaimsAsync(visit, settings, secret);
         var (groups, roles) = (Claims.Values(claims, settings.GroupsClaim), visit.Site.Identities.Read().Record.AllRoles());
-        var role = settings.Roles.Where(one => groups.Contains(one.Group)).SelectMany(one => roles.Where(role => role.Id == one.RoleId)).FirstOrDefault()
+        var mapped = settings.Roles.Where(one => groups.Contains(one.Group)).SelectMany(one => roles.Where(role => role.Id == one.RoleId)).Distinct().ToArray();
+        var role = mapped.FirstOrDefault()
             ?? throw LoginPages.Refuse(
                 visit,
                 BrowserSession.ByProvider,
@@ -57,9 +60,24 @@ internal static class CompanyLogin
                     : "The identity provider left your groups out, because there are too many. In Entra ID, send only the groups that are assigned to this application.",
                 Claims.NameOf(claims)
             );
-        var person = Person.Of(role, Claims.NameOf(claims, settings.NameClaim));
-        await LoginPages.BeginAsync(visit, person, BrowserSession.ByProvider, TimeSpan.FromSeconds(role.LongestSession));
+        var name = Claims.NameOf(claims, settings.NameClaim);
+        var session = await LoginPages.BeginAsync(visit, Person.Of(role, name), BrowserSession.ByProvider, TimeSpan.FromSeconds(role.LongestSession));
+        session.Roles = [.. mapped.Select(one => (Person.Of(one, name), session.Began.AddSeconds(one.LongestSession)))];
+        Cookies.LoggedOut.Delete(visit);
         return new Done(LoginPages.Inside(visit, next));
+    }
+
+    /// <summary>Replaces the session by one with another of the person's roles. Its time counts from the login at the provider.</summary>
+    public static async Task<Reply> SwitchRoleAsync(Visit visit)
+    {
+        var (roles, now) = (visit.Session.Roles, visit.Site.Time.GetUtcNow());
+        if (Array.Find(roles, role => role.Person.Id == visit.Id && role.End > now) is not ({ } person, var end))
+        {
+            throw new RefusedException("Your login does not give you this role, or no longer does. Log in again.");
+        }
+
+        (await LoginPages.BeginAsync(visit, person, BrowserSession.ByProvider, end - now)).Roles = roles;
+        return new Done("./");
     }
 
     private static async Task<JsonObject> ReadClaimsAsync(Visit visit, ProviderSettings settings, string secret)

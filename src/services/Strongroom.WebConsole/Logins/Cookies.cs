@@ -10,6 +10,9 @@ internal sealed class Cookies(string purpose)
     /// <summary>Binds a login at the identity provider to the browser that began it.</summary>
     public static Cookies CompanyLogin { get; } = new("login");
 
+    /// <summary>Exists from a logout until the next login at the identity provider.</summary>
+    public static Cookies LoggedOut { get; } = new("left");
+
     public string? Read(Site site, HttpContext http) => http.Request.Cookies[NameAt(site)];
 
     public void Write(Visit visit, string value) => visit.Http.Response.Cookies.Append(NameAt(visit.Site), value, Options(visit.Site));

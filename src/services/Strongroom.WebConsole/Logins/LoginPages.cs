@@ -79,8 +79,17 @@ internal static class LoginPages
 
     public static async Task<Reply> LogOutAsync(Visit visit)
     {
-        await visit.Site.Sessions.EndAsync(session => visit.IsLoggedIn && session == visit.Session);
+        var ended = visit.IsLoggedIn ? visit.Session : null;
+        await visit.Site.Sessions.EndAsync(session => session == ended);
         Cookies.Session.Delete(visit);
+        if (visit.Site.Settings.Provider is not null)
+        {
+            Cookies.LoggedOut.Write(visit, "yes");
+        }
+
+        // The session has ended, even if that can't be logged.
+        var logging = ended is null ? Task.CompletedTask : visit.CallsOf(ended).CallAsync("signin:ConsoleLogout", [], ended.Region, visit.Cancel);
+        await logging.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return new Done("login");
     }
 

@@ -3,26 +3,43 @@ namespace Strongroom.WebConsole.Markup;
 /// <summary>The markup around every page. The base element makes all links relative to the console's public address.</summary>
 internal static class Frame
 {
-    private static readonly (string Name, string Address)[] Sections =
+    // The menu has only the sections whose permission the person may have.
+    private static readonly (string Name, string Address, string? Permission)[] Sections =
     [
-        ("Overview", "./"),
-        ("Clusters", "clusters"),
-        ("KMS keys", "keys"),
-        ("Use a key", "use"),
-        ("Key stores", "stores"),
-        ("KMIP", "kmip"),
-        ("Key rules", "rules"),
-        ("People and programs", "people"),
-        ("Activity", "activity"),
+        ("Overview", "./", null),
+        ("Clusters", "clusters", "cloudhsm:DescribeClusters"),
+        ("KMS keys", "keys", null),
+        ("Use a key", "use", null),
+        ("Key stores", "stores", "kms:DescribeCustomKeyStores"),
+        ("KMIP", "kmip", "kms:ListKmipClients"),
+        ("Key rules", "rules", "kms:ListKeys"),
+        ("People and programs", "people", "iam:ListUsers"),
+        ("Activity", "activity", "cloudtrail:LookupEvents"),
     ];
 
     public static async Task<Html> OfAsync(Page page, Visit visit)
     {
         var section = Array.Find(Sections, one => one.Name == page.Section).Address;
-        return Around(visit.IsLoggedIn && page.Section.Length > 0 ? Inside(page, visit, await RegionMenu.OfAsync(visit, section)) : Outside(page), page, visit);
+        return Around(
+            visit.IsLoggedIn && page.Section.Length > 0
+                ? Inside(page, visit, await RegionMenu.OfAsync(visit, section), await MenuAsync(page, visit))
+                : Outside(page),
+            page,
+            visit
+        );
     }
 
     public static bool IsSection(string address) => Array.Exists(Sections, section => section.Address == address);
+
+    private static Task<Html?[]> MenuAsync(Page page, Visit visit) =>
+        Task.WhenAll(
+            Sections.Select(async section =>
+                When(
+                    section.Permission is null || section.Name == page.Section || await visit.MayAsync(section.Permission),
+                    NavigationLink(section.Address, section.Name, section.Name == page.Section)
+                )
+            )
+        );
 
     private static Html Around(Html body, Page page, Visit visit) =>
         $"""
@@ -41,11 +58,11 @@ internal static class Frame
 
     private static Html NoScript => $"<noscript>{Notice("warn", "The console's forms need JavaScript.")}</noscript>";
 
-    private static Html Inside(Page page, Visit visit, Html regions) =>
+    private static Html Inside(Page page, Visit visit, Html regions, Html?[] menu) =>
         $"""
             <body class="inside" data-idle="{visit.Site.Settings.IdleMinutes * 60}"><a class="skip" href="{visit.Address}#main">Skip to the content</a>
             <header class="side">{Brand}{regions}
-            <nav aria-label="Sections">{Sections.Select(section => NavigationLink(section.Address, section.Name, section.Name == page.Section))}</nav>
+            <nav aria-label="Sections">{menu}</nav>
             <div class="person">{Link("account", visit.Session.Person.Name)}{Form.Button("Log out", "logout")}</div></header>
             <main id="main" data-watch="{page.Watch}">{NoScript}
             <div id="idle" role="alert" hidden>{Notice(

@@ -126,8 +126,11 @@ internal sealed class Gate(Site site)
     }
 
     // Some proxies remove the sub-path of the public address, and others pass it on.
+    // A proxy may remove the public path or not. That path can have the name of a page, such as /keys/.
     private string PathOf(HttpRequest request) =>
-        (request.Path.StartsWithSegments(_public.AbsolutePath.TrimEnd('/'), out var rest) ? rest : request.Path).Value?.TrimStart('/') ?? "";
+        request.Path.Value?.TrimStart('/') is { } whole && Routes.All.Any(route => route.Path == whole)
+            ? whole
+            : (request.Path.StartsWithSegments(_public.AbsolutePath.TrimEnd('/'), out var rest) ? rest : request.Path).Value?.TrimStart('/') ?? "";
 
     private async Task<Reply> ReplyAsync(Visit visit, ConsoleRoute? route)
     {

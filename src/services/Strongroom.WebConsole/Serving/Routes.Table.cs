@@ -36,6 +36,7 @@ internal static class Routes
         Post("stay", _ => Task.FromResult<Reply>(new Fragment("")), Session(Own)),
         Get("account", AccountPage.ShowAsync, Session(Own)),
         Post("account/login", AccountPage.SetLoginAsync, Session(Own, "signin:ChangePassword")),
+        Post("account/role", CompanyLogin.SwitchRoleAsync, Session(Own)),
         Post("account/region", RegionMenu.ChangeAsync, Session(Own)),
         // KMS keys
         Get("keys", KeyListPage.ShowAsync, Api("kms:ListKeys")),

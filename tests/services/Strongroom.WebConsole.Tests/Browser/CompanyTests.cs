@@ -24,7 +24,7 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
         {
             console.Deployment.Strongroom("console", "enable", "--public-url", "http://example.com/").MustFail("must be an https URL");
             console
-                .Deployment.Strongroom("console", "enable", "--public-url", $"https://localhost:{port}/hsm", "--proxy", "127.0.0.1", "--idle-minutes", "7")
+                .Deployment.Strongroom("console", "enable", "--public-url", $"https://localhost:{port}/keys", "--proxy", "127.0.0.1", "--idle-minutes", "7")
                 .MustSucceed();
             StartProvider("client_secret_basic", """{"groups":["sales"]}""");
             Connect();
@@ -36,19 +36,34 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
             await tab.SeeAsync("None of your groups has a role here");
 
             // The provider now signs with another key.
-            StartProvider("client_secret_basic", """{"email":"erin@example.com","email_verified":true,"groups":["staff","cn=security"]}""");
+            StartProvider("client_secret_basic", """{"email":"erin@example.com","email_verified":true,"groups":["staff","cn=security","shop"]}""");
             await tab.GoAsync("login?next=https://localhost:1/");
             await tab.Page.GetByText("Log in with your company account").ClickAsync();
             await tab.SeeAsync("auditor/erin@example.com");
-            Assert.Equal($"https://localhost:{port}/hsm/", tab.Page.Url);
+            Assert.Equal($"https://localhost:{port}/keys/", tab.Page.Url);
             Assert.Equal("420", await tab.Page.Locator("body").GetAttributeAsync("data-idle"));
-            Assert.Equal("/hsm/", Assert.Single(await tab.Page.Context.CookiesAsync(), cookie => cookie.Domain == "localhost").Path);
+            Assert.Equal("/keys/", Assert.Single(await tab.Page.Context.CookiesAsync(), cookie => cookie.Domain == "localhost").Path);
 
             // The role's policy allows this only from the browser's address and with TLS.
             await tab.FollowAsync("KMS keys");
             await tab.SeeAsync("Keys in xx-central-1");
-            await tab.FollowAsync("Key stores");
+            await tab.GoAsync("stores");
             await tab.SeeAsync("assumed-role/auditor/erin@example.com is not authorized to perform: kms:DescribeCustomKeyStores");
+
+            await tab.GoAsync("account");
+            Assert.Equal(["Switch to shop"], await tab.Page.Locator("main form button").AllInnerTextsAsync());
+            var others = console.Identities(record => record.FindRole(console.Account, "others").Id);
+            Assert.Equal(400, await tab.Page.EvaluateAsync<int>($"fetch('account/role?id={others}', {{ method: 'POST' }}).then(answer => answer.status)"));
+            await tab.SubmitAsync("Switch to shop");
+            await tab.SeeAsync("shop/erin@example.com");
+
+            await tab.SubmitAsync("Log out");
+            var asked = await tab.Page.RunAndWaitForRequestAsync(
+                () => tab.Page.GetByText("Log in with your company account").ClickAsync(),
+                request => request.Url.Contains("client_id=", StringComparison.Ordinal)
+            );
+            Assert.Contains("prompt=login", asked.Url, StringComparison.Ordinal);
+            await tab.SeeAsync("auditor/erin@example.com");
 
             StartProvider("client_secret_post", """{"upn":"erin@corp","realm_access":{"roles":["cn=security"]}}""");
             Connect("--groups-claim", "realm_access.roles", "--name-claim", "upn");
@@ -120,7 +135,9 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
             {"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"kms:List*","Resource":"*",
             "Condition":{"IpAddress":{"aws:SourceIp":"{{Browser}}/32"},"Bool":{"aws:SecureTransport":"true"} } }]}
             """;
-        console.Change(record => record.WithRole(account, "auditor", trust, 3600, DateTimeOffset.UtcNow));
+        console.Change(record =>
+            ((string[])["auditor", "shop", "others"]).Aggregate(record, (all, role) => all.WithRole(account, role, trust, 3600, DateTimeOffset.UtcNow))
+        );
         console.Change(record => record.WithPolicies(record.FindRole(account, "auditor"), [new UserPolicy("list", policy)]));
     }
 
@@ -133,7 +150,7 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
                 access_log off; client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
                 server {
                     listen 127.0.0.1:{{port}} ssl; ssl_certificate tls.crt; ssl_certificate_key tls.key;
-                    location /hsm/ { proxy_pass http://{{upstream}}/; proxy_bind 127.0.0.1; proxy_set_header X-Forwarded-For "198.51.100.1, {{Browser}}"; }
+                    location /keys/ { proxy_pass http://{{upstream}}/; proxy_bind 127.0.0.1; proxy_set_header X-Forwarded-For "198.51.100.1, {{Browser}}"; }
                 }
             }
             """;
@@ -146,7 +163,20 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
     {
         string[] client = ["--client-id", "console", "--client-secret-file", _files.Write("secret", "s3cret\n"), "--scopes", "openid email profile"];
         console
-            .Deployment.Strongroom(["console", "oidc", "--issuer", $"http://127.0.0.1:{_providerPort}", "--role", "cn=security=auditor", .. client, .. more])
+            .Deployment.Strongroom([
+                "console",
+                "oidc",
+                "--issuer",
+                $"http://127.0.0.1:{_providerPort}",
+                "--role",
+                "cn=security=auditor",
+                "--role",
+                "shop=shop",
+                "--role",
+                "others=others",
+                .. client,
+                .. more,
+            ])
             .MustSucceed();
     }
 
