@@ -130,12 +130,14 @@ public sealed class DeploymentLogs
     {
         var own = _own = FindSigned(_folders.Own)?.Mark.Log ?? TrailPart.In(_folders.Own).Select(FirstLogOf).FirstOrDefault();
         var others = Array.FindAll(_anchors ?? [], anchor => anchor.Log != own);
+
+        // A cluster that was restored from a backup has no anchors of logs that began after it. So the store is always asked.
+        var cause = await TryFetchAsync(own, cancel);
         if (others is [] && !_anchoring.HasOtherMachines)
         {
             return;
         }
 
-        var cause = await TryFetchAsync(own, cancel);
         for (var poll = new PollTimer(patience); cause is null && others.Any(anchor => anchor.IsMember && IsBehind(anchor)) && !poll.IsOver; )
         {
             await Task.Delay(TimeSpan.FromSeconds(0.5), cancel);
