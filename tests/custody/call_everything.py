@@ -25,9 +25,10 @@ forger = boto3.client("kms", os.environ["AWS_REGION"], endpoint_url=URL, config=
 with contextlib.suppress(ClientError):
     forger.list_keys()
 
-swapped = boto3.client("kms", os.environ["AWS_REGION"], endpoint_url=URL, config=CONFIG, aws_access_key_id="swapped0secret0of0forty0characters000000", aws_secret_access_key="x")
-with contextlib.suppress(ClientError):
-    swapped.list_keys()
+for secret in ("swapped0secret0of0forty0characters000000", "swapped0secret/with0a0slash0000000000000"):
+    swapped = boto3.client("kms", os.environ["AWS_REGION"], endpoint_url=URL, config=CONFIG, aws_access_key_id=secret, aws_secret_access_key="x")
+    with contextlib.suppress(ClientError):
+        swapped.list_keys()
 
 tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=os.environ["AWS_CA_BUNDLE"]))
 with contextlib.suppress(urllib.error.HTTPError):

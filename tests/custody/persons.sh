@@ -131,6 +131,7 @@ eventually grep -q 'head.*trail-' received
 
 echo "the log is signed, has reached the store encrypted, and can't be cut"
 strongroom iam user delete --user mallory >said
+eventually logged '.eventName == "DeleteUser"'
 eventually sh -c 'strongroom trail verify --json | jq -e ".intact and .anchored and .unsigned_calls == 0"'
 strongroom trail verify --json | jq '.heads[0]' >head.json
 eventually sh -c 'ls offsite/logs/*/trail-*/*.marks/* offsite/logs/*/hsm-*/segment*'

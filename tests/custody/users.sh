@@ -148,8 +148,8 @@ ended_login() { # a search must not succeed with only the public keys
 }
 
 restored() {
-    strongroom backup --out whole.backup && chown $owner whole.backup && cp -a d/ceremony d/customer/admin.password . &&
-        cp -a "$(echo d/hsms/*/root.key | cut -d ' ' -f 1)" root.key && strongroom stop || return
+    strongroom backup --out whole.backup >made 2>&1 && chown $owner whole.backup && cp -a d/ceremony d/customer/admin.password . &&
+        cp -a "$(grep -oP -- '--root-key \K\S+' made)" root.key && strongroom stop || return
     rm -rf d && install -d -o $owner d && strongroom restore --ceremony ceremony --backup whole.backup --root-key root.key </dev/null &&
         strongroom store accept --as admin --as-password-file admin.password && eventually test -s d/endpoint-env && load && eventually decrypts first.json && pid_of $servers "serve --part servers" && "$here/as-servers.sh" "$dir" $servers
 }

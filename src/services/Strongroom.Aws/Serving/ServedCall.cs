@@ -74,10 +74,16 @@ public sealed class ServedCall(string api)
 
     /// <summary>Notes a refusal of an AWS API.</summary>
     internal void Refuse(string code, Exception refusal) =>
-        // The message for a wrong signature repeats the request's headers, with any session token.
+        // The messages for a wrong or malformed signature repeat the request's headers, with any session token or misplaced secret.
+
         (Error, Message, IsLogged) = (
             code,
-            refusal is SignatureException ? refusal.Message.Split('\n')[0] : refusal.Message,
+            refusal switch
+            {
+                SignatureException { Problem: SignatureProblem.Incomplete } => "The parameters of the signature are malformed.",
+                SignatureException => refusal.Message.Split('\n')[0],
+                _ => refusal.Message,
+            },
             refusal is AwsException { IsLogged: true }
         );
 
