@@ -82,7 +82,7 @@ public sealed class AccessTests(ServedConsole console)
 
         // A form that is added here needs a good reason.
         Assert.Equal(
-            ["login", "login/once", "logout", "stay", "account/login", "account/region", "keys/new/policy", "cluster/logout"],
+            ["login", "login/once", "logout", "stay", "account/login", "account/role", "account/region", "keys/new/policy", "cluster/logout"],
             Routes.All.Where(route => route is { Method: "POST", Access.Permissions: [] }).Select(route => route.Path)
         );
     }
