@@ -74,16 +74,9 @@ public sealed class ServedCall(string api)
 
     /// <summary>Notes a refusal of an AWS API.</summary>
     internal void Refuse(string code, Exception refusal) =>
-        // The messages for a wrong or malformed signature repeat the request's headers, with any session token or misplaced secret.
-
         (Error, Message, IsLogged) = (
             code,
-            refusal switch
-            {
-                SignatureException { Problem: SignatureProblem.Incomplete } => "The parameters of the signature are malformed.",
-                SignatureException => refusal.Message.Split('\n')[0],
-                _ => refusal.Message,
-            },
+            refusal is SignatureException signature ? signature.Summary : refusal.Message,
             refusal is AwsException { IsLogged: true }
         );
 

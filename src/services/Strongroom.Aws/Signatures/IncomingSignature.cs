@@ -5,7 +5,7 @@ namespace Strongroom.Aws.Signatures;
 /// <summary>Checks Signature Version 4 for services that have their own credentials.</summary>
 public static class IncomingSignature
 {
-    /// <returns>The reason why the signature is not valid, or null if it is valid.</returns>
+    /// <returns>The reason why the signature is not valid, or null if it is valid. It may be logged.</returns>
     /// <param name="body">The complete body.</param>
     /// <param name="service">The service that the request must be signed for.</param>
     /// <param name="secretOf">Returns the secret of an access key, or null if the key is unknown.</param>
@@ -26,7 +26,7 @@ public static class IncomingSignature
         }
         catch (SignatureException refusal)
         {
-            return refusal.Message;
+            return refusal.Summary;
         }
     }
 }

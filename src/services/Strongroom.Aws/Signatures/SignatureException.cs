@@ -5,6 +5,9 @@ internal sealed class SignatureException(SignatureProblem problem, string messag
 {
     public SignatureProblem Problem { get; } = problem;
 
+    /// <summary>The cause for a log. The whole message repeats the request's headers, with any session token or misplaced secret.</summary>
+    public string Summary => Problem == SignatureProblem.Incomplete ? "The parameters of the signature are malformed." : Message.Split('\n')[0];
+
     public static SignatureException Mismatch { get; } =
         new(
             SignatureProblem.Mismatch,
