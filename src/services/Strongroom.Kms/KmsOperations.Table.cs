@@ -63,6 +63,7 @@ internal static class KmsOperations
             ["DescribeKey"] = reading.DescribeAsync,
             ["ListKeys"] = reading.ListAsync,
             ["DescribeKeyAccess"] = new KeyAccessReport(state, access).DescribeAsync,
+            ["ListKeyAccess"] = new PrincipalAccessReport(state, access).ListAsync,
             ["ListKeyDetails"] = new KeyDetailsList(state, access, uses).ListAsync,
             ["GetPublicKey"] = reading.GetPublicKeyAsync,
             ["GetKeyLastUsage"] = reading.GetLastUsageAsync,

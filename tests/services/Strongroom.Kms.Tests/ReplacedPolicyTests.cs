@@ -36,7 +36,7 @@ public sealed class ReplacedPolicyTests(KmsWorld world)
         };
         Assert.Equal("AccessDeniedException", (await world.CallAsync("ReplaceKeyPolicy", other)).Result);
         var approved = new JsonObject { ["KeyId"] = key, ["Approval"] = Convert.ToBase64String(approval.Span) };
-        Assert.Equal("OK", (await world.CallAsync("ReplaceKeyPolicy", approved)).Result);
+        Assert.Equal((false, true), ((bool)wanted["IsReplaced"]!, (bool)(await world.CallAsync("ReplaceKeyPolicy", approved)).Ok["IsReplaced"]!));
         Assert.Equal("OK", (await world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = key, ["Plaintext"] = "aGk=" })).Result);
 
         // The approval also can't be reused after the policy has changed.

@@ -26,10 +26,15 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         ];
         now = hidden.Contains("kms:ListGrants") ? now with { Grants = KeyGrants.None } : now;
         var next = call.Input["Change"] is JsonObject change ? Apply(call, now, change) : now;
+        return await RunInTurnAsync(() => Describe(call, now, next, hidden, cancel), cancel);
+    }
+
+    public static async Task<JsonObject> RunInTurnAsync(Func<JsonObject> report, CancellationToken cancel)
+    {
         await Turn.WaitAsync(cancel);
         try
         {
-            return await Task.Factory.StartNew(() => Describe(call, now, next, hidden, cancel), cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            return await Task.Factory.StartNew(report, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
         finally
         {
@@ -75,7 +80,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         };
     }
 
-    private static JsonArray Show(IEnumerable<KeyPermission> permissions) =>
+    public static JsonArray Show(IEnumerable<KeyPermission> permissions) =>
         Members.Array(
             from one in permissions
             group one.Operation by (one.Principal, one.Through, one.Conditions) into same
@@ -103,7 +108,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         ]);
     }
 
-    private static KeyPermission[] WithoutSessionsLikeRoles(KeyPermission[] permissions)
+    public static KeyPermission[] WithoutSessionsLikeRoles(KeyPermission[] permissions)
     {
         var all = permissions.Select(one => (one.Principal, one.Operation, one.Basis)).ToHashSet();
         return Array.FindAll(permissions, one => one.Role is null || !all.Contains((one.Role, one.Operation, one.Basis)));
@@ -131,6 +136,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
             ["KeyState"] = KeyStates.Of(now.Key.Record, state.IsAvailable(now.Key.Record)).ToString(),
             ["Access"] = Show(WithoutSessionsLikeRoles(own).Concat(FindExcepted(own, sessions, call.Region))),
             ["OtherAccounts"] = Show(others),
+            ["DeletedPrincipals"] = Members.Array(DeletedPrincipal.AllIn(call, next.Key.Record).Select(one => one.Show(call.Region))),
             ["IsPublic"] = next.Key.Policy.IsPublic,
             ["MissingPermissions"] = Members.Array(hidden.Select(name => (JsonNode)name)),
         };

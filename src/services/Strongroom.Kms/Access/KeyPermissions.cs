@@ -56,8 +56,10 @@ internal sealed class KeyPermissions
     public IEnumerable<KeyPermission> OfOtherAccounts()
     {
         var ofKey = string.Join(' ', _view.Aliases.Concat(Key.Tags.Select(tag => $"{tag}").Order(StringComparer.Ordinal)));
+        var deleted = DeletedPrincipal.AllIn(_asking, Key).Select(one => one.Written).ToHashSet();
         var byPolicy =
             from one in Written.FindOutsiders(Key.Account, OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action))
+            where !deleted.Contains(one.Principal)
             let basis = one.Conditions + one.Denials
             let needsKey = basis.Contains("ResourceTag", StringComparison.OrdinalIgnoreCase) || basis.Contains("Alias", StringComparison.OrdinalIgnoreCase)
             select new KeyPermission(one.Principal, ByPolicies, one.Action.Split(':')[1], one.Conditions, needsKey ? basis + ofKey : basis);

@@ -8,24 +8,6 @@ internal static class KeyPolicies
     /// <summary>The only name that a key policy can have.</summary>
     public const string Name = "default";
 
-    /// <summary>The policy of a key that is created without one. It leaves access to the policies of the account's users.</summary>
-    public static string Default(string account, string region = "") =>
-        new JsonObject
-        {
-            ["Version"] = "2012-10-17",
-            ["Id"] = "key-default-1",
-            ["Statement"] = new JsonArray(
-                new JsonObject
-                {
-                    ["Sid"] = "Enable IAM User Permissions",
-                    ["Effect"] = "Allow",
-                    ["Principal"] = new JsonObject { ["AWS"] = Partitions.Shown($"arn:aws:iam::{account}:root", region) },
-                    ["Action"] = "kms:*",
-                    ["Resource"] = "*",
-                }
-            ),
-        }.ToJsonString(new System.Text.Json.JsonSerializerOptions { WriteIndented = true });
-
     /// <summary>Returns the key with the request's policy, or with the default policy.</summary>
     /// <exception cref="AwsException">The policy is not valid, names a principal that does not exist, or would lock the caller out.</exception>
     public static KeyRecord Apply(AwsCall call, KeyRecord key)
@@ -53,7 +35,7 @@ internal static class KeyPolicies
     {
         if (call.Input.OptionalText("Policy") is not { } document)
         {
-            return Default(key.Account, key.Region);
+            return DefaultKeyPolicy.Of(key.Account, key.Region);
         }
 
         if (ResourcePolicy.LengthOf(document) > ResourcePolicy.MaxKeyPolicyLength)
@@ -71,7 +53,9 @@ internal static class KeyPolicies
             throw KmsErrors.Policy(malformed.Message);
         }
 
-        if (policy.Principals.Where(principal => !call.Rights.Knows(principal)).ToArray() is [_, ..] unknown)
+        // GetKeyPolicy shows a deleted principal by its unique id. That id may stay, so that people can save the policy that they have read.
+        var kept = call.Operation is "PutKeyPolicy" or "ReplaceKeyPolicy" or "DescribeKeyAccess" ? DeletedPrincipal.AllIn(call, key) : [];
+        if (policy.Principals.Where(principal => !call.Rights.Knows(principal)).Except(kept.Select(one => one.Id)).ToArray() is [_, ..] unknown)
         {
             // Programs compare AWS's message, so only the preview names the principals.
             throw KmsErrors.Policy(

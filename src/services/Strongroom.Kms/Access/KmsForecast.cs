@@ -8,10 +8,10 @@ internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
 {
     public void Check(AwsCall call)
     {
-        if (call.Operation == "DescribeKeyAccess")
+        if (call.Operation is "DescribeKeyAccess" or "ListKeyAccess")
         {
             call.Rights.RequirePossible(KeyAccessReport.Permission, "*");
-            call = call with { Operation = "GetKeyPolicy" };
+            call = call with { Operation = call.Operation == "ListKeyAccess" ? "ListKeys" : "GetKeyPolicy" };
         }
 
         var action = call.Operation == "ListKeyDetails" ? "kms:ListKeys" : $"kms:{call.Operation}";

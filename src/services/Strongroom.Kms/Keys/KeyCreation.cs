@@ -163,7 +163,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
             Created = time.GetUtcNow(),
             Spec = spec,
             Usage = usage,
-            Policy = KeyPolicies.Default(call.Caller.AccountId, call.Region),
+            Policy = Aws.Policies.DefaultKeyPolicy.Of(call.Caller.AccountId, call.Region),
             PrimaryRegion = isMultiRegion ? call.Region : null,
         };
 }

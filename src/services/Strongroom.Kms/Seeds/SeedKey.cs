@@ -42,7 +42,7 @@ public sealed partial record SeedKey(
             Usage = Usage ?? KmsKeySpec.Find(Spec)!.Usages.First(),
             Origin = OriginOrDefault(),
             Description = Description ?? "",
-            Policy = KeyPolicies.Default(Account ?? plan.Account, Region ?? plan.Region),
+            Policy = Aws.Policies.DefaultKeyPolicy.Of(Account ?? plan.Account, Region ?? plan.Region),
             PrimaryRegion = KmsKeyReference.IsId(Id, isMultiRegion: true) ? Region ?? plan.Region : null,
             RotationDays = RotationDays,
             NextRotation = RotationDays is { } days ? now.AddDays(days) : null,

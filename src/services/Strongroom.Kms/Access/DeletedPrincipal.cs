@@ -1,0 +1,17 @@
+using Strongroom.Aws.Policies;
+
+namespace Strongroom.Kms.Access;
+
+/// <summary>A deleted user or role that a key's policy still names. It matches no caller.</summary>
+/// <param name="Written">The name in the stored policy: the ARN, or the unique id if the policy was saved after the deletion.</param>
+/// <param name="Id">The unique id, which GetKeyPolicy shows.</param>
+internal sealed record DeletedPrincipal(string Written, string Id)
+{
+    public static IEnumerable<DeletedPrincipal> AllIn(AwsCall call, KeyRecord key) =>
+        from name in ResourcePolicy.Parse(key.Policy, ResourcePolicy.MaxKeyPolicyLength).Principals
+        let id = name is ['A', 'I', 'D', 'A', ..] or ['A', 'R', 'O', 'A', ..] ? name : key.PrincipalIds?.GetValueOrDefault(name)
+        where id is not null && id != call.Rights.IdOf(name)
+        select new DeletedPrincipal(name, id);
+
+    public JsonObject Show(string region) => Members.Compact(new() { ["UniqueId"] = Id, ["Arn"] = Written == Id ? null : Partitions.Shown(Written, region) });
+}

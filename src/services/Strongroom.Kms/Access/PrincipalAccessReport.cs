@@ -1,0 +1,78 @@
+using Strongroom.Aws.Policies;
+
+namespace Strongroom.Kms.Access;
+
+/// <summary>
+/// ListKeyAccess, which AWS does not have: the keys of the account and region for which one user or role has permissions, or whose policy or grants
+/// name it. Each key needs the permissions that <see cref="KeyAccessReport"/> needs for a complete answer.
+/// </summary>
+internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
+{
+    // Each key takes about a hundred decisions. The keys that name the principal are checked first.
+    private const int MaxChecked = 1000;
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require(KeyAccessReport.Permission, "*");
+        call.Rights.Require("kms:ListKeys", "*");
+        var (type, name) = (call.Input.Text("PrincipalType"), call.Input.Text("PrincipalName"));
+        var principal = call
+            .Rights.CallersOf(call.Caller.AccountId, [])
+            .FirstOrDefault(one => one.IsAnySession == (type == "Role") && one.Caller.PrincipalArn.Split('/')[^1] == name);
+        return principal.Caller is null
+            ? throw KmsErrors.NotFound($"{type} '{name}' does not exist")
+            : KeyAccessReport.RunInTurnAsync(() => List(call, principal, cancel), cancel);
+    }
+
+    // A role's session is named by the role's id, a colon, and the session's name.
+    private static bool Names(string name, Caller caller) => caller.Is(name) || name.Split(':')[0] == caller.PrincipalId;
+
+    private JsonObject List(AwsCall call, (Caller Caller, bool IsAnySession) principal, CancellationToken cancel)
+    {
+        var (caller, account) = (principal.Caller, call.Caller.AccountId);
+        var seesAliases = call.Rights.Decide("kms:ListAliases", "*") == Decision.Allowed;
+        var hasClients = state.Kmip.Clients.Any(client => client.UserId == caller.UserId);
+        var seesClients = call.Rights.Decide("kms:ListKmipClients", "*") == Decision.Allowed;
+        var all = state.IndexOf(call.Region, account).Keys.Copy().Select(state.Now).ToArray();
+        var visible = Array.FindAll(all, key => access.Allows(call, "GetKeyPolicy", key) && access.Allows(call, "ListGrants", key));
+        var ordered =
+            from key in visible
+            let view = KeyView.Of(state, key)
+            let inPolicy = key.Policy.Principals.Any(name => Names(name, caller))
+            let inGrant = view.Grants.ById.Values.Any(grant => Names(grant.GranteeId ?? grant.Grantee, caller))
+            orderby inPolicy || inGrant descending, (seesAliases ? view.Aliases.Min : null) ?? key.Arn
+            select (View: view, InPolicy: inPolicy, InGrant: inGrant);
+        var entries =
+            from one in ordered.Take(MaxChecked)
+            let isNamed = one.InPolicy || one.InGrant
+            let found = Find(one.View, isNamed)
+            where isNamed || found.Length > 0
+            select Members.Compact(
+                new JsonObject
+                {
+                    ["KeyArn"] = one.View.Key.Arn,
+                    ["Alias"] = seesAliases ? one.View.Aliases.Min : null,
+                    ["IsInPolicy"] = one.InPolicy,
+                    ["IsInGrant"] = one.InGrant,
+                    ["Access"] = KeyAccessReport.Show(found),
+                }
+            );
+        return new JsonObject
+        {
+            ["Keys"] = Members.Array(entries),
+            ["Hidden"] = all.Length - visible.Length,
+            ["Unchecked"] = Math.Max(0, visible.Length - MaxChecked),
+        };
+
+        KeyPermission[] Find(KeyView view, bool isNamed)
+        {
+            var permissions = new KeyPermissions(call, access, view);
+            var callers = isNamed ? call.Rights.CallersOf(account, permissions.Named).Where(one => one.Caller.PrincipalId == caller.PrincipalId) : [principal];
+            var ofClients = hasClients && seesClients ? permissions.OfKmipClients(state.Kmip) : [];
+            return KeyAccessReport.WithoutSessionsLikeRoles([
+                .. permissions.OfCallers(callers, cancel),
+                .. ofClients.Where(one => one.Principal == Partitions.Shown(caller.Arn, call.Region)),
+            ]);
+        }
+    }
+}
