@@ -44,6 +44,9 @@ public enum DelegatedKind
 
     /// <summary>The server says whether a call would certainly be refused. So the console can disable its button.</summary>
     Forecast,
+
+    /// <summary>The server only logs that a company login was refused. The call names no principal, and its member Cause says why.</summary>
+    RefusedLogin,
 }
 
 /// <summary>How an act of the console has ended.</summary>

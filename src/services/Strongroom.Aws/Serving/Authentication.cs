@@ -63,7 +63,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
         }
 
         // In earlier releases, a session that was begun by another session contains the id of that session instead of the access key. Such
-        // a session ends within an hour.
+        // a session ends within an hour. The same holds for ConsoleCredentials.
         var owner = known.FindKey(session.ParentKeyId);
         if (owner is null && (session.RoleId is null || !session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)))
         {

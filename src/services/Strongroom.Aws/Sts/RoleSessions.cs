@@ -72,6 +72,11 @@ internal sealed partial class RoleSessions(SessionTokens sessions, TimeProvider 
             );
         }
 
+        if (caller.AccessKeyId == ConsoleCredentials.Parent)
+        {
+            throw new StsException("AccessDenied", StatusCodes.Status403Forbidden, "Credentials from the console can't assume a role.");
+        }
+
         // Sessions from an earlier release do not contain the access key that began them. So new sessions would continue after that key is
         // deleted.
         if (caller.AccessKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal))

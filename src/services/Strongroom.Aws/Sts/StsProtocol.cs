@@ -177,7 +177,7 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
         };
     }
 
-    private static JsonObject Credentials(SessionTokens.Session session, string token) =>
+    public static JsonObject Credentials(SessionTokens.Session session, string token) =>
         new()
         {
             ["AccessKeyId"] = session.KeyId,

@@ -6,6 +6,7 @@ using Strongroom.Aws.Iam;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Logging;
 using Strongroom.Aws.Serving;
+using Strongroom.Aws.Sts;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Kms;
@@ -55,6 +56,14 @@ internal sealed class ConsoleCalls(
             logged.Finish(answer, time.GetUtcNow());
             return answer;
         });
+    }
+
+    private DelegatedAnswer LogRefusedLogin(DelegatedCall call)
+    {
+        var logged = new ConsoleEvent(call, caller: null);
+        logged.Finish(new DelegatedAnswer(null, "LoginRefused", call.Input.Text("Cause"), Guid.NewGuid().ToString()), time.GetUtcNow());
+        trail.Append(logged.Json);
+        return new DelegatedAnswer([]);
     }
 
     private async Task<bool> ServeAsync(CancellationToken stop)
@@ -115,6 +124,7 @@ internal sealed class ConsoleCalls(
                 .With("DescribeDeployment", "", _ => "*", DescribeDeploymentAsync)
                 .With("ListRegions", "", null, call => KnownRegions.Write(control, served().OfType<KmsServer>(), call.Caller.AccountId))
                 .With("VerifyTrail", "", _ => "*", (_, cancel) => control.AskAsync(ControlRequests.VerifyTrail, cancel))
+                .With("CreateSessionCredentials", "NotAfter", _ => "*", new ConsoleCredentials(identities, time).Issue)
                 // Sessions are in the console's memory, so only these permissions are checked here.
                 .With("ListSessions", "", _ => "*", _ => [])
                 .With("EndSession", "", _ => "*", _ => []),
@@ -139,6 +149,11 @@ internal sealed class ConsoleCalls(
         try
         {
             await identities.Records.FollowAsync(needsKms: call is { Api: "kms", Kind: DelegatedKind.Call }, cancel);
+            if (call.Kind == DelegatedKind.RefusedLogin)
+            {
+                return LogRefusedLogin(call);
+            }
+
             var known = identities.Read();
             if (!_files.Exist || DelegatedCalls.CallerOf(call, known.Record) is not { } caller)
             {

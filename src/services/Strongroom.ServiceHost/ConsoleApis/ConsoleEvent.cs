@@ -6,7 +6,8 @@ using Strongroom.Aws.Delegation;
 namespace Strongroom.ServiceHost.ConsoleApis;
 
 /// <summary>An event of the console. All texts that a person can choose are cut, because management events are kept for long.</summary>
-internal sealed class ConsoleEvent(DelegatedCall call, Caller caller)
+/// <param name="caller">Null for a person whom the identity provider knows, but who got no role.</param>
+internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
 {
     // In characters. An accepted policy is logged whole. A person needs no permission to cause a refusal, so its parameters get much less.
     private const int MaxAccepted = ConsoleApi.MaxText,
@@ -17,13 +18,15 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller caller)
         new()
         {
             ["eventVersion"] = "1.11",
-            ["userIdentity"] = new JsonObject
-            {
-                ["type"] = caller.RoleArn is null ? "IAMUser" : "AssumedRole",
-                ["principalId"] = caller.UserId,
-                ["arn"] = caller.Arn,
-                ["accountId"] = caller.AccountId,
-            },
+            ["userIdentity"] = caller is null
+                ? new JsonObject { ["invokedBy"] = $"{call.SessionName} (company login)" }
+                : new JsonObject
+                {
+                    ["type"] = caller.RoleArn is null ? "IAMUser" : "AssumedRole",
+                    ["principalId"] = caller.UserId,
+                    ["arn"] = caller.Arn,
+                    ["accountId"] = caller.AccountId,
+                },
             ["eventSource"] = $"{call.Api}.amazonaws.com",
             ["eventName"] = call.Operation,
             ["awsRegion"] = Cut(call.Region, MaxText),
@@ -32,7 +35,7 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller caller)
             ["requestParameters"] = ParametersOf(call.Input, call.Kind == DelegatedKind.Act ? MaxText : MaxAccepted),
             ["readOnly"] = false,
             ["eventType"] = "AwsConsoleAction",
-            ["recipientAccountId"] = caller.AccountId,
+            ["recipientAccountId"] = caller?.AccountId,
         };
 
     /// <param name="outcome">Null if the console has not reported it.</param>
@@ -50,6 +53,13 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller caller)
     {
         Json["eventTime"] = now.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
         (Json["requestID"], Json["eventID"]) = (answer.Request, answer.Request);
+        if (answer.Output?["Credentials"] is { } issued)
+        {
+            // As in STS's events. The id also appears in the events of all calls with these credentials.
+            var shown = new JsonObject { ["accessKeyId"] = issued["AccessKeyId"]!.DeepClone(), ["expiration"] = issued["Expiration"]!.DeepClone() };
+            Json["responseElements"] = new JsonObject { ["credentials"] = shown };
+        }
+
         if (answer.Output is null)
         {
             (Json["errorCode"], Json["errorMessage"]) = (answer.Code, Cut(answer.Message, MaxMessage));

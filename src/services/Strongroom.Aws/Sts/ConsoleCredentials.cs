@@ -1,0 +1,41 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.Aws.Sts;
+
+/// <summary>
+/// Issues temporary credentials for the role session of a person who has logged in to the console through an identity provider. No access key
+/// began such a session, so it ends only when it expires or its role is deleted. It can't begin other sessions.
+/// </summary>
+public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider time)
+{
+    /// <summary>In place of the access key that began a session. With this prefix, servers of earlier releases treat the session in the same way.</summary>
+    internal const string Parent = SessionTokens.KeyPrefix + "CONSOLE";
+
+    private static readonly TimeSpan MaxLifetime = TimeSpan.FromHours(1);
+
+    private readonly SessionTokens _sessions = new(identities);
+
+    /// <param name="call">A call of the console. Its member NotAfter says when the console's session ends.</param>
+    /// <exception cref="AwsException">The caller is a user, or the session has ended.</exception>
+    public JsonObject Issue(AwsCall call)
+    {
+        var (caller, now) = (call.Caller, time.GetUtcNow());
+        if (Array.Find(identities.Read().Record.AllRoles(), role => role.Id == caller.PrincipalId) is not { } role || caller.SessionBegan is not { } began)
+        {
+            throw new AwsException("ValidationException", "The console issues temporary credentials only after a company login. Use an access key.");
+        }
+
+        var notAfter = DateTimeOffset.Parse(call.Input.Text("NotAfter"), CultureInfo.InvariantCulture);
+        var expires = new[] { notAfter, now + MaxLifetime, began.AddSeconds(role.LongestSession) }.Min();
+        if (expires <= now)
+        {
+            throw new AwsException("ValidationException", "Your session is older than its role allows. Log in again.");
+        }
+
+        // The credentials begin with the login. So a denial by aws:TokenIssueTime applies to them whenever it applies to the console's session.
+        var (session, token) = _sessions.Issue(Parent, began, expires - began, role.Id, caller.UserId.Split(':', 2)[1]);
+        return new JsonObject { ["Credentials"] = StsProtocol.Credentials(session, token) };
+    }
+}
