@@ -13,7 +13,7 @@ internal static class ApprovalsTab
     {
         Html[] waiting =
         [
-            .. visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role).Select(entry => Show(cluster, login, entry)),
+            .. visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role).Select(entry => Show(visit, cluster, login, entry)),
             .. await ClusterRequests.ShowAsync(visit, cluster, login),
         ];
         var tokens = await login.Client.ListQuorumTokensAsync(visit.Cancel);
@@ -58,6 +58,7 @@ internal static class ApprovalsTab
         }
 
         visit.EventName = "RequestApproval";
+        await change.Check();
         var life = TimeSpan.FromSeconds((await login.Client.GetQuorumSettingsAsync(visit.Cancel)).GeneratedFor);
         var data = await change.Request();
         visit.Site.Waiting.Add(
@@ -124,7 +125,18 @@ internal static class ApprovalsTab
         }
 
         visit.EventDetails["State"] = "approved";
-        await RunAsync(entry.Change);
+        try
+        {
+            await RunAsync(entry.Change);
+        }
+        catch (HsmRefusedException refusal)
+        {
+            // The HSM keeps the approved token for another attempt, which the console does not make.
+            var failure = $"The change was approved, but the HSM refused to {entry.Change.Text}: {refusal.Cause}.{await EndTokenAsync(visit, entry)}";
+            entry.Session.Tell(Notice("bad", failure));
+            return new Done(next, failure, "bad");
+        }
+
         visit.EventDetails["State"] = "done";
         entry.Session.Tell(Notice("good", $"Approved and done: {entry.Change.Text}."));
         return new Done(next, $"Approved and done: {entry.Change.Text}.");
@@ -139,7 +151,7 @@ internal static class ApprovalsTab
         }
 
         CryptographicOperations.ZeroMemory(entry.Change.Secret);
-        return new Done(ShownCluster.AddressOf(entry.Cluster, "approvals"), "The change was withdrawn.");
+        return new Done(ShownCluster.AddressOf(entry.Cluster, "approvals"), "The change was withdrawn." + await EndTokenAsync(visit, entry));
     }
 
     /// <summary>People upload only their own signature. So nobody can replace the signature of another approver by a wrong one.</summary>
@@ -149,6 +161,30 @@ internal static class ApprovalsTab
                 ?? throw new RefusedException($"The file has no signature of {login.User}. Sign it with the command above."),
             "signature",
             "The file"
+        );
+
+    // An admin's token blocks the next request for the same service. The HSM can only delete all tokens of an admin, so their other changes end too.
+    // A crypto user can't delete tokens, but can have any number. Returns a sentence for each other change that has ended.
+    private static async Task<string> EndTokenAsync(Visit visit, WaitingChanges.Entry ended)
+    {
+        if (ended.Login.Role != Role.Admin)
+        {
+            return "";
+        }
+
+        var others = Array.FindAll(OthersOfAdmin(visit, ended), visit.Site.Waiting.Take);
+        Array.ForEach(others, other => CryptographicOperations.ZeroMemory(other.Change.Secret));
+        foreach (var login in others.Prepend(ended).Select(entry => entry.Login).Distinct())
+        {
+            await login.Client.DeleteQuorumTokensAsync(all: false);
+        }
+
+        return string.Concat(others.Select(other => $" The request to {other.Change.Text} has ended too."));
+    }
+
+    private static WaitingChanges.Entry[] OthersOfAdmin(Visit visit, WaitingChanges.Entry entry) =>
+        Array.FindAll(visit.Site.Waiting.Of(entry.Cluster), other =>
+            other != entry && (entry.Login.Role, other.Login.Role, other.Login.User) == (Role.Admin, Role.Admin, entry.Login.User)
         );
 
     private static async Task RunAsync(ClusterChange change)
@@ -178,7 +214,7 @@ internal static class ApprovalsTab
     private static RefusedException NoLongerWaits() =>
         new("This change no longer waits. It was made or withdrawn, it has expired, or its requester's login has ended.");
 
-    private static Html Show(ShownCluster cluster, ClusterLogin login, WaitingChanges.Entry entry) =>
+    private static Html Show(Visit visit, ShownCluster cluster, ClusterLogin login, WaitingChanges.Entry entry) =>
         Card(
             char.ToUpperInvariant(entry.Change.Text[0]) + entry.Change.Text[1..],
             Join(
@@ -187,6 +223,7 @@ internal static class ApprovalsTab
                     ("Approvals", Below($"{entry.Approvals.Count} of {(long)entry.Change.Needed}", string.Join(", ", entry.Approvals.Keys))),
                     ("Expires", Time(entry.Expires))
                 ),
+                When(login == entry.Login && OthersOfAdmin(visit, entry) is [_, ..], Hint("If you withdraw this change, your other waiting changes end too.")),
                 Hint("To approve, download the token file, sign it on your machine, and upload it. The command shows what your signature allows."),
                 Actions(LinkButton(cluster.Change("token", "", entry.Id), "Download approval.token")),
                 Code($"strongroom approve approval.token --as {Shell.Word(login.User)} --key KEY_FILE"),

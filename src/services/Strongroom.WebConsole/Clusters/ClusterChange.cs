@@ -7,6 +7,9 @@ namespace Strongroom.WebConsole.Clusters;
 /// <param name="Run">Makes the change in the requester's login.</param>
 internal sealed record ClusterChange(string Text, ulong Needed, Func<Task<ReadOnlyMemory<byte>>> Request, Func<Task> Run)
 {
+    /// <summary>Refuses input that the HSM would refuse after the approvals. See <see cref="RequestChecks"/>.</summary>
+    public Func<Task> Check { get; init; } = () => Task.CompletedTask;
+
     /// <summary>A new password. It is overwritten when the change is done or given up.</summary>
     public byte[] Secret { get; init; } = [];
 }

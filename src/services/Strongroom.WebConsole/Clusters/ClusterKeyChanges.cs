@@ -47,7 +47,10 @@ internal static class ClusterKeyChanges
             (await client.GetKeyInfoAsync(key, visit.Cancel)).ManageQuorum,
             () => client.GenerateQuorumTokenAsync(QuorumService.KeyManagement, key),
             () => act == "share" ? client.ShareKeyAsync(key, user) : client.UnshareKeyAsync(key, user)
-        );
+        )
+        {
+            Check = () => act == "share" ? RequestChecks.RequireUserAsync(visit, client, user, Role.CryptoUser) : Task.CompletedTask,
+        };
         return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, next);
     }
 

@@ -93,7 +93,10 @@ internal static class ClusterUsersTab
             needed,
             () => login.Client.GenerateQuorumTokenAsync(QuorumService.Quorum, null),
             () => login.Client.SetQuorumValueAsync(number, value)
-        );
+        )
+        {
+            Check = () => RequestChecks.OfQuorumAsync(visit, login.Client, number, value),
+        };
     }
 
     private static ClusterChange OfUser(Visit visit, ClusterLogin login, ulong needed)
@@ -124,7 +127,11 @@ internal static class ClusterUsersTab
                 visit.RequireConfirmation(name);
             }
 
-            return new(text, needed, () => client.GenerateQuorumTokenAsync(operation, target, role), run) { Secret = password };
+            return new(text, needed, () => client.GenerateQuorumTokenAsync(operation, target, role), run)
+            {
+                Check = () => RequestChecks.OfUserAsync(visit, client, name, role, heir),
+                Secret = password,
+            };
         }
     }
 

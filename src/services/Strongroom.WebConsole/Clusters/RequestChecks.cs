@@ -1,0 +1,56 @@
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Deployment.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.Clusters;
+
+/// <summary>Finds mistakes in a change before people are asked to approve it. The HSM checks a change only after its approval, and has the last word.</summary>
+internal static class RequestChecks
+{
+    private const int MinPasswordLength = 8,
+        MaxPasswordLength = 32;
+
+    public static async Task OfUserAsync(Visit visit, HsmClient client, string name, Role role, string heir)
+    {
+        if (
+            visit["do"] != "delete"
+            && (
+                Encoding.UTF8.GetByteCount(visit.NewPassword()) is < MinPasswordLength or > MaxPasswordLength
+                || visit.NewPassword().Contains(':', StringComparison.Ordinal)
+            )
+        )
+        {
+            throw new RefusedException($"The password must have {MinPasswordLength} to {MaxPasswordLength} bytes, and no colon.");
+        }
+
+        await RequireUserAsync(visit, client, name, role, exists: visit["do"] != "create");
+        if (visit["do"] == "delete" && heir.Length > 0)
+        {
+            await RequireUserAsync(visit, client, heir, Role.CryptoUser);
+        }
+    }
+
+    public static async Task OfQuorumAsync(Visit visit, HsmClient client, QuorumService service, ulong value)
+    {
+        var approvers = (await client.ListUsersAsync(visit.Cancel)).Count(user => (Role)user.Role == Role.Admin && user.Approves);
+        if (value < 1 || value > (ulong)Math.Max(1, approvers))
+        {
+            throw new RefusedException($"Choose 1 to {Math.Max(1, approvers)} approvals. Only admins who have registered a key can approve.");
+        }
+
+        var now = await client.GetQuorumSettingsAsync(visit.Cancel);
+        if (service == QuorumService.Quorum ? value < Math.Max(now.User, now.Cluster) : value > now.Quorum)
+        {
+            throw new RefusedException("Changes of the quorum must need at least as many approvals as other changes.");
+        }
+    }
+
+    public static async Task RequireUserAsync(Visit visit, HsmClient client, string name, Role role, bool exists = true)
+    {
+        if ((await client.ListUsersAsync(visit.Cancel)).Any(user => user.Name == name && (Role)user.Role == role) != exists)
+        {
+            throw new RefusedException($"The {RoleName.Of(role)} {name} {(exists ? "does not exist" : "already exists")}.");
+        }
+    }
+}
