@@ -8,6 +8,7 @@ internal static class ActivityPage
 {
     private const string Section = "Activity";
     private const int PageSize = 50,
+        RecentChanges = 6,
         MaxNewerPages = 100,
         ExportPageSize = 10_000;
 
@@ -70,16 +71,9 @@ internal static class ActivityPage
     }
 
     /// <summary>The newest uses and changes of a KMS key.</summary>
-    public static async Task<Html> OfKeyAsync(Visit visit, string key)
-    {
-        var timeline = new Timeline(visit, key, "uses");
-        var (events, _) = await timeline.ReadAsync(PageSize, withAuditLogs: false);
-        return Card(
-            "Uses and changes",
-            timeline.Gaps is [var gap] ? Refusal(gap, "quiet") : await EventTable.OfAsync(visit, events),
-            LinkButton(To("activity", ("key", key)), "Search all activity")
-        );
-    }
+    public static Task<Html> OfKeyAsync(Visit visit, string key) => NewestAsync(visit, "Uses and changes", key, "uses", PageSize);
+
+    public static Task<Html> RecentChangesAsync(Visit visit) => NewestAsync(visit, "Recent changes of keys", ":key/", "changes", RecentChanges);
 
     public static async Task<Reply> ExportAsync(Visit visit)
     {
@@ -127,6 +121,17 @@ internal static class ActivityPage
     {
         await visit.CallAsync("strongroom", "VerifyTrail", []);
         return new Done("activity");
+    }
+
+    private static async Task<Html> NewestAsync(Visit visit, string title, string key, string show, int count)
+    {
+        var timeline = new Timeline(visit, key, show);
+        var (events, _) = await timeline.ReadAsync(count, withAuditLogs: false);
+        return Card(
+            title,
+            timeline.Gaps is [var gap] ? Refusal(gap, "quiet") : await EventTable.OfAsync(visit, events),
+            LinkButton(To("activity", ("key", key), ("show", show)), "Search all activity")
+        );
     }
 
     // The log names keys by their ids, and the table shows them by their aliases. So the text is looked up as an alias, in each region.

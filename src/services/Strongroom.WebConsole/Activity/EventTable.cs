@@ -3,15 +3,27 @@ namespace Strongroom.WebConsole.Activity;
 /// <summary>Events with one line each. A hidden row of full width below it has the details.</summary>
 internal static class EventTable
 {
+    // Each comparison of two policies searches the logs again.
+    private const int MaxCompared = 5;
+
     private static readonly string[] Headings = ["Time", "User", "Operation", "Target", "Address", "Result"];
 
     public static async Task<Html> OfAsync(Visit visit, TimelineEvent[] events)
     {
         var aliases = await AliasesAsync(visit, events);
+        Dictionary<TimelineEvent, Html> differences = [];
+        foreach (var change in events.Where(PolicyDifference.IsChange))
+        {
+            differences[change] =
+                differences.Count < MaxCompared
+                    ? await PolicyDifference.OfAsync(visit, change)
+                    : H($"<p>{Link(To("activity", ("request", change.Request)), "Show the changed lines")}</p>");
+        }
+
         return events.Length == 0
             ? H($"""<p class="empty">No events match.</p>""")
             : H(
-                $"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{events.Select(one => Rows(one, aliases, visit.Session.Person.Account))}</tbody></table>"""
+                $"""<table class="events"><thead><tr>{Headings.Select(Header)}</tr></thead><tbody>{events.Select(one => Rows(one, aliases, visit.Session.Person.Account, differences.GetValueOrDefault(one)))}</tbody></table>"""
             );
     }
 
@@ -45,7 +57,7 @@ internal static class EventTable
         static JsonNode? Find(JsonNode? list, string arn) => Array.Find(list.Items("Aliases"), alias => alias.Text("TargetKeyId") == arn.ShortName());
     }
 
-    private static Html Rows(TimelineEvent one, Dictionary<string, string> aliases, string account)
+    private static Html Rows(TimelineEvent one, Dictionary<string, string> aliases, string account, Html? difference)
     {
         var kind =
             one.IsOfCluster ? "cluster"
@@ -65,12 +77,14 @@ internal static class EventTable
             ("Source", one.Source),
             ("Error", one.Logged.Text("errorMessage").OrNull() ?? one.Error)
         );
+        var whole = Code(one.Logged.Indented());
+        var content = difference is null ? whole : H($"""{difference}<details class="whole"><summary>The whole event</summary>{whole}</details>""");
         return $"""
             <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(kind)} {CallerOf(one, account)}</td>
             <td class="operation"><button type="button" class="expands" aria-expanded="false">{one.Action}</button></td>
             <td class="target" title="{one.Target}">{target}</td><td class="address" title="{one.Address}">{one.Address}</td>
             <td class="outcome" title="{one.Error}">{ResultOf(one.Error)}</td></tr>
-            <tr class="details" hidden><td colspan="{Headings.Length}">{facts}{Code(one.Logged.Indented())}</td></tr>
+            <tr class="details" hidden><td colspan="{Headings.Length}">{facts}{content}</td></tr>
             """;
     }
 

@@ -26,6 +26,7 @@ internal static class KeyAccessTable
     public static Html Warnings(JsonObject report) =>
         Join(
             When(report.Flag("IsPublic"), Notice("bad", "This policy gives access to every account.")),
+            Join(report.Items("DeletedPrincipals").Select(Deleted)),
             When(
                 report.Texts("MissingPermissions") is [_, ..],
                 Hint($"Grants or KMIP clients can give more access. To see them, you need {string.Join(" and ", report.Texts("MissingPermissions"))}.")
@@ -36,14 +37,21 @@ internal static class KeyAccessTable
             )
         );
 
-    private static string NameOf(Visit visit, JsonNode entry) =>
+    public static string NameOf(Visit visit, JsonNode entry) =>
         entry.Text("Principal") is "*" ? "Each caller" : entry.Text("Principal").Split($":{visit.Session.Person.Account}:")[^1];
 
-    private static Html Permissions(JsonNode entry)
+    public static Html Permissions(JsonNode entry)
     {
         string[] ordered = [.. entry.Texts("Actions").OrderByDescending(Important.Contains)];
         var rest = H($""" <details class="more"><summary>{ordered.Length - MaxShown} more</summary>{string.Join(", ", ordered.Skip(MaxShown))}</details>""");
         return $"<div>{Below(Join(string.Join(", ", ordered.Take(MaxShown)), When(ordered.Length > MaxShown, rest)), entry.Text("Conditions"))}</div>";
+    }
+
+    private static Html Deleted(JsonNode principal)
+    {
+        var (id, name) = (principal.Text("UniqueId"), principal.Text("Arn").ShortName());
+        var kind = id.StartsWith("AROA", StringComparison.Ordinal) ? "role" : "user";
+        return Notice("quiet", $"In the policy, {id} is {(name is "" ? $"a deleted {kind}" : $"the deleted {kind} {name}")}. It matches no caller.");
     }
 
     private static Html OtherAccount(JsonNode other) =>

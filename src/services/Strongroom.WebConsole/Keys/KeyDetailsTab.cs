@@ -18,7 +18,7 @@ internal static class KeyDetailsTab
             ("Key store", Id(details.Text("CustomKeyStoreId"))),
             ("Key material expires", Time(details.Moment("ValidTo"))),
             ("Multi-Region", Words(details["MultiRegionConfiguration"].Text("MultiRegionKeyType"))),
-            ("Same key in", string.Join(", ", key.Relatives.Select(one => one.Text("Region")))),
+            ("Same key in", Join(key.Relatives.Select(one => H($"<div>{Link(AddressOf(one), one.Text("Region"))}</div>")))),
             ("ARN", Id(details.Text("Arn")))
         );
         var describe = Form.Dialog(
@@ -50,13 +50,15 @@ internal static class KeyDetailsTab
         var tags = await CardAsync(
             "Tags",
             async () =>
-                Table(
-                    ["Name", "Value", "Action"],
-                    (await key.ListAsync(visit, "ListResourceTags", "Tags")).Select(tag =>
-                        new Html[] { tag.Text("TagKey"), tag.Text("TagValue"), Form.Button("Remove tag", key.Change("UntagResource", tag.Text("TagKey"))) }
+                !await key.MayAsync(visit, "ListResourceTags")
+                    ? Hint("To see the tags, you need kms:ListResourceTags for this key.")
+                    : Table(
+                        ["Name", "Value", "Action"],
+                        (await key.ListAsync(visit, "ListResourceTags", "Tags")).Select(tag =>
+                            new Html[] { tag.Text("TagKey"), tag.Text("TagValue"), Form.Button("Remove tag", key.Change("UntagResource", tag.Text("TagKey"))) }
+                        ),
+                        "The key has no tags."
                     ),
-                    "The key has no tags."
-                ),
             Form.Dialog("Add tags", "Add or change tags", key.Change("TagResource"), Field.Area("Tags", "tags", hint: "One name=value in each line."))
         );
         var rotates = details.Text("KeySpec") == KmsKeyKind.Symmetric && details.Text("Origin") is "AWS_KMS" or "EXTERNAL";
@@ -68,7 +70,7 @@ internal static class KeyDetailsTab
                 describe
             ),
             Columns(names, tags),
-            rotates ? await CardAsync("Rotation", () => RotationAsync(visit, key)) : null
+            rotates && await key.MayAsync(visit, "GetKeyRotationStatus") ? await CardAsync("Rotation", () => RotationAsync(visit, key)) : null
         );
     }
 
@@ -78,6 +80,8 @@ internal static class KeyDetailsTab
         var pem = PemEncoding.WriteUtf8("PUBLIC KEY"u8, Convert.FromBase64String(answer.Text("PublicKey")));
         return new Download($"{answer.Text("KeyId").ShortName()}.pem", "application/x-pem-file", [.. pem, (byte)'\n']);
     }
+
+    private static string AddressOf(JsonNode relative) => To("key", ("id", relative.Text("Arn")), ("region", relative.Text("Region")));
 
     private static async Task<Html> RotationAsync(Visit visit, ShownKey key)
     {

@@ -39,6 +39,7 @@ internal static class KeyListPage
                 : UseKeyPage.NoKeys;
             list = Join(
                 KeyTable.Of(found.Items("Keys"), visit.Site.Time.GetUtcNow(), sort, order => Address(visit, "keys", order), empty),
+                await UseKeyPage.MissingAliasesAsync(visit),
                 page.Links(count, "key", number => Address(visit, "keys", sort, number))
             );
         }

@@ -19,15 +19,15 @@ internal static class KeyPage
             "try" when encrypts => ("Encrypt and decrypt", KeyTrialTab.Show(key), "encrypt --plaintext fileb://text.txt"),
             _ => ("Details", await KeyDetailsTab.ShowAsync(visit, key, aliases, lastUse), "describe-key"),
         };
-        (string Name, string Tab)[] tabs =
+        (string Name, string Tab, bool IsOffered)[] tabs =
         [
-            ("Details", ""),
-            ("Policy", "policy"),
-            ("Grants", "grants"),
-            ("Who used it", "use"),
-            ("Encrypt and decrypt", "try"),
+            ("Details", "", true),
+            ("Policy", "policy", await key.MayAsync(visit, "GetKeyPolicy")),
+            ("Grants", "grants", await key.MayAsync(visit, "ListGrants") || await key.MayAsync(visit, "CreateGrant")),
+            ("Who used it", "use", await visit.MayAsync("cloudtrail:LookupEvents")),
+            ("Encrypt and decrypt", "try", encrypts),
         ];
-        var menu = Tabs(tab, [.. tabs.SkipLast(encrypts ? 0 : 1).Select(one => (one.Name, To("key", ("id", key.Name), ("tab", one.Tab))))]);
+        var menu = Tabs(tab, [.. from one in tabs where one.IsOffered || one.Name == tab select (one.Name, To("key", ("id", key.Name), ("tab", one.Tab)))]);
         var ending = key.Details.Moment("DeletionDate") is { } date
             ? Notice("warn", $"<p>This key will be deleted on {Time(date)}. After that, nobody can decrypt what it has encrypted.</p>")
             : null;

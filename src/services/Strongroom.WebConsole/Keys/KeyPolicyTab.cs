@@ -16,7 +16,8 @@ internal static class KeyPolicyTab
                 Field.Editor("Policy in JSON", "policy", InLines(policy), rows: Math.Clamp(InLines(policy).AsSpan().Count('\n') + 2, 12, 30))
             );
         });
-        return Join(policy is null ? null : await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key)), editor);
+        var seesAccess = policy is not null && await key.MayAsync(visit, "DescribeKeyAccess");
+        return Join(seesAccess ? await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key)) : null, editor);
     }
 
     /// <summary>Refuses to overwrite a change that somebody made while the editor was open.</summary>

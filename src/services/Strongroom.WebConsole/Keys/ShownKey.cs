@@ -46,6 +46,10 @@ internal sealed record ShownKey(string Name, JsonNode Details)
     /// <summary>Returns the address of a form that calls an operation from <see cref="KeyChanges"/>.</summary>
     public string Change(string operation, string? item = null) => To("key/change", ("id", Name), ("do", operation), ("item", item));
 
+    /// <summary>Returns false only if the person certainly lacks the permission for this key. This does not authorise anything.</summary>
+    public async Task<bool> MayAsync(Visit visit, string operation) =>
+        await visit.Calls.ForecastAsync($"kms:{operation}", new() { ["KeyId"] = Name }, visit.Region, visit.Cancel) is not { IsDenial: true };
+
     public Task<JsonObject> AskAsync(Visit visit, string operation) => visit.KmsAsync(operation, new() { ["KeyId"] = Name });
 
     /// <summary>Returns the items of all pages of a list.</summary>

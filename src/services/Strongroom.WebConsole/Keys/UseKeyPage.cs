@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole.Keys;
 
@@ -41,20 +42,22 @@ internal static class UseKeyPage
             chosen = Array.Find(keys, key => key.Text("KeyId") == visit.Id) ?? keys.FirstOrDefault();
             return Join(
                 When(count > PageSize || visit.IsSet("text"), Form.Filter("use", Field.Optional("Alias or id", "text", visit["text"]))),
-                Table(["Key", "You can", "Code"], keys.Select(Row), visit.IsSet("text") ? "You can use no key that matches." : NoKeys),
+                Table(["Key", "You can", "Code"], keys.Select(Row), visit.IsSet("text") ? "The search found none of your keys." : NoKeys),
+                await MissingAliasesAsync(visit),
                 When(count > PageSize, page.Links(count, "key", number => To("use", ("text", visit["text"]), ("page", number))))
             );
         });
+        var credentials = SessionCredentials.Offer(visit);
         var endpoint = Card(
             "Endpoint",
             Facts(
                 ("URL", Id(url)),
                 ("Region", Id(visit.Region)),
-                ("Credentials", "Put your access key into AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. An admin can create one.")
+                ("Credentials", When(credentials is null, "Put your access key into AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. An admin can create one."))
             ),
             LinkButton("use/ca", "Download the CA's certificate")
         );
-        return Join(list, endpoint, chosen is null ? null : CodeFor(visit, url, chosen));
+        return Join(list, endpoint, credentials, chosen is null ? null : CodeFor(visit, url, chosen));
 
         Html?[] Row(JsonNode key) =>
             [
@@ -63,6 +66,10 @@ internal static class UseKeyPage
                 key == chosen ? Quiet("Shown below") : Link(Address(visit, key, visit["language"]), "Show code"),
             ];
     }
+
+    /// <summary>Returns null if the person can see aliases.</summary>
+    public static async Task<Html?> MissingAliasesAsync(Visit visit) =>
+        When(!await visit.MayAsync("kms:ListAliases"), Hint("To see aliases and to search for them, you need the permission kms:ListAliases."));
 
     private static string NameOf(JsonNode key) => key.Texts("Aliases").FirstOrDefault() ?? key.Text("KeyId");
 

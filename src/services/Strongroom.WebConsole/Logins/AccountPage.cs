@@ -16,7 +16,8 @@ internal static class AccountPage
         );
         var body = Join(
             Card("This session", facts),
-            person.SessionName is null ? Card("Password and authenticator app", LoginForm(visit)) : OtherRoles(session)
+            person.SessionName is null ? Card("Password and authenticator app", LoginForm(visit)) : OtherRoles(session),
+            SessionCredentials.Offer(visit)
         );
         return Task.FromResult<Reply>(new Page("Account", person.Name, body) { Commands = ["aws sts get-caller-identity"] });
     }

@@ -44,12 +44,14 @@ internal static class Claims
         }
     }
 
+    public static string? VerifiedAddress(JsonObject claims) => claims.Flag("email_verified") ? claims.Text("email").OrNull() : null;
+
     /// <summary>The name in the log of calls. People can often choose their claims, so by default only a verified e-mail address replaces the subject.</summary>
     /// <param name="claim">The claim that the operator trusts for this. Null for the default.</param>
     public static string NameOf(JsonObject claims, string? claim = null)
     {
         var name =
-            claim is null ? (claims.Flag("email_verified") ? claims.Text("email").OrNull() : null) ?? claims.Text("sub")
+            claim is null ? VerifiedAddress(claims) ?? claims.Text("sub")
             : Values(claims, claim) is [{ Length: > 0 } chosen] ? chosen
             : throw new RefusedException(
                 $"The identity provider did not send your name in the claim '{claim}'. An operator must check --name-claim and --scopes."

@@ -52,15 +52,14 @@ internal static class CompanyLogin
         var (groups, roles) = (Claims.Values(claims, settings.GroupsClaim), visit.Site.Identities.Read().Record.AllRoles());
         var mapped = settings.Roles.Where(one => groups.Contains(one.Group)).SelectMany(one => roles.Where(role => role.Id == one.RoleId)).Distinct().ToArray();
         var role = mapped.FirstOrDefault()
-            ?? throw LoginPages.Refuse(
+            ?? throw await RefuseAsync(
                 visit,
-                BrowserSession.ByProvider,
+                NameOrDefault(claims, settings),
                 Claims.Find(claims, "_claim_names." + settings.GroupsClaim) is null
                     ? $"None of your groups has a role here. The claim '{settings.GroupsClaim}' lists: {string.Join(", ", groups.DefaultIfEmpty("nothing"))}."
-                    : "The identity provider left your groups out, because there are too many. In Entra ID, send only the groups that are assigned to this application.",
-                Claims.NameOf(claims)
+                    : "The identity provider left your groups out, because there are too many. In Entra ID, send only the groups that are assigned to this application."
             );
-        var name = Claims.NameOf(claims, settings.NameClaim);
+        var name = await RequireNameAsync(visit, claims, settings);
         var session = await LoginPages.BeginAsync(visit, Person.Of(role, name), BrowserSession.ByProvider, TimeSpan.FromSeconds(role.LongestSession));
         session.Roles = [.. mapped.Select(one => (Person.Of(one, name), session.Began.AddSeconds(one.LongestSession)))];
         Cookies.LoggedOut.Delete(visit);
@@ -78,6 +77,33 @@ internal static class CompanyLogin
 
         (await LoginPages.BeginAsync(visit, person, BrowserSession.ByProvider, end - now)).Roles = roles;
         return new Done("./");
+    }
+
+    // Only people whom the provider has authenticated get an event, and only a few each. So strangers can't fill the log of calls.
+    private static async Task<RefusedException> RefuseAsync(Visit visit, string name, string cause)
+    {
+        if (visit.Site.Attempts.TryCount($"company {name}", ""))
+        {
+            var session = LoginPages.NewSession(visit, new Person("", name, "", "", name), BrowserSession.ByProvider, TimeSpan.Zero);
+            await visit.CallsOf(session).LogRefusedLoginAsync(cause);
+        }
+
+        return LoginPages.Refuse(visit, BrowserSession.ByProvider, cause, name);
+    }
+
+    private static string NameOrDefault(JsonObject claims, ProviderSettings settings) =>
+        Claims.NameOf(claims, settings.NameClaim is { } claim && Claims.Values(claims, claim) is [{ Length: > 0 }] ? claim : null);
+
+    private static async Task<string> RequireNameAsync(Visit visit, JsonObject claims, ProviderSettings settings)
+    {
+        try
+        {
+            return Claims.NameOf(claims, settings.NameClaim);
+        }
+        catch (RefusedException missing)
+        {
+            throw await RefuseAsync(visit, Claims.NameOf(claims), missing.Message);
+        }
     }
 
     private static async Task<JsonObject> ReadClaimsAsync(Visit visit, ProviderSettings settings, string secret)
@@ -99,12 +125,18 @@ internal static class CompanyLogin
         }
 
         // A provider may send the claims of the scopes only from UserInfo (OpenID Connect Core 5.4).
-        if (
-            found.UserInfoEndpoint is { Length: > 0 } address
-            && (Claims.Find(claims, settings.GroupsClaim) is null || Claims.Find(claims, settings.NameClaim ?? "sub") is null)
-        )
+        var isNeeded = Claims.Find(claims, settings.GroupsClaim) is null || Claims.Find(claims, settings.NameClaim ?? "sub") is null;
+        var lacksAddress = settings.NameClaim is null && Claims.VerifiedAddress(claims) is null && settings.Scopes.Split(' ').Contains("email");
+        if (found.UserInfoEndpoint is { Length: > 0 } address && (isNeeded || lacksAddress))
         {
-            Claims.Add(claims, await provider.GetAsync(address, tokens.Access, visit.Cancel));
+            try
+            {
+                Claims.Add(claims, await provider.GetAsync(address, tokens.Access, visit.Cancel));
+            }
+            catch (RefusedException) when (!isNeeded)
+            {
+                // The ID token is enough for a login. Its subject then names the person.
+            }
         }
 
         return claims;

@@ -136,6 +136,6 @@ internal static class LoginPages
             ? wanted.AbsoluteUri
             : own.AbsoluteUri;
 
-    private static BrowserSession NewSession(Visit visit, Person person, string method, TimeSpan life) =>
+    public static BrowserSession NewSession(Visit visit, Person person, string method, TimeSpan life) =>
         new(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region, Client = visit.Client };
 }

@@ -1,8 +1,9 @@
+using Strongroom.WebConsole.Activity;
 using Strongroom.WebConsole.Keys;
 
 namespace Strongroom.WebConsole.Overview;
 
-/// <summary>The first page. Operators see the deployment's state. Everybody else sees the keys that they can use.</summary>
+/// <summary>The first page. It follows the person's permissions: the deployment's state, tasks and recent changes, or the keys that they can use.</summary>
 internal static class OverviewPage
 {
     public const string Section = "Overview";
@@ -10,19 +11,27 @@ internal static class OverviewPage
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var seen = await OverviewData.ReadAsync(visit);
+        var (tasks, hasPicture) = (seen.Outage is null ? await Tasks.OfAsync(visit) : null, seen.Report is not null || seen.Clusters is not null);
         var body = Join(
             await Attention.OfAsync(visit, seen),
-            When(seen.Report is not null || seen.Clusters is not null, Join(Tiles(seen), Card("Deployment", await DeploymentPicture.OfAsync(visit, seen)))),
+            tasks,
+            When(hasPicture || tasks is not null, Tiles(seen)),
+            seen is { Report: null, Outage: null } ? await WorkAsync(visit, tasks is not null) : null,
+            hasPicture ? Card("Deployment", await DeploymentPicture.OfAsync(visit, seen)) : null,
             seen.Report is { } report
-                    ? Join(
-                        Card("The last hour", LoadCharts.Of(report.Items("Load"), visit.Site.Time.GetUtcNow())),
-                        Card("This month", Usage(report.Items("Usage")))
-                    )
-                : seen.Outage is null ? await UseKeyPage.CardsAsync(visit)
+                ? Join(
+                    Card("The last hour", LoadCharts.Of(report.Items("Load"), visit.Site.Time.GetUtcNow())),
+                    Card("This month", Usage(report.Items("Usage")))
+                )
                 : null
         );
         return new Page(Section, Section, body) { Commands = seen.Report is null ? [] : ["strongroom status", "strongroom doctor", "strongroom usage"] };
     }
+
+    private static async Task<Html?> WorkAsync(Visit visit, bool hasTasks) =>
+        !hasTasks ? await UseKeyPage.CardsAsync(visit)
+        : await visit.MayAsync("cloudtrail:LookupEvents") ? await ActivityPage.RecentChangesAsync(visit)
+        : null;
 
     private static Html Tiles(OverviewData seen)
     {

@@ -45,7 +45,7 @@ internal static class IdentityPage
             Actions =
             [
                 When(
-                    kind != "Group",
+                    kind != "Group" && await visit.MayAsync("cloudtrail:LookupEvents"),
                     LinkButton(
                         To("activity", ("user", kind == "Role" ? $":{visit.Session.Person.Account}:assumed-role/{name}/" : shown.Text("Arn"))),
                         "Activity"

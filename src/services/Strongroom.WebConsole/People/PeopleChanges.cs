@@ -33,6 +33,11 @@ internal static class PeopleChanges
             visit.RequireConfirmation(isDeletion ? visit.Id : "delete");
         }
 
+        if (isDeletion && kind != "Group" && await DeletionPreview.AskAsync(visit, kind) is { } question)
+        {
+            return question;
+        }
+
         change.Input[kind + "Name"] = visit.Id;
         var answer = await visit.IamAsync(operation, change.Input);
         switch (operation)

@@ -9,6 +9,14 @@ internal static class PeoplePage
 
     private const int PageSize = 50;
 
+    private static readonly (string Name, string Address, string Permission)[] Lists =
+    [
+        ("Users", "people", "iam:ListUsers"),
+        ("Groups", "people?kind=Group", "iam:ListGroups"),
+        ("Roles", "people?kind=Role", "iam:ListRoles"),
+        ("Sessions", "sessions", "strongroom:ListSessions"),
+    ];
+
     /// <summary>User, Group or Role, as in the names of IAM's operations.</summary>
     public static string KindOf(Visit visit) => visit["kind"] is "Group" or "Role" ? visit["kind"] : "User";
 
@@ -17,8 +25,11 @@ internal static class PeoplePage
     public static string Change(string kind, string operation, string? name = null, string? item = null) =>
         To("people/change", ("kind", kind), ("do", operation), ("id", name), ("item", item));
 
-    public static Html Menu(string current) =>
-        Tabs(current, ("Users", "people"), ("Groups", "people?kind=Group"), ("Roles", "people?kind=Role"), ("Sessions", "sessions"));
+    public static async Task<Html> MenuAsync(Visit visit, string current)
+    {
+        var offered = await Task.WhenAll(Lists.Select(async list => list.Name == current || await visit.MayAsync(list.Permission)));
+        return Tabs(current, [.. Lists.Where((_, index) => offered[index]).Select(list => (list.Name, list.Address))]);
+    }
 
     public static async Task<Reply> ShowAsync(Visit visit)
     {
@@ -41,7 +52,7 @@ internal static class PeoplePage
             );
         });
         var trust = When(kind == "Role", Field.Editor("Trust policy", "document", DefaultTrust(visit), rows: 12, "It names who may assume the role."));
-        return new Page(Section, Section, Join(Menu(kind + "s"), list))
+        return new Page(Section, Section, Join(await MenuAsync(visit, kind + "s"), list))
         {
             Actions = [Form.Dialog($"Create {word}", $"Create a {word}", Change(kind, "Create" + kind), Field.Text("Name", "id"), trust)],
             Commands = [$"strongroom iam {word} list"],

@@ -5,7 +5,7 @@ namespace Strongroom.WebConsole.People;
 /// <summary>The console sessions of the person's account.</summary>
 internal static class SessionsPage
 {
-    public static Task<Reply> ShowAsync(Visit visit)
+    public static async Task<Reply> ShowAsync(Visit visit)
     {
         var rows =
             from session in OfAccount(visit)
@@ -27,7 +27,7 @@ internal static class SessionsPage
                 ),
             };
         var list = Card($"Sessions of account {visit.Session.Person.Account}", Table(["Person", "Logged in", "From", "Cluster logins", "Action"], rows, ""));
-        return Task.FromResult<Reply>(new Page(PeoplePage.Section, PeoplePage.Section, Join(PeoplePage.Menu("Sessions"), list)));
+        return new Page(PeoplePage.Section, PeoplePage.Section, Join(await PeoplePage.MenuAsync(visit, "Sessions"), list));
     }
 
     public static async Task<Reply> EndAsync(Visit visit)

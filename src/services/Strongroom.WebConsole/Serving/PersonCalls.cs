@@ -31,6 +31,13 @@ internal sealed class PersonCalls(Site site, BrowserSession session, string addr
     public Task ActAsync(string logged, string? permission, JsonObject input, string region, Func<Task<ActOutcome>> act) =>
         AskAsync(CallOf(logged, input, region) with { Kind = DelegatedKind.Act, Permission = permission }, act, CancellationToken.None);
 
+    /// <summary>Logs that the person's company login was refused. A failure to log it is ignored, because the login is refused anyway.</summary>
+    public Task LogRefusedLoginAsync(string cause)
+    {
+        var call = CallOf("signin:ConsoleLogin", new() { ["Method"] = session.Method, ["Cause"] = cause }, session.Region);
+        return DelegationSocket.AskAsync(site.Files.Socket, call with { Kind = DelegatedKind.RefusedLogin }, null, CancellationToken.None);
+    }
+
     private DelegatedCall CallOf(string name, JsonObject input, string region) =>
         new(session.Person.Id, session.Person.SessionName, session.Began, name.Split(':')[0], name.Split(':')[1], Aws.Members.Compact(input))
         {

@@ -37,6 +37,7 @@ internal static class Routes
         Get("account", AccountPage.ShowAsync, Session(Own)),
         Post("account/login", AccountPage.SetLoginAsync, Session(Own, "signin:ChangePassword")),
         Post("account/role", CompanyLogin.SwitchRoleAsync, Session(Own)),
+        Post("account/credentials", SessionCredentials.CreateAsync, Api(SessionCredentials.Permission)),
         Post("account/region", RegionMenu.ChangeAsync, Session(Own)),
         // KMS keys
         Get("keys", KeyListPage.ShowAsync, Api("kms:ListKeys")),

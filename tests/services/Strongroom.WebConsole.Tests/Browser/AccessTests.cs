@@ -170,7 +170,9 @@ public sealed class AccessTests(ServedConsole console)
         )
         {
             var addresses = Regex.Matches(await admin.GetAsync($"{route.Path}?id={key}"), "(?<!<link [^>]*|<base )(href|action)=\"(?!otpauth:)([^\"#]*)\"");
-            Assert.All(addresses, address => Assert.Contains($"region={West}", address.Value, StringComparison.Ordinal));
+
+            // The link to the primary key names it by its ARN, and leads to its region.
+            Assert.All(addresses, address => Assert.Matches($"region={West}|%3Axx-central-1%3A[^&]*{key}&amp;region=xx-central-1", address.Value));
         }
 
         // Another tab returns to the first region.

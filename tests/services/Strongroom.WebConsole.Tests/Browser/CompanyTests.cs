@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Strongroom.Aws.Identities;
+using Strongroom.WebConsole.Serving;
 
 namespace Strongroom.WebConsole.Tests.Browser;
 
@@ -51,7 +52,8 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
             await tab.SeeAsync("assumed-role/auditor/erin@example.com is not authorized to perform: kms:DescribeCustomKeyStores");
 
             await tab.GoAsync("account");
-            Assert.Equal(["Switch to shop"], await tab.Page.Locator("main form button").AllInnerTextsAsync());
+            Assert.Equal(["Switch to shop"], await tab.Page.Locator("main form button:enabled").AllInnerTextsAsync());
+            Assert.Equal("Get temporary credentials", await tab.TextAsync(".forbidden button"));
             var others = console.Identities(record => record.FindRole(console.Account, "others").Id);
             Assert.Equal(400, await tab.Page.EvaluateAsync<int>($"fetch('account/role?id={others}', {{ method: 'POST' }}).then(answer => answer.status)"));
             await tab.SubmitAsync("Switch to shop");
@@ -77,6 +79,57 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
         finally
         {
             nginx.Kill(entireProcessTree: true);
+            new ConsoleFiles(console.Layout).Write(before);
+            console.Deployment.Strongroom("console", "enable").MustSucceed();
+        }
+    }
+
+    [Fact]
+    public async Task Developer_runs_a_snippet_with_temporary_credentials_and_activity_has_each_step()
+    {
+        var before = console.Settings;
+        AddRole();
+        console.Change(record => record.WithPolicies(record.FindRole(console.Account, "developer"), [ServedConsole.PolicyOf("developer")]));
+        var key = (await console.KmsAsync("admin", "CreateKey", []))!["KeyMetadata"].Text("KeyId");
+        await console.KmsAsync("admin", "CreateAlias", new() { ["AliasName"] = "alias/test/cards", ["TargetKeyId"] = key });
+        try
+        {
+            StartProvider("client_secret_basic", """{"email":"devi@example.com","email_verified":true}""");
+            Connect();
+            await using var tab = await console.OpenAsync();
+            await tab.GoAsync("login/company");
+            await tab.SeeAsync("None of your groups has a role here");
+
+            // The ID token has this claim for groups, but only UserInfo has the address.
+            Connect("--groups-claim", "sub", "--role", "17=developer");
+            await tab.GoAsync("login/company");
+            await tab.SeeAsync("developer/devi@example.com");
+            await tab.FollowAsync("Use a key");
+            await tab.FollowAsync("Python");
+            await tab.PressAsync("Get temporary credentials");
+            var variables = await tab.TextAsync(".result code");
+            var expires = DateTimeOffset.Parse((await tab.Page.Locator(".result time").GetAttributeAsync("datetime"))!, null);
+            Assert.True(expires <= DateTimeOffset.UtcNow.AddMinutes(before.IdleMinutes));
+            await tab.CheckAsync("credentials", alsoDark: true);
+            _files.Write("endpoint-ca.crt", await tab.DownloadAsync("Download the CA's certificate"));
+            _files.Write("sample.py", await tab.TextAsync("#code pre"));
+            string[] shell = ["-i", "PATH=/usr/bin", "AWS_EC2_METADATA_DISABLED=true", $"HOME={_files.Folder}", "/bin/bash", "-c"];
+            Programs.Run("env", [.. shell, $"{variables}\npython3 sample.py"], folder: _files.Folder).MustSucceed();
+            await tab.SubmitAsync("Log out");
+
+            using var admin = await HttpPerson.LogInAsync(console);
+            var rows = await admin.GetAsync("activity/export?user=devi@example.com");
+            var session = $"arn:aws:sts::{console.Account}:assumed-role/developer/devi@example.com";
+            Assert.Contains("\"devi@example.com (company login)\",\"ConsoleLogin\",\"\",\"LoginRefused\"", rows, StringComparison.Ordinal);
+            Assert.All(["ConsoleLogin", "CreateSessionCredentials", "Encrypt", "ConsoleLogout"], name =>
+                Assert.Matches($"\"{session}\",\"{name}\",\"[^\"]*\",\"\"", rows)
+            );
+            var issued = await admin.GetAsync("activity/export?operation=CreateSessionCredentials&format=json");
+            Assert.Equal([true, false, false], variables.Split('\n').Select(line => issued.Contains(line.Split('=', 2)[1][..16], StringComparison.Ordinal)));
+            Assert.Contains("only after a company login", (await admin.PostAsync("account/credentials")).Next, StringComparison.Ordinal);
+        }
+        finally
+        {
             new ConsoleFiles(console.Layout).Write(before);
             console.Deployment.Strongroom("console", "enable").MustSucceed();
         }
@@ -136,7 +189,9 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
             "Condition":{"IpAddress":{"aws:SourceIp":"{{Browser}}/32"},"Bool":{"aws:SecureTransport":"true"} } }]}
             """;
         console.Change(record =>
-            ((string[])["auditor", "shop", "others"]).Aggregate(record, (all, role) => all.WithRole(account, role, trust, 3600, DateTimeOffset.UtcNow))
+            ((string[])["auditor", "shop", "others", "developer"])
+                .Except(record.AllRoles().Select(role => role.Name))
+                .Aggregate(record, (all, role) => all.WithRole(account, role, trust, 3600, DateTimeOffset.UtcNow))
         );
         console.Change(record => record.WithPolicies(record.FindRole(account, "auditor"), [new UserPolicy("list", policy)]));
     }

@@ -28,7 +28,12 @@ public sealed class PeoplePageTests(ServedConsole console)
         await tab.CheckAsync("user");
         await tab.DoAsync("Deactivate");
         await Assert.ThrowsAsync<KmsClientException>(ListKeysAsync);
-        await tab.DoAsync("Delete user", null, ("Type", "ci+build@example"));
+        await console.KmsAsync("admin", "CreateKey", []);
+        await tab.PressAsync("Delete user");
+        await tab.FillAsync(("Type", "ci+build@example"));
+        await tab.PressAsync("Delete user");
+        await tab.SeeAsync("Nothing is deleted yet");
+        await tab.SubmitAsync("Confirm");
         await tab.GoAsync("people?kind=Role");
         await tab.DoAsync("Create role", null, ("Name", "deployer"));
         await tab.SeeAsync("sts:AssumeRole");

@@ -75,6 +75,18 @@ public class ServedConsole : IAsyncLifetime
     /// <summary>Creates an IAM user with an access key, and returns its ARN.</summary>
     public string AddUser(string name, params string[] actions) => AddUserIn(Account, name, actions);
 
+    /// <summary>Returns a policy that the manual offers for a job.</summary>
+    public static UserPolicy PolicyOf(string job) =>
+        new("job", File.ReadAllText(Path.Combine(Programs.Repository, "docs", "operate", "policies", $"{job}.json")));
+
+    /// <summary>Creates an IAM user who has only the policy of a job, and returns the name.</summary>
+    public string AddPerson(string name, string job)
+    {
+        AddUser(name);
+        Change(all => all.WithPolicy(all.Find(Account, name), PolicyOf(job)));
+        return name;
+    }
+
     public string AddUserIn(string account, string name, params string[] actions)
     {
         var policy = $$"""{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":["{{string.Join("\",\"", actions)}}"],"Resource":"*"}]}""";

@@ -1,0 +1,34 @@
+namespace Strongroom.WebConsole.Logins;
+
+/// <summary>Temporary credentials for a person's programs. After a company login, the person has a role, and a role has no access keys.</summary>
+internal static class SessionCredentials
+{
+    public const string Permission = "strongroom:CreateSessionCredentials";
+
+    /// <summary>Returns null for a user.</summary>
+    public static Html? Offer(Visit visit) =>
+        When(
+            visit.Session.Person.SessionName is not null,
+            Card(
+                "Credentials",
+                Form.Of(
+                    "account/credentials",
+                    Form.Submit("Get temporary credentials"),
+                    Hint($"With these credentials, your programs act as {visit.Session.Person.Name}. They stay valid until they expire, even if you log out.")
+                )
+            )
+        );
+
+    public static async Task<Reply> CreateAsync(Visit visit)
+    {
+        // Without another request, the session ends after the idle time.
+        var notAfter = new[] { visit.Session.Began + visit.Session.Lifetime, visit.Site.Time.GetUtcNow().AddMinutes(visit.Site.Settings.IdleMinutes) }.Min();
+        var issued = (await visit.CallAsync("strongroom", "CreateSessionCredentials", new() { ["NotAfter"] = notAfter.ToString("O") }))["Credentials"];
+        var variables = $"""
+            export AWS_ACCESS_KEY_ID={issued.Text("AccessKeyId")}
+            export AWS_SECRET_ACCESS_KEY={issued.Text("SecretAccessKey")}
+            export AWS_SESSION_TOKEN={issued.Text("SessionToken")}
+            """;
+        return new Fragment(Join(Hint($"Paste these lines into your shell. They expire on {Time(issued.Moment("Expiration"))}."), Code(variables)));
+    }
+}

@@ -1,0 +1,31 @@
+namespace Strongroom.WebConsole.Overview;
+
+/// <summary>Links to the usual tasks of key administrators and auditors. A person sees only the tasks that their permissions allow.</summary>
+internal static class Tasks
+{
+    private const string Events = "cloudtrail:LookupEvents";
+
+    private static readonly (string Name, string Detail, string Address, string[] Permissions)[] All =
+    [
+        ("Create a key", "Choose its purpose and its users.", "keys/new", ["kms:CreateKey"]),
+        ("Manage a key", "Give access, rotate, disable or delete.", "keys", ["kms:ListKeys", "kms:DescribeKey", "kms:DisableKey"]),
+        ("See who can use a key", "Open the key, then its policy.", "keys", ["kms:ListKeys", "kms:DescribeKey", "kms:DescribeKeyAccess"]),
+        ("Review policy changes", "See who changed which lines.", "activity?operation=KeyPolicy&show=changes", [Events]),
+        ("Export a month of activity", "Download it as CSV or JSON.", "activity?hours=720&show=all", [Events]),
+        ("Verify the log", "Check that no call was changed.", "activity", [Events, "strongroom:VerifyTrail"]),
+    ];
+
+    /// <summary>Returns null if the person can do none of them.</summary>
+    public static async Task<Html?> OfAsync(Visit visit)
+    {
+        var answers = await Task.WhenAll(
+            All.SelectMany(task => task.Permissions).Distinct().Select(async name => KeyValuePair.Create(name, await visit.MayAsync(name)))
+        );
+        var may = answers.ToDictionary();
+        Html[] items =
+        [
+            .. from task in All where task.Permissions.All(name => may[name]) select H($"<li>{Below(Link(task.Address, task.Name), task.Detail)}</li>"),
+        ];
+        return When(items.Length > 0, Card("Your tasks", $"""<ul class="tasks">{items}</ul>"""));
+    }
+}

@@ -1,0 +1,100 @@
+using Strongroom.WebConsole.Keys;
+
+namespace Strongroom.WebConsole.People;
+
+/// <summary>Shows the KMS keys that a user or role would lose before it is deleted, and lets the person confirm exactly that.</summary>
+internal static class DeletionPreview
+{
+    private const int MaxShown = 20;
+
+    /// <summary>Returns null if the deletion can go ahead: it affects no key, or the person has confirmed its effect, or may not see it.</summary>
+    /// <param name="kind">User or Role.</param>
+    public static async Task<Reply?> AskAsync(Visit visit, string kind)
+    {
+        var refusal = await visit.Calls.ForecastAsync($"iam:Delete{kind}", new() { [kind + "Name"] = visit.Id }, visit.Region, visit.Cancel);
+        if (refusal is { IsDenial: true } || !await visit.MayAsync("iam:SimulatePrincipalPolicy"))
+        {
+            return null;
+        }
+
+        List<JsonNode> keys = [];
+        List<string> gaps = [];
+        foreach (var region in await RegionMenu.ListAsync(visit))
+        {
+            try
+            {
+                var found = await visit.CallAsync("kms", "ListKeyAccess", new() { ["PrincipalType"] = kind, ["PrincipalName"] = visit.Id }, region);
+                keys.AddRange(found.Items("Keys"));
+                gaps.AddRange(GapsOf(found, region));
+            }
+            catch (RefusedException missing) when (missing.Code == "NotFoundException")
+            {
+                // The deletion reports this in its own words.
+                return null;
+            }
+            catch (RefusedException failure)
+            {
+                // People must be able to delete a compromised user while the KMS does not serve.
+                gaps.Add($"The keys in {region} were not checked. {failure.Message}");
+            }
+        }
+
+        var mark = Logins.Secrets.Hash($"{string.Concat(keys)}{gaps.Count}");
+        if ((keys, gaps) is ([], []) || visit["seen"] == mark)
+        {
+            return null;
+        }
+
+        var rows = keys.OrderByDescending(key => NamedIn(key).Length > 0).Take(MaxShown).Select(key => Row(visit, key));
+        var effect = keys is [] ? "may affect keys" : $"affects {(gaps is [] ? "" : "at least ")}{Count(keys.Count, "key")}";
+        return new Fragment(
+            Join(
+                Notice("warn", $"Nothing is deleted yet. This deletion {effect} of this account."),
+                Join(gaps.Select(gap => Hint(gap))),
+                When(keys.Count > 0, Table(["Key", "Named in", "Loses"], rows, "")),
+                When(keys.Count > MaxShown, Hint($"The table shows the first {MaxShown} keys.")),
+                Form.Of(
+                    PeoplePage.Change(kind, "Delete" + kind, visit.Id),
+                    Form.Submit("Confirm", "primary danger"),
+                    Field.Hidden("confirmation", visit["confirmation"]),
+                    Field.Hidden("seen", mark)
+                )
+            )
+        );
+    }
+
+    private static IEnumerable<string> GapsOf(JsonObject found, string region)
+    {
+        if (found.Number("Hidden") is > 0 and var hidden)
+        {
+            yield return $"To check {Count(hidden, "more key")} in {region}, you need kms:GetKeyPolicy and kms:ListGrants.";
+        }
+
+        if (found.Number("Unchecked") is > 0 and var rest)
+        {
+            yield return $"{region} has too many keys to check them all. The KMS left out {Count(rest, "key")}.";
+        }
+    }
+
+    private static string NamedIn(JsonNode key) =>
+        (key.Flag("IsInPolicy"), key.Flag("IsInGrant")) switch
+        {
+            (true, true) => "Key policy and a grant",
+            (true, false) => "Key policy",
+            (false, true) => "A grant",
+            _ => "",
+        };
+
+    private static Html?[] Row(Visit visit, JsonNode key)
+    {
+        var (arn, region) = (key.Text("KeyArn"), key.Text("KeyArn").Split(':')[3]);
+        return
+        [
+            Below((key.Text("Alias").OrNull() ?? arn).ShortName(), region),
+            NamedIn(key),
+            Join(key.Items("Access").Select(one => Join(When(IsSession(one), Quiet(KeyAccessTable.NameOf(visit, one))), KeyAccessTable.Permissions(one)))),
+        ];
+
+        static bool IsSession(JsonNode entry) => entry.Text("Principal").Contains(":assumed-role/", StringComparison.Ordinal);
+    }
+}
