@@ -56,10 +56,18 @@ internal sealed class SimulatedTpm : IDisposable
     /// <summary>Measures something else into a PCR, as another firmware would.</summary>
     public void Extend(int pcr) => Run("pcrextend", $"{pcr}:sha256={new string('1', 64)}");
 
-    /// <summary>Runs a program of tpm2-tools, which must succeed.</summary>
+    /// <summary>Runs a program of tpm2-tools, which must succeed. swtpm has no resource manager, so a running HSM can fill its memory for a moment.</summary>
     public string Run(string tool, params string[] arguments)
     {
-        var (code, output) = TryRun(tool, arguments);
+        var (code, output) = (0, "");
+        Waiting.Until(
+            () =>
+            {
+                (code, output) = TryRun(tool, arguments);
+                return code == 0 || !output.Contains("out of memory for", StringComparison.Ordinal);
+            },
+            "the TPM has room"
+        );
         Assert.True(code == 0, output);
         return output;
     }

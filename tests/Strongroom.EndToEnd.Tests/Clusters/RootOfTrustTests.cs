@@ -14,6 +14,9 @@ public sealed class RootOfTrustTests : IDisposable
     [Fact]
     public void Cluster_moves_to_a_tpm_grows_recovers_is_restored_and_is_zeroized()
     {
+        // This program needs all three sessions of the TPM, so it runs before an HSM uses one.
+        _tpm.Run("createek", "--ek-context=0x81010001", "--key-algorithm=rsa", "--format=pem", "--public", _scratch["ek.pem"]);
+
         var first = _deployment.OnlyHsm().GetProperty("hsm").GetString()!;
         Programs
             .Run(
@@ -92,7 +95,6 @@ public sealed class RootOfTrustTests : IDisposable
     {
         var quote = $"cloudhsm-cli cluster quote get --hsm-id {hsm} --path quote --tpm-ca";
         var asAdmin = $"CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:$(cat {_deployment.Dir}/customer/admin.password) {quote}";
-        _tpm.Run("createek", "--ek-context=0x81010001", "--key-algorithm=rsa", "--format=pem", "--public", _scratch["ek.pem"]);
         Shell(
                 """
                 openssl req -x509 -newkey rsa:2048 -nodes -keyout maker.key -subj '/CN=TPM maker' -out maker.crt
