@@ -13,7 +13,7 @@ public sealed partial class FileWriterTests
         // This machine's identity, root of trust, addresses and certificates.
         "ActivationCode ClusterControl ClusterFiles ConsoleFiles DeploymentFile DevelopmentFolder DevelopmentRecord EndpointAuthority EndpointFiles",
         "EtcdCertificates HsmDraft HsmMembership HsmSettings KmsFiles OwnCluster PoolHosts RefusedPassword RemoteJoining SealedFile ServerRoot",
-        "LentFiles MachineJoin MemberFiles ServersFolders",
+        "FipsChoice LentFiles MachineJoin MemberFiles ServersFolders",
         // This machine's logs, counters and processes.
         "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms KmsHealth MachineChecks PidFile ServiceSandbox TrailKeeping TrailLog",
         "CommandEvents LogFetcher MarkFile TrailAnchoring TrailForwarder TrailMarker TrailVerification UsageFile UsageMeter",

@@ -40,6 +40,13 @@ known_answers() {
         STRONGROOM_SYSTEM_TESTS=1 "$repository/artifacts/bin/Strongroom.EndToEnd.Tests/release/Strongroom.EndToEnd.Tests" -noColor -failSkips -namespace '*.Acvp'
 }
 
+mechanisms() {
+    PATH=$DOTNET_ROOT:$PATH DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 STRONGROOM_FIPS_MODULE=$module STRONGROOM_FIPS_CONFIG=$config DOTNET_TieredPGO=0 \
+        "$repository/artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' | grep -v 'SKIP\|does not compute'
+}
+
+servers_use_the_module() { grep -lF "$module" /proc/[0-9]*/maps 2>/dev/null | sed 's/maps$/cmdline/' | xargs grep -qa 'serve.--dir'; }
+
 damaged_module_is_refused() {
     strongroom stop --dir "$dir" && printf x >>"$module" || return 1
     says "does not load" env -i DOTNET_ROOT="$DOTNET_ROOT" DOTNET_EnableDiagnostics=0 GLIBC_TUNABLES=glibc.malloc.tcache_count=0 \
@@ -61,6 +68,9 @@ check "ECDSA" signs 11 EC:prime256v1 ECDSA-SHA256
 check "RSA" signs 12 RSA:2048 SHA256-RSA-PKCS
 check "SHA-1 does not sign" says CKR_MECHANISM_INVALID token --sign --mechanism SHA1-RSA-PKCS --id 12 --input-file data --output-file signature
 check "the known answers of ACVP are right" known_answers
+check "all tests of mechanisms pass with the module" mechanisms
+check "the servers use the module" eventually servers_use_the_module
+check "the KMS serves with it" eventually strongroom ready --dir "$dir"
 check "a second HSM uses the module from its creation, and its hardware certificate names it" second_hsm_inherits_the_module
 check "a backup is written and verified" strongroom backup --dir "$dir"
 check "a cluster that is not in FIPS mode is refused" says "only for clusters in FIPS mode" strongroom cluster create --dir /tmp/other --ceremony "$dir/ceremony" "${fips[@]}"

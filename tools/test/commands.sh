@@ -58,7 +58,7 @@ check_format() {
 }
 
 lint_scripts() {
-    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/{runbooks,machines}/{run,stories/*.sh} tests/machines/make-released tests/custody/persons.sh tests/Strongroom.Simulation/run \
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/{runbooks,machines}/{run,stories/*.sh} tests/machines/make-released tests/custody/persons.sh tests/fips/cluster.sh tests/Strongroom.Simulation/run \
         bench/{hot-methods,machine-gaps} packaging/windows* tests/windows/{wine,*.sh}
 }
 

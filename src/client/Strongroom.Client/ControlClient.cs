@@ -97,6 +97,13 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<AcceptStoreReply> AcceptStoreAsync(WireAdminWord[] words, CancellationToken cancel = default) =>
         CallAsync<AcceptStoreRequest, AcceptStoreReply>(new(words), cancel, BackupWithin);
 
+    /// <summary>Like <see cref="AcceptStoreAsync"/>, and turns the cluster's setting require-fips-provider off.</summary>
+    public async Task<AcceptStoreReply> AcceptStoreAndWaiveAsync(WireAdminWord[] words, CancellationToken cancel = default)
+    {
+        var reply = await CallAsync<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>(new(words), cancel, BackupWithin).ConfigureAwait(false);
+        return new(reply.Epoch, reply.Sequence, reply.NewEpoch);
+    }
+
     /// <summary>Returns a blank HSM's application to join a cluster. See RequestMembership in docs/reference/protocol.md.</summary>
     public async Task<ReadOnlyMemory<byte>> RequestMembershipAsync(string clusterId, CancellationToken cancel = default) =>
         (await CallAsync<RequestMembershipRequest, RequestMembershipReply>(new(clusterId), cancel).ConfigureAwait(false)).Application;

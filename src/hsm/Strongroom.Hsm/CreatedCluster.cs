@@ -12,9 +12,10 @@ public sealed record CreatedCluster(Module Module, string Code)
     private const string Alphabet = "abcdefghijkmnpqrstuvwxyz23456789";
     private const int CodeLength = 32;
 
-    /// <summary>Creates the first records: the properties of the cluster, and its unactivated admin.</summary>
+    /// <summary>Creates the first records: the properties and settings of the cluster, and its unactivated admin.</summary>
     internal static async ValueTask<(IReadOnlyList<Change> Changes, string Code)> DrawAsync(
         ClusterMode mode,
+        bool hasFipsProvider,
         PasswordCost cost,
         DateTimeOffset now,
         CancellationToken cancel
@@ -31,7 +32,11 @@ public sealed record CreatedCluster(Module Module, string Code)
             hash,
             BitConverter.ToUInt64(numbers[sizeof(ulong)..])
         );
-        return ([Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write()), Change.Put(admin.Path, admin.Write())], code);
+        Change[] settings =
+            mode == ClusterMode.Fips
+                ? [Change.Put(ClusterSettings.Path, (ClusterSettings.Default with { StrictFips = true, RequireFipsProvider = hasFipsProvider }).Write())]
+                : [];
+        return ([Change.Put(CreationRecord.Path, new CreationRecord(mode, now).Write()), Change.Put(admin.Path, admin.Write()), .. settings], code);
     }
 
     private static string DrawCode()

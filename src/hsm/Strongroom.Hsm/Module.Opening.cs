@@ -42,7 +42,13 @@ public sealed partial class Module
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
-        (IReadOnlyList<Change> changes, string code) = await CreatedCluster.DrawAsync(mode, options.Passwords, options.Clock.GetUtcNow(), cancel);
+        (IReadOnlyList<Change> changes, string code) = await CreatedCluster.DrawAsync(
+            mode,
+            options.FipsProvider,
+            options.Passwords,
+            options.Clock.GetUtcNow(),
+            cancel
+        );
         CommitResult<bool> created = await store.Committer.CommitAsync(
             _ => state.Cluster is null ? Proposal.Write(true, changes) : Proposal.Refuse(false),
             cancel
@@ -87,12 +93,14 @@ public sealed partial class Module
     /// <param name="credentials">The admins' credentials.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
     /// <param name="clock">The wall clock.</param>
+    /// <param name="lacksFipsProvider">Whether to refuse a cluster that requires a FIPS provider.</param>
     public static async Task<Outcome> ProveAdminsAsync(
         OpenStore openStore,
         IReadOnlyList<AdminCredential> credentials,
         string statement,
         TimeProvider clock,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool lacksFipsProvider = false
     )
     {
         using var live = new LiveKeys(1);
@@ -101,6 +109,11 @@ public sealed partial class Module
         SealedStore store = await openStore(new RecordFollower(state, live, clocks), cancel);
         await using (store)
         {
+            if (lacksFipsProvider && state.Settings.RequireFipsProvider)
+            {
+                return Refusals.FipsProviderRequired;
+            }
+
             byte[] said = new byte[SignerKey.ValueSize];
             Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
             var admins = new HashSet<string>(StringComparer.Ordinal);

@@ -92,6 +92,7 @@ public sealed partial class Module : IAsyncDisposable
             parts.Options,
             parts.Keys,
             parts.KeyTokenRing,
+            parts.Fips,
             parts.Mode
         );
         KmsRotation = new KmsRotationRequests(
@@ -319,6 +320,7 @@ public sealed partial class Module : IAsyncDisposable
             .. _parts.Log is null ? [] : AuditCounters.Of(_parts.Log.ReadStatus()),
             .. Logins.ReadCounters(),
             .. Rotation.Status.ToCounters(),
+            .. Mode == ClusterMode.Fips ? _parts.Fips.ReadCounters() : [],
             new Counter("strongroom_users", (ulong)_parts.State.Users.Count, IsGauge: true),
             new Counter("strongroom_users_max", Accounts.MaxUsers, IsGauge: true),
             new Counter("strongroom_kms_servers", (ulong)_parts.State.Kms.Servers.Count, IsGauge: true),

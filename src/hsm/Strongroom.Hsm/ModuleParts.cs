@@ -42,6 +42,7 @@ internal sealed class ModuleParts : IDisposable
         Requests = new ApprovalRequests(options.Cluster, state, committer, Journal, clock);
         Gate = new QuorumGate(state, Logins, Tokens, Requests);
         Ring = new KeyRing(state.Objects, Logins, Gate, new TrustedWrapping(() => state.Settings, state.Objects, SealedKeys), SealedKeys, live);
+        Fips = new FipsGuard(Mode, options.FipsProvider, () => state.Settings);
         Quorum = new QuorumKeeper(state, committer);
         Mtls = new MtlsKeeper(state, committer);
         Accounts = new Accounts(state, committer, Mode, options.Passwords, clock);
@@ -52,7 +53,7 @@ internal sealed class ModuleParts : IDisposable
         LoginService = new LoginService(Logins, Accounts, passwords, new LoginThrottle(options.BootClock, wall), Attempts, state.Users, Gate, Tickets, clock);
         Keeper = new ObjectKeeper(state.Objects, state.Recent, Handles, Ring, Logins, committer, live, clock);
         Sharing = new KeySharing(Ring, state.Users, committer);
-        Maker = new KeyMaker(Ring, Keeper, Sharing, SealedKeys, Logins, Mode);
+        Maker = new KeyMaker(Ring, Keeper, Sharing, SealedKeys, Logins, Fips, Mode);
         Finder = new Finder(state.Objects, Logins);
         Reader = new AttributeReader(Ring, Journal);
         Statements = new KeyStatements(Ring);
@@ -71,7 +72,7 @@ internal sealed class ModuleParts : IDisposable
             Passed,
             options.Notice
         );
-        Operations = new KeyOperations(Ring, Logins, new OracleGuard(wall, () => state.Settings), Counters, Journal, Mode);
+        Operations = new KeyOperations(Ring, Logins, new OracleGuard(wall, () => state.Settings), Fips, Counters, Journal, Mode);
     }
 
     public ModuleOptions Options { get; }
@@ -104,6 +105,8 @@ internal sealed class ModuleParts : IDisposable
     public QuorumGate Gate { get; }
 
     public KeyRing Ring { get; }
+
+    public FipsGuard Fips { get; }
 
     public QuorumKeeper Quorum { get; }
 

@@ -16,8 +16,8 @@ static async Task<int> RunAsync(string[] words, bool isStep)
     {
         var arguments = Arguments.Parse(words);
 
-        // The other two commands read no secret.
-        if (!isStep && arguments.Verb is not ("zeroize" or "help"))
+        // The other commands read no secret.
+        if (!isStep && arguments.Verb is not ("zeroize" or "try-fips" or "help"))
         {
             // Only the launcher starts these two. People also type the others in a shell.
             if (arguments.Verb is not ("run" or "create"))
@@ -38,6 +38,7 @@ static async Task<int> RunAsync(string[] words, bool isStep)
             "create-shares" => SplitKeyCommand.Run(arguments),
             "set-root-of-trust" => await SetHsmRootCommand.RunAsync(arguments),
             "zeroize" => await ZeroizeHsmCommand.RunAsync(arguments),
+            "try-fips" => TryFipsCommand.Run(arguments),
             _ => Usage.Print(Console.Out),
         };
     }

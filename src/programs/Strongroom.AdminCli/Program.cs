@@ -43,6 +43,7 @@ var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourse
     CeremonyCommand.Create(),
     ClusterCommand.Create(),
     HsmMembersCommand.Create(),
+    FipsCommand.Create(),
     UserCommands.Create(),
     CertificateCommand.Create(),
     BackupCommand.Create(),

@@ -52,7 +52,7 @@ internal sealed class RunningKms : IAsyncDisposable
         var renewal = new KeyTokenRenewal(records, state, fleet, _rotation, check, _setAside, passed, time, log);
 
         var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
-        var kmip = new KmipOperations(state.Kmip, encryption, new ObjectWrites(records, passed));
+        var kmip = new KmipOperations(state.Kmip, encryption, new ObjectWrites(records, passed), new KmipFips(fleet));
         Work = new KmsWork(records, state, changes, rotating, _connections, uses, ends, renewal, check, events, passed, time, log);
         Health = new KmsHealth(records, state, fleet, _connections, trail.Folder);
         Api = new KmsApi(

@@ -29,7 +29,7 @@ public static class ServersProcess
         using var service = new ControlService(layout, new(), loggers, time) { Shared = folders };
         await service.RunAsync(
             (verb, cancel) => SupervisorSocket.AskAsync(layout.ServersSocket, verb, cancel),
-            () => LaunchedProgram.RunAsync(layout, isConsole: false, output, stop),
+            () => LaunchedProgram.RunAsync(layout, isConsole: false, ServersFips.Passed, output, stop),
             stop
         );
     }

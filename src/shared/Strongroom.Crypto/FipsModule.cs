@@ -13,4 +13,17 @@ public sealed record FipsModule(string Name, string Version)
     /// <param name="configuration">The absolute path of the file that <c>openssl fipsinstall</c> wrote for it.</param>
     /// <exception cref="CryptoException">The module does not load. The process must not continue.</exception>
     public static void Load(string module, string configuration) => FipsContext.Load(module, configuration);
+
+    /// <summary>
+    /// Like <see cref="Load"/>, but libssl and .NET's own cryptography then use the module too. Both files must belong to root, because they decide
+    /// which code runs in the process.
+    /// </summary>
+    /// <exception cref="CryptoException">The module does not load, or users other than root can change it. The process must not continue.</exception>
+    public static void LoadForProcess(string module, string configuration)
+    {
+        RootFiles.Require(module);
+        RootFiles.Require(configuration);
+        FipsContext.Load(module, configuration);
+        FipsContext.LoadAsDefault(module, configuration);
+    }
 }

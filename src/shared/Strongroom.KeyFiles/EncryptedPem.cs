@@ -1,4 +1,4 @@
-using System.Diagnostics.CodeAnalysis;
+using Org.BouncyCastle.Crypto.Generators;
 
 namespace Strongroom.KeyFiles;
 
@@ -37,25 +37,9 @@ public static class EncryptedPem
         }
 
         var (cipher, iv, data) = (FileCipher.Find(name), Convert.FromHexString(hex), Convert.FromBase64String(body));
-        return passphrase.TryUtf8(form => FilePassphrase.Wiping(DeriveKey(form, iv.AsSpan(0, SaltSize), cipher.KeySize), key => cipher.Decrypt(key, iv, data)));
+        return passphrase.TryUtf8(form => FilePassphrase.Wiping(DeriveKey(form, iv[..SaltSize], cipher.KeySize), key => cipher.Decrypt(key, iv, data)));
     }
 
-    [SuppressMessage("Security", "CA5351:Do Not Use Broken Cryptographic Algorithms", Justification = "The user's file is encrypted so; nothing new is.")]
-    private static byte[] DeriveKey(byte[] secret, ReadOnlySpan<byte> salt, int size)
-    {
-        using var md5 = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
-        var blocks = GC.AllocateArray<byte>(2 * MD5.HashSizeInBytes, pinned: true);
-        for (var at = 0; at < blocks.Length; at += MD5.HashSizeInBytes)
-        {
-            md5.AppendData(blocks.AsSpan(0, at));
-            md5.AppendData(secret);
-            md5.AppendData(salt);
-            md5.GetHashAndReset(blocks.AsSpan(at));
-        }
-
-        var key = GC.AllocateUninitializedArray<byte>(size, pinned: true);
-        blocks.AsSpan(0, size).CopyTo(key);
-        CryptographicOperations.ZeroMemory(blocks);
-        return key;
-    }
+    // BouncyCastle has MD5 also on a host whose OpenSSL has only the FIPS provider.
+    private static byte[] DeriveKey(byte[] secret, byte[] salt, int size) => KeyDerivation.Run(new OpenSslPbeParametersGenerator(), secret, salt, 1, size);
 }

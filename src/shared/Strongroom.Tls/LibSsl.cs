@@ -39,6 +39,12 @@ internal static unsafe partial class LibSsl
     [LibraryImport(Ssl, StringMarshalling = StringMarshalling.Utf8)]
     public static partial int SSL_CTX_set_cipher_list(TlsContext context, string list);
 
+    [LibraryImport(Ssl, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int SSL_CTX_set_ciphersuites(TlsContext context, string list);
+
+    [LibraryImport(Ssl, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial nint SSL_CTX_ctrl(TlsContext context, int command, nint number, string text);
+
     [LibraryImport(Ssl)]
     public static partial int SSL_CTX_use_certificate_ASN1(TlsContext context, int length, byte* certificate);
 

@@ -12,6 +12,7 @@ public sealed unsafe class TlsContext : SafeHandle
     private const int SetReadAhead = 41,
         SetSessionCacheMode = 44,
         AddChainCertificate = 89,
+        SetGroups = 92,
         SetMinimumVersion = 123,
         Tls12 = 0x0303,
         Tls13 = 0x0304;
@@ -42,6 +43,13 @@ public sealed unsafe class TlsContext : SafeHandle
         var ciphers = options.AllowsTls12 ? CiphersOfTls12() : "";
         Must(SSL_CTX_ctrl(this, SetMinimumVersion, ciphers.Length > 0 ? Tls12 : Tls13, 0) == 1, "the versions of TLS");
         Must(ciphers.Length == 0 || SSL_CTX_set_cipher_list(this, ciphers) == 1, "the ciphers");
+        if (options.OffersOnlyApproved)
+        {
+            // The ciphers of TLS 1.2 are approved already.
+            Must(SSL_CTX_set_ciphersuites(this, "TLS_AES_256_GCM_SHA384:TLS_AES_128_GCM_SHA256") == 1, "the approved ciphers");
+            Must(SSL_CTX_ctrl(this, SetGroups, 0, "P-256:P-384:P-521") == 1, "the approved curves");
+        }
+
         _ = SSL_CTX_ctrl(this, SetSessionCacheMode, 0, 0);
         _ = SSL_CTX_set_options(
             this,

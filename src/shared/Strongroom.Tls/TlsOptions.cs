@@ -2,6 +2,12 @@ namespace Strongroom.Tls;
 
 public sealed record TlsOptions
 {
+    /// <summary>The default of <see cref="OffersOnlyApproved"/>. A process sets it before it serves.</summary>
+    public static bool IsFipsMode { get; set; }
+
+    /// <summary>Whether to offer only AES and the curves of NIST (SP 800-52 r2).</summary>
+    public bool OffersOnlyApproved { get; init; } = IsFipsMode;
+
     public bool AllowsTls12 { get; init; }
 
     /// <summary>Whether clients get session tickets. A resumed session skips the check of the client's certificate.</summary>

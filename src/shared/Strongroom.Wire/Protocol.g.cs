@@ -308,6 +308,7 @@ public enum Function : ulong
     OpenRequest = 238,
     AnchorTrail = 240,
     ListTrails = 241,
+    AcceptStoreAndWaive = 242,
     ChangeKmsServer = 239,
 }
 
@@ -9223,6 +9224,54 @@ public readonly record struct ListTrailsReply(string Cause, WireTrailAnchor[] An
     {
         Fields.Write(writer, Cause);
         Fields.WriteList(writer, Anchors, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Like AcceptStore, and turns the setting require-fips-provider off.</summary>
+/// <param name="Words">one for each admin</param>
+public readonly record struct AcceptStoreAndWaiveRequest(WireAdminWord[] Words) : IWireRequest<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<AcceptStoreAndWaiveRequest>.Count => FieldCount;
+
+    static Function IWireRequest<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>.Function => Function.AcceptStoreAndWaive;
+
+    public static AcceptStoreAndWaiveRequest Read(CborReader reader)
+    {
+        var @words = Fields.List(reader, 16, WireAdminWord.Read, "AcceptStoreAndWaiveRequest.Words");
+        return new AcceptStoreAndWaiveRequest(@words);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.WriteList(writer, Words, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Answers AcceptStoreAndWaive.</summary>
+/// <param name="Epoch">epoch of the accepted head</param>
+/// <param name="Sequence">sequence of that head</param>
+/// <param name="NewEpoch">the epoch that has begun</param>
+public readonly record struct AcceptStoreAndWaiveReply(ulong Epoch, ulong Sequence, ulong NewEpoch) : IWireFields<AcceptStoreAndWaiveReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<AcceptStoreAndWaiveReply>.Count => FieldCount;
+
+    public static AcceptStoreAndWaiveReply Read(CborReader reader)
+    {
+        var @epoch = Fields.UInt(reader);
+        var @sequence = Fields.UInt(reader);
+        var @newEpoch = Fields.UInt(reader);
+        return new AcceptStoreAndWaiveReply(@epoch, @sequence, @newEpoch);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Epoch);
+        Fields.Write(writer, Sequence);
+        Fields.Write(writer, NewEpoch);
     }
 }
 

@@ -7,11 +7,13 @@ namespace Strongroom.Hsm.Cluster;
 /// <param name="Show">Returns its value.</param>
 /// <param name="Change">Returns the settings with a new value of this one, or null if the value is not allowed.</param>
 /// <param name="IsOpen">Whether the setting is public, so that no login is needed to read it.</param>
+/// <param name="IsOfFipsMode">Whether only clusters in FIPS mode have the setting.</param>
 internal sealed record ClusterSetting(
     string Name,
     Func<ClusterSettings, string> Show,
     Func<ClusterSettings, string, ClusterSettings?> Change,
-    bool IsOpen = false
+    bool IsOpen = false,
+    bool IsOfFipsMode = false
 )
 {
     private const string On = "on";
@@ -67,6 +69,20 @@ internal sealed record ClusterSetting(
             settings => Word(settings.ApproveRights),
             (settings, value) => Switch(value) is { } on ? settings with { ApproveRights = on } : null,
             IsOpen: true
+        ),
+        new(
+            "strict-fips",
+            settings => Word(settings.StrictFips),
+            (settings, value) => Switch(value) is { } on ? settings with { StrictFips = on } : null,
+            IsOpen: true,
+            IsOfFipsMode: true
+        ),
+        new(
+            "require-fips-provider",
+            settings => Word(settings.RequireFipsProvider),
+            (settings, value) => Switch(value) is { } on ? settings with { RequireFipsProvider = on } : null,
+            IsOpen: true,
+            IsOfFipsMode: true
         ),
     ];
 

@@ -45,6 +45,15 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     /// <summary>Whether new credentials and rights in the KMS need the approvals for changes of users.</summary>
     public bool ApproveRights { get; init; }
 
+    /// <summary>Whether <see cref="Mechanisms.FipsRules"/> apply. Only clusters in FIPS mode have this setting, and new ones begin with it.</summary>
+    public bool StrictFips { get; init; }
+
+    /// <summary>Whether only HSMs with a FIPS provider can serve the cluster.</summary>
+    public bool RequireFipsProvider { get; init; }
+
+    /// <summary>Whether only HSMs that know the record format <see cref="Form"/> can read these settings.</summary>
+    internal bool NeedsForm => ShortWrapTags || ApproveRights || StrictFips || RequireFipsProvider;
+
     internal byte[] Write()
     {
         var writer = new CborWriter(CborConformanceMode.Canonical);

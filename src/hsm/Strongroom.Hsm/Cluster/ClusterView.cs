@@ -30,7 +30,17 @@ internal sealed class ClusterView(Clock clock)
     public ConcurrentDictionary<string, AuditHead> AuditHeads { get; } = new();
 
     /// <summary>The settings that admins can change.</summary>
-    public ClusterSettings Settings { get; set; } = ClusterSettings.Default;
+    public ClusterSettings Settings
+    {
+        get;
+        set
+        {
+            field = value;
+            SettingsChanged?.Invoke();
+        }
+    } = ClusterSettings.Default;
+
+    public event Action? SettingsChanged;
 
     /// <summary>The settings of the programs beside the HSMs.</summary>
     public SharedRecordSet Shared { get; set; } = SharedRecordSet.Empty;

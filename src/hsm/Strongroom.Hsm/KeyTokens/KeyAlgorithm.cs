@@ -21,6 +21,12 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     /// <summary>AWS's name for encryption with a symmetric key. It is not in the table.</summary>
     public const string Symmetric = KmsKeySpec.Symmetric;
 
+    /// <summary>Returns the mechanism that computes the same, if <see cref="Mechanisms.FipsRules"/> can refuse it. All other algorithms are approved.</summary>
+    public Mechanisms.MechanismCall? MechanismOf(bool isDigest) =>
+        Name == "ED25519_PH_SHA_512" ? new(Pkcs11.Ckm.Eddsa, Bits: 1)
+        : isDigest && Name.StartsWith("ECDSA_", StringComparison.Ordinal) ? new(Pkcs11.Ckm.Ecdsa)
+        : null;
+
     /// <summary>Returns the name from the table, or null if no algorithm has it.</summary>
     public static string? NameOf(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
 

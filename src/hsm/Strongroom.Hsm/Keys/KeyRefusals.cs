@@ -8,6 +8,10 @@ public static class KeyRefusals
     public static readonly Cause ComponentMissing = new(Rv.TemplateIncomplete, "a component of the key is missing in the template");
     public static readonly Cause ComponentInvalid = new(Rv.AttributeValueInvalid, "a component of the key has an invalid value");
     public static readonly Cause Inconsistent = new(Rv.AttributeValueInvalid, "the components of the key do not belong together");
+    public static readonly Cause InconsistentInProvider = new(
+        Rv.AttributeValueInvalid,
+        "the FIPS provider refuses the RSA key: its components do not belong together, or it was not generated as SP 800-56B demands"
+    );
     public static readonly Cause LengthInvalid = new(Rv.KeySizeRange, "a key of this type can't have this length");
     public static readonly Cause ValueLength = new(
         Rv.AttributeValueInvalid,

@@ -126,7 +126,8 @@ internal static class RsaImport
 
         var refusal =
             !IsSizeAllowed(key.Bits) && !IsOldSizeAllowed(objectClass, key.Bits, mode) ? KeyRefusals.LengthInvalid.On(AttributeType.Modulus)
-            : objectClass == ObjectClass.PrivateKey && !key.IsConsistent() ? KeyRefusals.Inconsistent
+            : objectClass == ObjectClass.PrivateKey && !key.IsConsistent()
+                ? (FipsModule.Loaded is null ? KeyRefusals.Inconsistent : KeyRefusals.InconsistentInProvider)
             : null;
         if (refusal is not null)
         {

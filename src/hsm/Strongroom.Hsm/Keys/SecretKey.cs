@@ -52,7 +52,8 @@ public sealed class SecretKey(KeyType type, SecretBuffer value) : KeyMaterial
     /// <summary>For AES and triple DES: the first 3 bytes of an encrypted block of zeros (PKCS#11 3.2, 4.10.2).</summary>
     public override byte[]? CheckValue()
     {
-        if (type is not (KeyType.Aes or KeyType.Des3))
+        // A FIPS provider does not encrypt with triple DES.
+        if (type != KeyType.Aes && (type != KeyType.Des3 || FipsModule.Loaded is not null))
         {
             return null;
         }

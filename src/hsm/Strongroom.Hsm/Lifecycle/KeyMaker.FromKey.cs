@@ -211,7 +211,7 @@ internal sealed partial class KeyMaker
         }
 
         using KeyLease key = lease.Value;
-        Outcome<NewObject> made = MakeWithinArena(() => make(mechanism, key));
+        Outcome<NewObject> made = fips.Refuse(mechanism, use, call, key, default) ?? MakeWithinArena(() => make(mechanism, key));
         if (made.IsOk)
         {
             made.Value.Await(key.Approval);

@@ -9,7 +9,15 @@ namespace Strongroom.Hsm.Lifecycle;
 /// Creates all objects. It checks the template against the tables, generates or imports the key, and stores both. This file contains the
 /// common steps. KeyMaker.New.cs creates objects without another key, KeyMaker.FromKey.cs with one.
 /// </summary>
-internal sealed partial class KeyMaker(KeyRing ring, ObjectKeeper keeper, KeySharing sharing, SealedKeys sealedKeys, Logins logins, ClusterMode mode)
+internal sealed partial class KeyMaker(
+    KeyRing ring,
+    ObjectKeeper keeper,
+    KeySharing sharing,
+    SealedKeys sealedKeys,
+    Logins logins,
+    FipsGuard fips,
+    ClusterMode mode
+)
 {
     private async ValueTask<Outcome<ObjectHandle>> MakeOneAsync(
         CallingInstance caller,

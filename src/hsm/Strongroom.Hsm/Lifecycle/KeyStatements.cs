@@ -22,7 +22,7 @@ internal sealed class KeyStatements(KeyRing ring)
     private static readonly JsonWriterOptions Pretty = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The cluster, HSM and time that a statement names.</summary>
-    public sealed record Setting(string Cluster, string Hsm, ClusterMode Mode, bool FipsProvider, string Version, DateTimeOffset Now);
+    public sealed record Setting(string Cluster, string Hsm, ClusterMode Mode, string Version, DateTimeOffset Now);
 
     /// <summary>Returns the statement. Admins can't get one, because they may not read attributes of keys.</summary>
     public Outcome<byte[]> Write(CallingInstance caller, ObjectHandle handle, Setting setting, ReadOnlySpan<byte> nonce)
@@ -72,7 +72,12 @@ internal sealed class KeyStatements(KeyRing ring)
         json.WriteString("cluster", setting.Cluster);
         json.WriteString("hsm", setting.Hsm);
         json.WriteString("mode", setting.Mode == ClusterMode.Fips ? "FIPS" : "NON_FIPS");
-        json.WriteBoolean("fips-provider", setting.FipsProvider);
+        json.WriteBoolean("fips-provider", item.Has(ObjectFlags.OfFipsProvider));
+        if (Crypto.FipsModule.Loaded is { } module)
+        {
+            json.WriteString("present-fips-module", $"{module.Name} {module.Version}");
+        }
+
         json.WriteString("version", setting.Version);
         json.WriteString("time", setting.Now.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture));
         if (!nonce.IsEmpty)

@@ -35,7 +35,7 @@ internal sealed class NewObject : IDisposable
     {
         template.SetHistory(local: true, alwaysSensitive: template.Has(ObjectFlags.Sensitive), neverExtractable: !template.Has(ObjectFlags.Extractable));
         template.Values[AttributeType.KeyGenMechanism] = OpenAttributes.Number(mechanism.Number);
-        return Complete(template, material);
+        return Complete(template, material, Crypto.FipsModule.Loaded is null ? ObjectFlags.None : ObjectFlags.OfFipsProvider);
     }
 
     /// <summary>
@@ -91,12 +91,14 @@ internal sealed class NewObject : IDisposable
 
     public void Dispose() => _material?.Release();
 
-    private static Outcome<NewObject> Complete(CheckedTemplate template, KeyMaterial material)
+    private static Outcome<NewObject> Complete(CheckedTemplate template, KeyMaterial material, ObjectFlags origin = ObjectFlags.None)
     {
         // The new object gets a reference of its own, so that an exception releases the key too.
         using (material)
         {
-            return AddKeyAttributes(template, material) is { } refusal ? refusal : new NewObject(Shape(template), material.TryRetain() ? material : null);
+            return AddKeyAttributes(template, material) is { } refusal
+                ? refusal
+                : new NewObject(Shape(template, origin), material.TryRetain() ? material : null);
         }
     }
 
@@ -160,7 +162,9 @@ internal sealed class NewObject : IDisposable
         bool isGiven = template.Source.TryGet(AttributeType.CheckValue, out ReadOnlyMemory<byte> given);
         if (isGiven && given.Length > 0 && !given.Span.SequenceEqual(computed))
         {
-            return Refusals.AttributeContradictsKey.On(AttributeType.CheckValue);
+            return (computed is null && template.KeyType == KeyType.Des3 ? Refusals.NoCheckValueInProvider : Refusals.AttributeContradictsKey).On(
+                AttributeType.CheckValue
+            );
         }
 
         if (computed is not null && !(isGiven && given.IsEmpty))
@@ -171,13 +175,13 @@ internal sealed class NewObject : IDisposable
         return null;
     }
 
-    private static HsmObject Shape(CheckedTemplate template) =>
+    private static HsmObject Shape(CheckedTemplate template, ObjectFlags origin = ObjectFlags.None) =>
         new()
         {
             Handle = ObjectHandle.None,
             Class = template.Class,
             KeyType = template.KeyType,
-            Flags = template.Flags,
+            Flags = template.Flags | origin,
             Owner = UserId.None,
             Attributes = AttributeBlob.Pack(template.Values),
         };

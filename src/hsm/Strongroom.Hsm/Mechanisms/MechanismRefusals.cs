@@ -45,6 +45,13 @@ public static class MechanismRefusals
     public static readonly Cause HashDiffers = new(Rv.MechanismParamInvalid, "the parameter and the mechanism name different hashes");
     public static readonly Cause HashWeak = new(Rv.MechanismParamInvalid, "the hash is not approved for signing, and the cluster is in FIPS mode");
     public static readonly Cause HashShort = new(Rv.MechanismInvalid, "in FIPS mode the hash must be as strong as the key's curve or parameter set");
+    public static readonly Cause SignedHashWeak = new(Rv.DataInvalid, "in FIPS mode the data to sign must be the DigestInfo of a SHA-2 or SHA-3 hash");
+    public static readonly Cause SignedBlockWeak = new(
+        Rv.DataInvalid,
+        "in FIPS mode the data to sign must be a SHA-2 or SHA-3 hash with the padding of PKCS#1 v1.5 or PSS, and a salt must not be longer than the hash"
+    );
+    public static readonly Cause SignedHashShort = new(Rv.DataInvalid, "in FIPS mode the hash to sign must be as long as the key's curve, or have 512 bits");
+    public static readonly Cause KdfWeak = new(Rv.MechanismParamInvalid, "in FIPS mode the key derivation function must not use SHA-1");
     public static readonly Cause KdfUnknown = new(
         Rv.MechanismParamInvalid,
         "unknown key derivation function in the parameter: use CKD_NULL or one of CKD_SHA…_KDF"

@@ -29,4 +29,7 @@ internal enum ObjectFlags : uint
     AlwaysAuthenticate = 1 << 21,
     Encapsulate = 1 << 22,
     Decapsulate = 1 << 23,
+
+    /// <summary>An HSM with a FIPS provider generated the key. Only attestations show this. Earlier releases keep the bit, but don't set it.</summary>
+    OfFipsProvider = 1 << 24,
 }

@@ -13,7 +13,15 @@ namespace Strongroom.Hsm.Operations;
 /// Uses keys, in one part or in several, and wraps keys. Each operation gets its key from the authorisation point, runs its mechanism, and
 /// is counted and logged once.
 /// </summary>
-internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard guard, OperationCounters counters, Journal journal, ClusterMode mode)
+internal sealed class KeyOperations(
+    KeyRing ring,
+    Logins logins,
+    OracleGuard guard,
+    FipsGuard fips,
+    OperationCounters counters,
+    Journal journal,
+    ClusterMode mode
+)
 {
     private const string InParts = "in parts";
 
@@ -258,7 +266,8 @@ internal sealed class KeyOperations(KeyRing ring, Logins logins, OracleGuard gua
         }
 
         using KeyLease key = lease.Value;
-        Outcome<DrawnIv> done = mechanism.Perform(use, call, key.HasMaterial ? key.Material : null, mode, data, signature, output);
+        Outcome<DrawnIv> done = fips.Refuse(mechanism, use, call, key, data)
+            ?? mechanism.Perform(use, call, key.HasMaterial ? key.Material : null, mode, data, signature, output);
         guard.Note(mechanism, use, user, done.Rv);
         key.End(done.Cause);
         return done;

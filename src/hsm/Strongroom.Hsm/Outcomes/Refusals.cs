@@ -168,6 +168,19 @@ public static class Refusals
 
     // Settings.
     public static readonly Cause SettingUnknown = new(Rv.ArgumentsBad, "unknown setting; cloudhsm-cli cluster setting list shows all settings");
+    public static readonly Cause NoCheckValueInProvider = new(
+        Rv.AttributeValueInvalid,
+        "a FIPS provider does not encrypt with triple DES, so the HSM can't compare the check value. Leave it out"
+    );
+    public static readonly Cause SettingOfFipsMode = new(Rv.ArgumentsBad, "only clusters in FIPS mode have the settings strict-fips and require-fips-provider");
+    public static readonly Cause NoFipsProvider = new(
+        Rv.ActionProhibited,
+        "this HSM has no FIPS provider. On each machine, run `strongroom fips use`, and restart the HSMs"
+    );
+    public static readonly Cause FipsProviderRequired = new(
+        Rv.ActionProhibited,
+        "the cluster requires a FIPS provider, and this HSM has none. Run `strongroom fips use`, restart the HSM, and repeat the command. To end the requirement instead, add --waive-fips-provider"
+    );
     public static readonly Cause SettingValue = new(
         Rv.ArgumentsBad,
         "the setting can't have this value. Switches: on or off. Ages: off, or 1 minute to 3650 days, such as 30m, 12h or 90d. revocation-within: at most 24h, such as 1s, 30s or 5m"

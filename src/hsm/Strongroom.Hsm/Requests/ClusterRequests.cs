@@ -31,6 +31,20 @@ public sealed class ClusterRequests
         _gate = gate;
     }
 
+    /// <summary>Raised on the thread that applies commits.</summary>
+    public event Action? SettingsChanged
+    {
+        add => _state.SettingsChanged += value;
+        remove => _state.SettingsChanged -= value;
+    }
+
+    public bool RequiresFipsProvider => _state.Settings.RequireFipsProvider;
+
+    /// <summary>Whether this HSM must not serve, because the cluster requires a FIPS provider.</summary>
+    public bool LacksFipsProvider => RequiresFipsProvider && !_options.FipsProvider;
+
+    private IEnumerable<ClusterSetting> Offered => ClusterSetting.All.Where(setting => !setting.IsOfFipsMode || _mode == ClusterMode.Fips);
+
     public ClusterInfo GetInfo() => new(_options.Cluster, _options.Hsm, _users.IsActive, _mode, _options.FipsProvider);
 
     /// <summary>Counts the keys that were created or changed after a commit. For the administrator of the host, who makes backups.</summary>
@@ -45,7 +59,7 @@ public sealed class ClusterRequests
 
     /// <summary>Returns the public settings by name.</summary>
     public IReadOnlyList<(string Name, string Value)> ListOpenSettings() =>
-        [.. ClusterSetting.All.Where(setting => setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings)))];
+        [.. Offered.Where(setting => setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings)))];
 
     /// <summary>Returns the settings by name: all for logged-in users, only the public ones for others.</summary>
     public Outcome<IReadOnlyList<(string Name, string Value)>> ListSettings(CallingInstance caller)
@@ -54,7 +68,7 @@ public sealed class ClusterRequests
         Outcome permitted = Permissions.Check(login, Permission.ReadClusterInfo);
         bool all = Permissions.Check(login, Permission.ReadSettings).IsOk;
         return permitted.IsOk
-            ? ClusterSetting.All.Where(setting => all || setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings))).ToArray()
+            ? Offered.Where(setting => all || setting.IsOpen).Select(setting => (setting.Name, setting.Show(_state.Settings))).ToArray()
             : permitted.Cause;
     }
 
@@ -66,18 +80,16 @@ public sealed class ClusterRequests
     {
         AuditSubject who = caller.Subject;
         Outcome<ClusterSettings> wanted = Changed(ClusterSettings.Default, changes);
-        Outcome done = await _gate.RunAsync(caller, Permission.ChangeSettings, async mandate =>
-            !wanted.IsOk
+        Outcome done = await _gate.RunAsync(caller, Permission.ChangeSettings, async mandate => !wanted.IsOk
                 ? wanted.WithoutValue()
                 : await _committer.TryAsync(
                     mandate,
                     _ =>
-                        wanted.Value is { ShortWrapTags: true } or { ApproveRights: true } && _state.Membership.WrittenForm < ClusterSettings.Form
-                            ? Proposal.Refuse<Outcome>(Refusals.ProgramTooOld)
-                            : Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, Changed(_state.Settings, changes).Value.Write())),
+                        wanted.Value.NeedsForm && _state.Membership.WrittenForm < ClusterSettings.Form ? Proposal.Refuse<Outcome>(Refusals.ProgramTooOld)
+                        : wanted.Value.RequireFipsProvider && !_options.FipsProvider ? Proposal.Refuse<Outcome>(Refusals.NoFipsProvider)
+                        : Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, Changed(_state.Settings, changes).Value.Write())),
                     cancel
-                )
-        );
+                ));
 
         // Log only known names and values, not other text that the user has typed.
         string? detail = wanted.IsOk
@@ -112,6 +124,17 @@ public sealed class ClusterRequests
             cancel
         );
         await _journal.RecordAsync(AuditOperation.ChangeSetting, "auto-join=on", done.Rv);
+        return done;
+    }
+
+    /// <summary>Turns require-fips-provider off. The caller must have checked the admins with <see cref="Module.ProveAdminsAsync"/>.</summary>
+    public async ValueTask<Outcome> WaiveFipsProviderAsync(CancellationToken cancel)
+    {
+        Outcome done = await _committer.TryAsync(
+            _ => Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, (_state.Settings with { RequireFipsProvider = false }).Write())),
+            cancel
+        );
+        await _journal.RecordAsync(AuditOperation.ChangeSetting, "require-fips-provider=off, by the admins who accepted the store", done.Rv);
         return done;
     }
 
@@ -154,13 +177,18 @@ public sealed class ClusterRequests
         return done;
     }
 
-    private static Outcome<ClusterSettings> Changed(ClusterSettings settings, IReadOnlyList<(string Name, string Value)> changes)
+    private Outcome<ClusterSettings> Changed(ClusterSettings settings, IReadOnlyList<(string Name, string Value)> changes)
     {
         foreach ((string name, string value) in changes)
         {
             if (ClusterSetting.Find(name) is not { } setting)
             {
                 return Refusals.SettingUnknown;
+            }
+
+            if (!Offered.Contains(setting))
+            {
+                return Refusals.SettingOfFipsMode;
             }
 
             if (setting.Change(settings, value) is not { } changed)

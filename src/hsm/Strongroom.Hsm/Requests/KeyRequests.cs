@@ -237,12 +237,7 @@ public sealed class KeyRequests
     {
         Outcome<Session> known = _sessions.Require(caller, session);
         Outcome<byte[]> statement = known.IsOk
-            ? _statements.Write(
-                caller,
-                handle,
-                new KeyStatements.Setting(_options.Cluster, _options.Hsm, _mode, _options.FipsProvider, version, _options.Clock.GetUtcNow()),
-                nonce
-            )
+            ? _statements.Write(caller, handle, new KeyStatements.Setting(_options.Cluster, _options.Hsm, _mode, version, _options.Clock.GetUtcNow()), nonce)
             : known.Cause;
         _journal.Management(
             caller,

@@ -8,6 +8,7 @@ using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Operations;
+using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Store;
@@ -33,6 +34,7 @@ public sealed partial class KeyTokenRequests
     private readonly OperationCounters _counters;
     private readonly KeyTokenSecrets _secrets;
     private readonly KeyTokenRing _ring;
+    private readonly FipsGuard _fips;
     private readonly KeyTokenMaker _maker;
     private readonly Clock _clock;
     private readonly StoreClusterId _cluster;
@@ -46,6 +48,7 @@ public sealed partial class KeyTokenRequests
         ModuleOptions options,
         ClusterKeys keys,
         KeyTokenRing tokenRing,
+        FipsGuard fips,
         ClusterMode mode
     )
     {
@@ -54,6 +57,7 @@ public sealed partial class KeyTokenRequests
         _clock = new Clock(options.Clock, options.BootClock);
         _cluster = keys.Cluster;
         _ring = tokenRing;
+        _fips = fips;
         _maker = new KeyTokenMaker(_secrets, _clock, mode);
     }
 
@@ -232,7 +236,8 @@ public sealed partial class KeyTokenRequests
         With(caller, new TokenUse(AuditOperation.UseKeyToken, use, KeyAlgorithm.NameOf(algorithm)), call, token, null, key =>
             {
                 Outcome done = KeyAlgorithm.Find(algorithm, key) is { } known
-                    ? known.Run(use, key.Key, isDigest, data.Span, signature.Span, output)
+                    ? (known.MechanismOf(isDigest) is { } same ? _fips.Refuse(use, same, key.Key, data.Span) : null)
+                        ?? known.Run(use, key.Key, isDigest, data.Span, signature.Span, output)
                     : Refusals.KmsAlgorithm;
                 return done.IsOk ? true : (Outcome<bool>)done.Cause;
             })

@@ -19,6 +19,10 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
     /// <summary>The refusal's text. A FIPS module needs FIPS mode, because the other mode offers algorithms that the module does not have.</summary>
     public const string OnlyForFipsMode = "this HSM has a FIPS module, which is only for clusters in FIPS mode";
 
+    /// <summary>Why an HSM stops or does not start.</summary>
+    public const string LacksFipsProvider =
+        "the cluster requires a FIPS provider, and this HSM has none. Run `strongroom fips use` on its machine, and restart the HSM";
+
     private const string TimeItem = "time.json";
     private const int Attempts = 3;
 
@@ -80,7 +84,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         }
     }
 
-    private async Task<OpenCluster> TryOpenAsync(ClusterIdentity identity, (Acceptance Accepted, string Admins)? decision, CancellationToken cancel)
+    private async Task<OpenCluster> TryOpenAsync(ClusterIdentity identity, StoreAcceptance.Decision? decision, CancellationToken cancel)
     {
         SealedStore? opened = null;
         Module? module = null;
@@ -96,6 +100,20 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             if (epochKey is not null)
             {
                 identity.TryKeepKeys(0);
+            }
+
+            if (
+                decision is { WaivesFipsProvider: true }
+                && module.Cluster.RequiresFipsProvider
+                && await module.Cluster.WaiveFipsProviderAsync(cancel) is { IsOk: false } refusal
+            )
+            {
+                throw new StoreAwayException($"The setting require-fips-provider was not turned off: {refusal.Cause}");
+            }
+
+            if (module.Cluster.LacksFipsProvider)
+            {
+                throw new StateException(LacksFipsProvider);
             }
 
             var cluster = new OpenCluster(state, root, hardware, identity, opened!, module, clock);

@@ -28,6 +28,8 @@ internal sealed class ClusterService : IAsyncDisposable
         Receivers = new Receivers(state, cluster.AuditFolder, cluster.Module, loggers);
         _ = WatchAsync();
         cluster.Module.Membership.Changed += () => _ = Task.Run(FollowMembership);
+        cluster.Module.Cluster.SettingsChanged += FollowSettings;
+        FollowSettings();
     }
 
     /// <summary>The receivers to which audit events are forwarded.</summary>
@@ -82,6 +84,14 @@ internal sealed class ClusterService : IAsyncDisposable
     }
 
     private async Task WatchAsync() => _fail(await _cluster.Broken);
+
+    private void FollowSettings()
+    {
+        if (_cluster.Module.Cluster.LacksFipsProvider)
+        {
+            _ = Task.Run(() => _fail(new StateException(ClusterOpener.LacksFipsProvider)));
+        }
+    }
 
     // Runs in the background and not on the thread that applies commits, because it writes files.
     private void FollowMembership()

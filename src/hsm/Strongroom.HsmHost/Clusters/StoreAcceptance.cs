@@ -34,31 +34,39 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     /// Checks whether enough admins accept the store. Their records are in this store, although the anchor does not match it. Nothing is
     /// written.
     /// </summary>
-    public async Task<Outcome> ProveAdminsAsync(Acceptance asked, IReadOnlyList<AdminCredential> credentials, TimeProvider clock, CancellationToken cancel)
+    public async Task<Outcome> ProveAdminsAsync(
+        Acceptance asked,
+        bool waivesFipsProvider,
+        IReadOnlyList<AdminCredential> credentials,
+        TimeProvider clock,
+        CancellationToken cancel
+    )
     {
         using var identity = ClusterIdentity.Open(state, root);
         return await Module.ProveAdminsAsync(
             (consumer, token) => AnchoredStore.OpenAsync(state, root, identity, consumer, asked, (_, _) => Task.CompletedTask, token),
             credentials,
-            asked.Statement(identity.Cluster),
+            asked.Statement(identity.Cluster) + (waivesFipsProvider ? ", and waive the FIPS provider" : ""),
             clock,
-            cancel
+            cancel,
+            lacksFipsProvider: !waivesFipsProvider && FipsModule.Loaded is null
         );
     }
 
     /// <summary>Stores the admins' decision. It is carried out when the store is opened next, even after a crash.</summary>
-    public void Keep(Acceptance accepted, string admins)
+    public void Keep(Decision decision)
     {
         var cbor = new CborWriter(CborConformanceMode.Canonical);
-        cbor.WriteStartArray(2);
-        cbor.WriteByteString(accepted.Encode());
-        cbor.WriteTextString(admins);
+        cbor.WriteStartArray(3);
+        cbor.WriteByteString(decision.Accepted.Encode());
+        cbor.WriteTextString(decision.Admins);
+        cbor.WriteBoolean(decision.WaivesFipsProvider);
         cbor.WriteEndArray();
         state.WriteSealed(root, Item, cbor.Encode());
     }
 
     /// <summary>Returns the decision that is still to be carried out, or null.</summary>
-    public (Acceptance Accepted, string Admins)? Read()
+    public Decision? Read()
     {
         if (!state.Has(Item))
         {
@@ -69,8 +77,8 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         try
         {
             var reader = new CborReader(item.Span.ToArray(), CborConformanceMode.Canonical);
-            reader.ReadStartArray();
-            return (Acceptance.Parse(reader.ReadByteString()), reader.ReadTextString());
+            var fields = reader.ReadStartArray();
+            return new(Acceptance.Parse(reader.ReadByteString()), reader.ReadTextString(), fields > 2 && reader.ReadBoolean());
         }
         catch (Exception e) when (e is FormatException or CborContentException or InvalidOperationException)
         {
@@ -140,4 +148,7 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
 
     /// <summary>Returns the newest epoch at the time of the decision. Carrying it out begins a later one.</summary>
     public static ulong LastEpochBefore(Acceptance accepted) => Math.Max(accepted.Anchor.Epoch, accepted.Head.Epoch);
+
+    /// <param name="WaivesFipsProvider">Whether the admins also turn the setting require-fips-provider off.</param>
+    public sealed record Decision(Acceptance Accepted, string Admins, bool WaivesFipsProvider);
 }

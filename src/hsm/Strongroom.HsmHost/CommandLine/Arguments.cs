@@ -13,6 +13,7 @@ internal sealed class Arguments
         ["create-shares"] = ["--out", "--holders", "--threshold"],
         ["set-root-of-trust"] = ["--state"],
         ["zeroize"] = ["--state", "--hsm"],
+        ["try-fips"] = ["--fips-module", "--fips-config"],
         ["help"] = [],
     };
 

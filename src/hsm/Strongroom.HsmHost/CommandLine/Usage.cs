@@ -23,6 +23,8 @@ internal static class Usage
             Creates a set of shares and the transcript of the ceremony.
         strongroom-hsm set-root-of-trust --state DIRECTORY [--root-of-trust TYPE] [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--shares] [--passphrase-stdin]
             Changes the root of trust of the HSM that runs on this directory. "strongroom hsm set-root-of-trust" calls it for you.
+        strongroom-hsm try-fips --fips-module FILE --fips-config FILE
+            Loads a FIPS provider, runs the self-tests, and prints its name. "strongroom doctor" calls it for you.
         strongroom-hsm zeroize --state DIRECTORY --hsm ID [--reason TEXT]
             Destroys the HSM's root key at once and without a question, also if the HSM is sealed or stopped.
         strongroom-hsm restore --state DIRECTORY --backup FILE [--root-key FILE] [--kms-store STORE --kms-files DIRECTORY] [--at-least EPOCH.SEQUENCE.KMS-SEQUENCE] [--passphrase-stdin]

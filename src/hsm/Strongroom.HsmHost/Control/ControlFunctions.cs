@@ -79,6 +79,12 @@ internal static class ControlFunctions
             async (hsm, request, cancel) =>
                 await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel) is { } accepted ? accepted : Refusals.NoSuchAdmin
         ),
+        Of<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>(
+            async (hsm, request, cancel) =>
+                await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel, waivesFipsProvider: true) is { } accepted
+                    ? new AcceptStoreAndWaiveReply(accepted.Epoch, accepted.Sequence, accepted.NewEpoch)
+                    : Refusals.NoSuchAdmin
+        ),
         Of<RequestMembershipRequest, RequestMembershipReply>(
             async (hsm, request, cancel) => new RequestMembershipReply(await hsm.Membership.ApplyAsync(request.Cluster, cancel))
         ),

@@ -16,6 +16,7 @@ internal sealed class HardwareIdentity : IDisposable
 {
     private const string KeyItem = "identity-key.sealed";
     private const string Description = "2.5.4.13"; // X.520
+    private const string FipsModulePrefix = "FIPS module ";
 
     /// <summary>The file with the request for the ceremony. Public.</summary>
     public const string RequestItem = "identity.csr";
@@ -56,6 +57,19 @@ internal sealed class HardwareIdentity : IDisposable
     /// <summary>Returns the common name in the hardware certificates of an HSM.</summary>
     public static string NameOf(string hsm) => $"HSM:{hsm}";
 
+    /// <summary>Whether a hardware certificate in PEM says that its HSM was created with a FIPS provider.</summary>
+    public static bool NamesFipsModule(string certificate)
+    {
+        using var read = X509Certificate2.CreateFromPem(certificate);
+        return read
+            .SubjectName.EnumerateRelativeDistinguishedNames()
+            .Any(part =>
+                !part.HasMultipleElements
+                && part.GetSingleElementType().Value == Description
+                && part.GetSingleElementValue()?.StartsWith(FipsModulePrefix, StringComparison.Ordinal) == true
+            );
+    }
+
     /// <summary>Generates the key pair. This happens only when the HSM is created.</summary>
     public static HardwareIdentity Create(StateDirectory state, RootKey root)
     {
@@ -76,7 +90,7 @@ internal sealed class HardwareIdentity : IDisposable
 
         if (state.Hsm.Fips is { } fips)
         {
-            name.Add(Description, $"FIPS module {fips.Describe()}");
+            name.Add(Description, FipsModulePrefix + fips.Describe());
         }
 
         name.AddOrganizationalUnitName("HSM identity");

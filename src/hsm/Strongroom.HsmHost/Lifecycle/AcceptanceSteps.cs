@@ -16,7 +16,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
     /// </summary>
     /// <param name="words">The names, passwords and signatures of the admins.</param>
     /// <returns>Null if a name, a password or a second factor is wrong.</returns>
-    public Task<AcceptStoreReply?> AcceptStoreAsync(IReadOnlyList<AdminCredential> words, CancellationToken cancel) =>
+    public Task<AcceptStoreReply?> AcceptStoreAsync(IReadOnlyList<AdminCredential> words, CancellationToken cancel, bool waivesFipsProvider = false) =>
         steps.RunAsync<AcceptStoreReply?>(
             async () =>
             {
@@ -31,7 +31,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
                     state.ReadInheritedSettings();
                 }
 
-                if (!await running.TryFollowAsync(running.Root!, cancel) && !await TryAcceptAsync(asked, running.Root!, words, cancel))
+                if (!await running.TryFollowAsync(running.Root!, cancel) && !await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, words, cancel))
                 {
                     await guesses.PunishAsync(cancel);
                     Log.WrongAdmin(logger, guesses.Wrong);
@@ -66,12 +66,18 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         );
 
     // Returns false if a name, a password or a second factor is wrong.
-    private async Task<bool> TryAcceptAsync(Acceptance asked, RootKey root, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
+    private async Task<bool> TryAcceptAsync(
+        Acceptance asked,
+        bool waivesFipsProvider,
+        RootKey root,
+        IReadOnlyList<AdminCredential> words,
+        CancellationToken cancel
+    )
     {
         var acceptance = new StoreAcceptance(state, root);
         try
         {
-            var proven = await acceptance.ProveAdminsAsync(asked, words, clock, cancel);
+            var proven = await acceptance.ProveAdminsAsync(asked, waivesFipsProvider, words, clock, cancel);
             if (!proven.IsOk)
             {
                 return proven.Cause == Refusals.NoSuchAdmin ? false : throw new NotNowException(proven.Cause.ToString());
@@ -96,7 +102,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
 
         var admins = string.Join(", ", words.Select(word => word.Name).Distinct());
         guesses.Forgive();
-        acceptance.Keep(asked, admins);
+        acceptance.Keep(new(asked, admins, waivesFipsProvider));
         await running.WhenPossibleAsync(() => running.OpenClusterAsync(root, cancel), cancel);
         Log.Accepted(logger, admins, asked.Head.Epoch, asked.Head.Sequence, running.Cluster?.Module.Position.Epoch ?? 0);
         return true;

@@ -54,6 +54,13 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                     throw new IdentityException($"{application.Hsm} wants to join {application.Cluster}; this is {cluster.Identity.Cluster}");
                 }
 
+                if (cluster.Module.Cluster.RequiresFipsProvider && !HardwareIdentity.NamesFipsModule(issued?.Owner ?? application.OwnerCertificate))
+                {
+                    throw new IdentityException(
+                        $"{cluster.Identity.Cluster} requires a FIPS provider, and {application.Hsm} was created without one. Create it with --fips-module and --fips-config"
+                    );
+                }
+
                 var member = application.ToMember(key, state.Hsm.Hsm, clock.GetUtcNow());
                 member = member with { Endorsement = identity.AuditSigner.Sign(member.Statement(application.Cluster)) };
                 var admitted = await cluster.Module.Membership.AdmitAsync(member, credentials, cancel);

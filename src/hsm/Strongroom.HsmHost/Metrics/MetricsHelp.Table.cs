@@ -31,6 +31,9 @@ internal static class MetricsHelp
         ["strongroom_disk_free_bytes"] = "Free space on the disk of the HSM's state directory or store.",
 
         // ---- Users, keys and sessions ----
+        ["strongroom_fips_strict"] = "In FIPS mode: whether the setting strict-fips is on.",
+        ["strongroom_fips_provider"] = "In FIPS mode: whether this HSM uses a FIPS provider.",
+        ["strongroom_fips_provider_required"] = "In FIPS mode: whether the setting require-fips-provider is on.",
         ["strongroom_users"] = "Users of the cluster.",
         ["strongroom_kms_servers"] = "KMS servers that are enrolled in the cluster.",
         ["strongroom_kms_server_lag_seconds"] = "For how long a KMS server has not confirmed a new epoch. The HSMs keep the old keys until it does.",

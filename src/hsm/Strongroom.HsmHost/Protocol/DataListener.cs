@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Tls;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -39,7 +40,7 @@ internal sealed class DataListener : IAsyncDisposable
     )
     {
         (_hsm, _logger, _clock) = (hsm, loggers.CreateLogger("Strongroom.Data"), clock);
-        _presented = new(certificate, chain);
+        _presented = new(certificate, chain, hsm.Module.Mode);
         _listener = TcpPort.Listen(endPoint, KeepAlive);
         _clients = new ClientTrust(hsm.Module, clock);
         var admission = new Admission(hsm.Limits, hsm.Counters, _logger);
@@ -56,7 +57,7 @@ internal sealed class DataListener : IAsyncDisposable
     }
 
     /// <summary>Presents a new certificate to new connections. Open connections are not affected.</summary>
-    public void Present(X509Certificate2 certificate, X509Certificate2Collection chain) => _presented = new(certificate, chain);
+    public void Present(X509Certificate2 certificate, X509Certificate2Collection chain) => _presented = new(certificate, chain, _hsm.Module.Mode);
 
     /// <summary>Stops listening. Accepts no new connections or requests, and waits for the running requests, up to the time limit.</summary>
     public ValueTask DisposeAsync() => StopAsync(extraTime: default);
@@ -121,10 +122,10 @@ internal sealed class DataListener : IAsyncDisposable
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 4);
     }
 
-    private sealed class Presented(X509Certificate2 certificate, X509Certificate2Collection chain)
+    private sealed class Presented(X509Certificate2 certificate, X509Certificate2Collection chain, ClusterMode mode)
     {
         // Created by the first handshake. If libssl refuses the certificate, the HSM must stay up, so that it can get another one.
-        public TlsContext Tls => field ??= new(certificate, chain, new() { Protocol = ProtocolLimits.Alpn });
+        public TlsContext Tls => field ??= new(certificate, chain, new() { Protocol = ProtocolLimits.Alpn, OffersOnlyApproved = mode == ClusterMode.Fips });
 
         public byte[] Key { get; } = certificate.PublicKey.ExportSubjectPublicKeyInfo();
     }

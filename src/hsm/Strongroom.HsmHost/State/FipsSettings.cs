@@ -1,11 +1,9 @@
-using System.Buffers.Binary;
-using System.Runtime.InteropServices;
 using System.Text.Json.Serialization;
 
 namespace Strongroom.HsmHost.State;
 
 /// <summary>The FIPS provider of OpenSSL that an HSM uses: "fips" in hsm.json.</summary>
-internal sealed partial record FipsSettings
+internal sealed record FipsSettings
 {
     private static (string Module, string Config)? _loaded;
 
@@ -36,8 +34,7 @@ internal sealed partial record FipsSettings
         };
 
     /// <summary>Loads the module. Call this before any other cryptography.</summary>
-    /// <exception cref="StateException">A file is missing, or users other than root can change it.</exception>
-    /// <exception cref="CryptoException">The module does not load.</exception>
+    /// <exception cref="CryptoException">The module does not load, or users other than root can change it.</exception>
     public void Load()
     {
         if (_loaded == (Module, Config))
@@ -45,34 +42,7 @@ internal sealed partial record FipsSettings
             return; // An earlier step of this process has loaded it.
         }
 
-        RequireOfRoot(Module);
-        RequireOfRoot(Config);
-        FipsModule.Load(Module, Config);
+        FipsModule.LoadForProcess(Module, Config);
         _loaded = (Module, Config);
     }
-
-    // Both files decide which code runs in the HSM. Without this check, the right to edit hsm.json would be enough to load any code.
-    private static void RequireOfRoot(string path)
-    {
-        const int WorkingDirectory = -100,
-            OwnerAt = 20,
-            ModeAt = 28,
-            TypeModeAndOwner = 0xB; // statx(2)
-        Span<byte> status = stackalloc byte[256];
-        if (statx(WorkingDirectory, path, 0, TypeModeAndOwner, status) != 0)
-        {
-            throw new StateException(
-                $"the FIPS module's file {path} can't be read: {Marshal.GetLastPInvokeErrorMessage()}. Install it as docs/security/fips.md describes"
-            );
-        }
-
-        var mode = (UnixFileMode)BinaryPrimitives.ReadUInt16LittleEndian(status[ModeAt..]);
-        if (BinaryPrimitives.ReadUInt32LittleEndian(status[OwnerAt..]) != 0 || (mode & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != 0)
-        {
-            throw new StateException($"users other than root can change the FIPS module's file {path}. Run: chown root {path}; chmod go-w {path}");
-        }
-    }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int statx(int directory, string path, int flags, uint mask, Span<byte> status);
 }

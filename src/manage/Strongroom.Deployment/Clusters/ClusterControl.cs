@@ -63,10 +63,10 @@ public sealed class ClusterControl(Layout layout)
         DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Cluster == id) ?? new DeployedCluster(id, mode, time.GetUtcNow());
 
     /// <summary>Sends the admins' decision about a store to an HSM that does not serve this store.</summary>
-    public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] credentials, CancellationToken cancel)
+    public async Task<AcceptStoreReply> AcceptStoreAsync(HsmRecord hsm, WireAdminWord[] credentials, CancellationToken cancel, bool waivesFipsProvider = false)
     {
         await using var control = Control(hsm);
-        return await control.AcceptStoreAsync(credentials, cancel);
+        return await (waivesFipsProvider ? control.AcceptStoreAndWaiveAsync(credentials, cancel) : control.AcceptStoreAsync(credentials, cancel));
     }
 
     /// <summary>Sends the admins' approval of a repair of the cluster's KMS to any HSM that serves. Returns what proves the approval to the KMS.</summary>

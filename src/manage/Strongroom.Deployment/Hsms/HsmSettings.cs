@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Strongroom.Deployment.Hsms;
 
-/// <summary>The address and the root of trust in an HSM's hsm.json. The HSM reads the file when it starts, so it may still serve at another address.</summary>
+/// <summary>The members of an HSM's hsm.json that commands change. The HSM reads the file when it starts, so it may still serve at another address.</summary>
 internal static class HsmSettings
 {
     private const string Address = "address";
@@ -22,17 +22,8 @@ internal static class HsmSettings
         }
     }
 
-    public static bool HasFipsModule(Layout layout, HsmId hsm)
-    {
-        try
-        {
-            return SavedJson.ReadNode(layout.HsmSettings(hsm))?["fips"] is not null;
-        }
-        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException)
-        {
-            return false;
-        }
-    }
+    /// <summary>Adds or replaces the FIPS provider, in the same way as <see cref="WriteAddress"/>.</summary>
+    public static void WriteFips(Layout layout, HsmId hsm, FipsFiles fips) => WriteJson(layout, hsm, "fips", fips.ToJson().ToJsonString(), mayAdd: true);
 
     /// <summary>Replaces the address. Everything else stays, including an administrator's comments.</summary>
     /// <exception cref="DeploymentException">The file can't be read.</exception>
@@ -45,14 +36,20 @@ internal static class HsmSettings
     public static void WriteStore(Layout layout, HsmId hsm, string location) =>
         Write(layout, hsm, "store", JsonEncodedText.Encode(location, System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value);
 
-    private static void Write(Layout layout, HsmId hsm, string field, string value)
+    private static void Write(Layout layout, HsmId hsm, string field, string value) => WriteJson(layout, hsm, field, $"\"{value}\"", mayAdd: false);
+
+    private static void WriteJson(Layout layout, HsmId hsm, string field, string json, bool mayAdd)
     {
         var file = layout.HsmSettings(hsm);
         try
         {
             var text = SavedText.ToUtf8(File.ReadAllBytes(file));
             var (start, end) = Find(text, field);
-            PrivateFile.Write(file, $"{Encoding.UTF8.GetString(text.AsSpan(0, start))}\"{value}\"{Encoding.UTF8.GetString(text.AsSpan(end))}");
+            var value =
+                start < end ? json
+                : mayAdd ? $"\n  \"{field}\": {json},"
+                : throw new JsonException($"it has no {field}");
+            PrivateFile.Write(file, $"{Encoding.UTF8.GetString(text.AsSpan(0, start))}{value}{Encoding.UTF8.GetString(text.AsSpan(end))}");
         }
         catch (Exception broken) when (broken is IOException or JsonException)
         {
@@ -60,19 +57,23 @@ internal static class HsmSettings
         }
     }
 
-    // The start and end of the value, including its quotation marks.
+    // The start and end of the value, including its quotation marks. If the field is missing, both are the place after the first brace.
     private static (int Start, int End) Find(ReadOnlySpan<byte> text, string field)
     {
         var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
+        reader.Read();
+        var first = (int)reader.BytesConsumed;
         while (reader.Read())
         {
             if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals(field))
             {
                 reader.Read();
-                return ((int)reader.TokenStartIndex, (int)reader.BytesConsumed);
+                var start = (int)reader.TokenStartIndex;
+                reader.Skip();
+                return (start, (int)reader.BytesConsumed);
             }
         }
 
-        throw new JsonException($"it has no {field}");
+        return (first, first);
     }
 }

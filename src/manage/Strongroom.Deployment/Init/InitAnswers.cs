@@ -35,6 +35,12 @@ public sealed record InitAnswers
 
     public string? Mode { get; init; }
 
+    /// <summary>The fips.so of this machine, or <see cref="None"/>. With a module, the cluster requires a FIPS provider.</summary>
+    public string? FipsModule { get; init; }
+
+    /// <summary>The file that <c>openssl fipsinstall</c> wrote for <see cref="FipsModule"/>.</summary>
+    public string? FipsConfig { get; init; }
+
     public string? RootOfTrust { get; init; }
 
     /// <summary>The folder with share-set.json, if the root of trust has shares.</summary>
@@ -113,6 +119,8 @@ public sealed record InitAnswers
             Ceremony = Absolute(Ceremony),
             CeremonyPassphraseFile = Absolute(CeremonyPassphraseFile),
             Ca = Ca == Elsewhere ? Ca : Absolute(Ca),
+            FipsModule = FipsModule == None ? None : Absolute(FipsModule),
+            FipsConfig = Absolute(FipsConfig),
             ShareSet = Absolute(ShareSet),
             HsmPassphraseFile = Absolute(HsmPassphraseFile),
             AdminKeys = Absolute(AdminKeys),

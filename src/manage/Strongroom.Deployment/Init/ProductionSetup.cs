@@ -56,6 +56,11 @@ public sealed class ProductionSetup(
             throw new RefusalException($"'{name}' can't be the name of the KMS: it must be a DNS name or an IP address, and there must be a KMS.");
         }
 
+        if (answers.FipsModule is null or InitAnswers.None ? answers.FipsConfig is not null : answers.Mode != "FIPS")
+        {
+            throw new RefusalException("The answers \"fips_module\" and \"fips_config\" need each other, and the mode FIPS.");
+        }
+
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         try
         {
@@ -213,7 +218,11 @@ public sealed class ProductionSetup(
             cluster,
             new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![0]), store)
             {
-                Options = answers.ShareSet is { } set ? ["--share-set", set] : [],
+                Options =
+                [
+                    .. answers.ShareSet is { } set ? ["--share-set", set] : (string[])[],
+                    .. answers.FipsModule is { } module and not InitAnswers.None ? new FipsFiles(module, answers.FipsConfig!).Options : [],
+                ],
             },
             cancel
         );

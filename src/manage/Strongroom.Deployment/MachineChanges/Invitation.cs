@@ -140,7 +140,11 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
             RootsOfTrust.SetFileOf(layout.Hsm(hsm.Id)),
             machines,
             new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster ? new EndpointFiles(layout).Read() : null,
-            (await EtcdVersion.FindAsync(cancel))?.ToString() ?? ""
+            (await EtcdVersion.FindAsync(cancel))?.ToString() ?? "",
+            list.Cluster.Mode == "FIPS",
+            Diagnosis.FipsFindings.RequiresProvider(
+                (await new ClusterControl(layout).DescribeHsmAsync(hsm, cancel)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value)
+            )
         );
     }
 }

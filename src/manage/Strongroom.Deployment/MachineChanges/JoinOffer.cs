@@ -8,4 +8,12 @@ namespace Strongroom.Deployment.MachineChanges;
 /// <param name="ShareSet">The share-set.json of that HSM; null if it has no shares.</param>
 /// <param name="Endpoint">The endpoint of the inviting machine; null if the cluster has no KMS there.</param>
 /// <param name="Etcd">The version of the inviting machine's etcd.</param>
-internal sealed record JoinOffer(string RootOfTrust, string? ShareSet, Machine[] Machines, EndpointRecord? Endpoint, string Etcd);
+internal sealed record JoinOffer(
+    string RootOfTrust,
+    string? ShareSet,
+    Machine[] Machines,
+    EndpointRecord? Endpoint,
+    string Etcd,
+    bool IsFipsMode = false,
+    bool RequiresFipsProvider = false
+);

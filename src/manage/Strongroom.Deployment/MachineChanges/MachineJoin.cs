@@ -115,6 +115,14 @@ public sealed class MachineJoin(
             throw new RefusalException($"This machine has etcd {etcd}, which can't join etcd {theirs}.", $"Install etcd {theirs.ToString(2)}.");
         }
 
+        if (offer.RequiresFipsProvider && !wanted.Options.Contains("--fips-module") && FipsFiles.OfMachine(layout) is null)
+        {
+            throw new RefusalException(
+                $"{token.Cluster} requires a FIPS provider.",
+                "Install one as docs/security/fips.md describes, and add --fips-module and --fips-config."
+            );
+        }
+
         foreach (var machine in offer.Machines.Where(machine => machine.Stage == MachineStage.Member))
         {
             if (await Invitation.FindClosedAsync(IPAddress.Parse(machine.Address), MachinePort.AllPorts.Except([HsmAddress.Port]), cancel) is [_, ..] closed)
@@ -183,7 +191,12 @@ public sealed class MachineJoin(
             RootOfTrust = root,
             Address = IPAddress.Parse(list.Member.Address),
             Store = list.LocationWith(offer.Machines.Where(machine => machine.Stage != MachineStage.Leaving)),
-            Options = [.. wanted.Options, .. inheritsShares ? ["--share-set", set] : Array.Empty<string>()],
+            Options =
+            [
+                .. wanted.Options,
+                .. offer.IsFipsMode && !wanted.Options.Contains("--fips-module") ? FipsFiles.OfMachine(layout)?.Options ?? [] : [],
+                .. inheritsShares ? ["--share-set", set] : Array.Empty<string>(),
+            ],
         };
     }
 

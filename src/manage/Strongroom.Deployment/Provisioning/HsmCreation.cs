@@ -56,7 +56,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 "--root-of-trust",
                 record.RootOfTrust,
                 .. wanted.Options,
-                .. WithFipsModule(cluster) is { } other ? ["--fips-like", other] : Array.Empty<string>(),
+                .. wanted.Options.Any(option => option.StartsWith("--fips-", StringComparison.Ordinal)) ? [] : UsualFipsModule(cluster)?.Options ?? [],
                 .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
                 "--zone",
                 record.Zone,
@@ -92,14 +92,9 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
         return record;
     }
 
-    // Returns the state directory of another HSM that uses a FIPS provider.
-    private string? WithFipsModule(DeployedCluster cluster) =>
-        new ClusterControl(layout)
-            .Hsms(cluster)
-            .Select(other => other.Id)
-            .Where(other => HsmSettings.HasFipsModule(layout, other))
-            .Select(layout.Hsm)
-            .FirstOrDefault();
+    private FipsFiles? UsualFipsModule(DeployedCluster cluster) =>
+        new ClusterControl(layout).Hsms(cluster).Select(other => FipsFiles.Of(layout, other.Id)).FirstOrDefault(fips => fips is not null)
+        ?? (cluster.Mode == "FIPS" ? FipsFiles.OfMachine(layout) : null);
 
     // Returns the backup or the other HSM that supplies the details of the root of trust that were not given.
     private string? Like(DeployedCluster cluster, HsmRecord record, NewHsm wanted) =>

@@ -136,10 +136,19 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
     /// <summary>
     /// Refuses to restart an HSM that applications need. While the HSM restarts, another one has to serve. The only HSM of a cluster may
-    /// restart, unless it would stay sealed afterwards.
+    /// restart, unless it would stay sealed afterwards. No HSM restarts if its FIPS provider does not load.
     /// </summary>
     private async Task RequireOthersAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
+        var own = (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.Single(one => one.Hsm == hsm.Hsm);
+        if (await Diagnosis.FipsFindings.FindObstacleAsync(layout, own, cancel) is { } obstacle)
+        {
+            throw new RefusalException(
+                $"{hsm.Hsm} is not restarted, because it would not start again: {obstacle}.",
+                Diagnosis.FipsFindings.HowToRepair(layout)
+            );
+        }
+
         bool IsOtherServing(HsmDescription other) => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active;
 
         // Wait for silent HSMs only if their answers matter. The other answers grow old meanwhile.

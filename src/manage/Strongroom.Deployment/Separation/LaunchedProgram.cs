@@ -15,9 +15,10 @@ public static class LaunchedProgram
     private static readonly string[] PassedOn = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY", "SSL_CERT_", "OPENSSL_", "DOTNET_"];
 
     /// <summary>Copies the program's output until the program has ended.</summary>
+    /// <param name="fips">The variable that names the FIPS provider.</param>
     /// <param name="stop">Ends the program.</param>
     /// <exception cref="DeploymentException">The launcher does not run.</exception>
-    public static async Task RunAsync(Layout layout, bool isConsole, Stream output, CancellationToken stop)
+    public static async Task RunAsync(Layout layout, bool isConsole, KeyValuePair<string, string> fips, Stream output, CancellationToken stop)
     {
         var name = isConsole ? ConsoleProgram.Name : ServersProgram.Name;
         using var socket = await ConnectAsync(layout, stop);
@@ -29,7 +30,9 @@ public static class LaunchedProgram
         var variables = ServersProgram
             .Program(layout)
             .Environment.Where(variable => Array.Exists(PassedOn, beginning => variable.Key.StartsWith(beginning, StringComparison.OrdinalIgnoreCase)))
+            .Append(fips)
             .ToDictionary();
+
         using var stream = new NetworkStream(socket);
 
         await stream.WriteAsync(

@@ -15,6 +15,7 @@ internal static class ClusterStatements
         return
         [
             .. state.Hsms.Select(hsm => Hsm(hsm, [.. starts.Where(entry => entry.Log.Hsm == hsm.Place.Hsm).TakeLast(1)])),
+            .. state.Hsms.Any(hsm => hsm.Info?.Mode == "FIPS") ? FipsStatements.OfRuns([.. earlier.Concat(history.InPeriod(Topic.Hsms))], starts) : [],
             .. earlier.Concat(history.InPeriod(Topic.Hsms)).Select(EventStatement.Of),
         ];
     }
@@ -47,11 +48,14 @@ internal static class ClusterStatements
         foreach (var (name, value) in state.Settings)
         {
             yield return new EvidenceStatement(
-                $"The setting {name} is {value}.",
+                $"The setting {name} is {value}.{FipsStatements.WeaknessOf(name, value)}",
                 EvidenceStatement.Observed,
                 new JsonObject { ["setting"] = name, ["value"] = value },
                 Last(AuditOperation.ChangeSetting, $"{name}=")
-            );
+            )
+            {
+                NeedsAttention = FipsStatements.WeaknessOf(name, value) is not null,
+            };
         }
 
         AuditEntry[] Last(AuditOperation operation, string detail) =>
@@ -78,7 +82,7 @@ internal static class ClusterStatements
         facts["fips_provider"] = info.FipsProvider;
         facts["root_of_trust"] = info.RootOfTrust;
         var weakness = RootOfTrustStatements.Weakness(info.RootOfTrust);
-        var module = info.FipsProvider ? "OpenSSL's FIPS provider is loaded" : "It uses OpenSSL without a FIPS provider, which is not a validated module";
+        var module = info.FipsProvider ? "It now uses OpenSSL's FIPS provider" : "It now uses OpenSSL without a FIPS provider, which is not a validated module";
         return new EvidenceStatement(
             $"{id} at {address} in zone {zone} runs version {info.Version} in mode {info.Mode}. {module}. Its root of trust is now {info.RootOfTrust}.{weakness}",
             EvidenceStatement.Observed,

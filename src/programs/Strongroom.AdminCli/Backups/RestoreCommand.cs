@@ -83,6 +83,7 @@ internal static class RestoreCommand
                 WithoutKms,
                 WithoutRegionStore,
                 ReplaceEndpoint,
+                StoreCommand.WaiveFipsProvider,
                 Address,
                 .. RootsOption.All,
                 .. StoreOption.All,
@@ -109,6 +110,11 @@ internal static class RestoreCommand
         {
             RequireOnlyEndpointOptions(parsed);
             return Report(await RestoreWith(options).ReplaceEndpointAsync(cancel));
+        }
+
+        if (parsed.GetValue(StoreCommand.WaiveFipsProvider) && !options.IsAcceptedNext)
+        {
+            throw new RefusalException("Only admins can waive the FIPS provider.", "Add --as, or give --waive-fips-provider to `strongroom store accept`.");
         }
 
         if (parsed.GetValue(DryRun) && RootsOption.Again(parsed).Any())

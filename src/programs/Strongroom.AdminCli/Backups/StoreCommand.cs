@@ -11,6 +11,11 @@ namespace Strongroom.AdminCli.Backups;
 /// <summary><c>strongroom store</c> moves a cluster's store to etcd, and lets admins accept one that an HSM refuses to serve.</summary>
 internal static class StoreCommand
 {
+    public static readonly Option<bool> WaiveFipsProvider = new("--waive-fips-provider")
+    {
+        Description = "the admins who accept the store also turn the setting require-fips-provider off, so that an HSM without a FIPS provider can serve",
+    };
+
     public static Command Create() =>
         ExampleHelp.Add(
             new Command("store", "Accept a store that an HSM refuses to serve, or move it to etcd.")
@@ -29,7 +34,7 @@ internal static class StoreCommand
                     "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Also accepts older records of the cluster's KMS. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost. Succeeds only if the HSMs and the KMS then serve.",
                     "strongroom store accept --as admin --as-password-file admin-password",
                     AcceptAsync,
-                    [CommandLineOptions.Directory, ClusterCommand.Cluster, .. AdminCredentialsInput.Options]
+                    [CommandLineOptions.Directory, ClusterCommand.Cluster, WaiveFipsProvider, .. AdminCredentialsInput.Options]
                 ),
             },
             "strongroom store accept"
@@ -54,7 +59,10 @@ internal static class StoreCommand
         var credentials = new List<WireAdminWord>();
         try
         {
-            await new StoreAcceptance(layout, cluster, Words, Screen.Progress, TimeProvider.System).RunAsync(cancel);
+            await new StoreAcceptance(layout, cluster, Words, Screen.Progress, TimeProvider.System)
+            {
+                WaivesFipsProvider = parsed.GetValue(WaiveFipsProvider),
+            }.RunAsync(cancel);
         }
         finally
         {

@@ -7,7 +7,8 @@ internal static class NewHsmOptions
 {
     private static readonly Option<string?> Module = new("--fips-module")
     {
-        Description = "fips.so of OpenSSL, for a cluster in FIPS mode (docs/security/fips.md); if not given, that of the cluster's other HSMs of this machine",
+        Description =
+            "fips.so of OpenSSL, for a cluster in FIPS mode (docs/security/fips.md); a new cluster then requires a FIPS provider. Default: that of the cluster's other HSMs on this machine, or of `fips use`",
         HelpName = "FILE",
     };
     private static readonly Option<string?> Config = new("--fips-config")

@@ -51,6 +51,30 @@ internal static partial class InitQuestions
             Choices = ["NON_FIPS", "FIPS"],
         },
         new(
+            "fips_module",
+            "With OpenSSL's FIPS provider, that module computes the algorithms, and the cluster refuses HSMs that have none. docs/security/fips.md says how to install it.",
+            "Path of fips.so, or 'none'",
+            answers => answers.FipsModule,
+            (answers, text) => answers with { FipsModule = text == InitAnswers.None ? text : Path.GetFullPath(text) }
+        )
+        {
+            Applies = answers => answers.Mode == "FIPS",
+            IsOptional = true,
+            Default = _ => InitAnswers.None,
+            Fault = text => text == InitAnswers.None || File.Exists(text) ? null : $"{text} is not a file.",
+        },
+        new(
+            "fips_config",
+            "`openssl fipsinstall` writes the module's checksum into a file.",
+            "Path of that file",
+            answers => answers.FipsConfig,
+            (answers, text) => answers with { FipsConfig = Path.GetFullPath(text) }
+        )
+        {
+            Applies = answers => answers.FipsModule is not (null or InitAnswers.None),
+            Fault = text => File.Exists(text) ? null : $"{text} is not a file.",
+        },
+        new(
             "root_of_trust",
             "An HSM is sealed after each start. With a passphrase a person unseals it, with shares several people, with tpm2 the TPM of this machine. A copy of the disk is then useless. With a file it unseals itself, and anyone who copies the disk has the keys.",
             "What unseals the HSMs",

@@ -153,10 +153,11 @@ internal static class ConsoleCommand
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var factory = ProcessLog.Create();
         var layout = parsed.Layout();
+        ServiceHost.ServersFips.Follow(layout, stop.Cancel, stop.Token);
         await (
             Supervision.ServeCommand.FindServersUser(layout) is null
                 ? new ConsoleServer(layout, factory, TimeProvider.System).RunAsync(stop.Token)
-                : LaunchedProgram.RunAsync(layout, isConsole: true, Console.OpenStandardOutput(), stop.Token)
+                : LaunchedProgram.RunAsync(layout, isConsole: true, ServiceHost.ServersFips.Passed, Console.OpenStandardOutput(), stop.Token)
         );
         return stop.IsCancellationRequested ? 0 : 1;
     }

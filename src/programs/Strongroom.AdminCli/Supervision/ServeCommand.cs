@@ -38,6 +38,15 @@ internal static class ServeCommand
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var loggers = ProcessLog.Create();
         var (layout, time) = (parsed.Layout(), TimeProvider.System);
+        if (parsed.GetValue(Part) is null)
+        {
+            ServersFips.Follow(layout, stop.Cancel, stop.Token);
+        }
+        else
+        {
+            ServersFips.ApplyPassed();
+        }
+
         await (
             parsed.GetValue(Part) switch
             {

@@ -7,7 +7,7 @@ internal static class CommandGroups
     [
         ("Common", "quickstart init join status approve unseal app connect"),
         ("Run", "dev up stop supervise ready doctor logs console config usage"),
-        ("Machines and clusters", "machine cluster user hsm ceremony certificate apply"),
+        ("Machines and clusters", "machine cluster user hsm fips ceremony certificate apply"),
         ("Backups", "backup restore store"),
         ("APIs", "endpoint iam kms xks vault kmip volume migrate"),
         ("Audit", "trail evidence"),

@@ -34,6 +34,11 @@ internal static class SettingCommand
             "--approve-rights",
             "whether new credentials and rights in the KMS need the approvals for changes of users. One person can always withdraw them"
         ),
+        Switch(
+            "--strict-fips",
+            "in FIPS mode: whether the HSMs also check hashes that callers computed, and refuse the other uses that docs/security/fips.md lists"
+        ),
+        Switch("--require-fips-provider", "in FIPS mode: whether HSMs without OpenSSL's FIPS provider are refused"),
     ];
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)
@@ -64,9 +69,30 @@ internal static class SettingCommand
             .. Settings.Where(setting => call.Get(setting) is not null).Select(setting => new WireSetting(setting.Name[2..], call.Get(setting)!)),
         ];
         var cluster = await call.LoggedInAsync();
+        if (changes.Contains(new("require-fips-provider", "on")))
+        {
+            await RequireProvidersAsync(cluster, call.Cancel);
+        }
+
         await ApprovalFile.ShowAsync(call, cluster);
         await cluster.Client.ChangeSettingsAsync(changes, call.Cancel);
         return await DescribeAsync(cluster, call.Cancel);
+    }
+
+    // The setting stops each HSM that has no provider. A cluster in the other mode refuses the setting itself.
+    private static async Task RequireProvidersAsync(ClusterLink cluster, CancellationToken cancel)
+    {
+        var hsms = await EveryHsm.AskAsync(
+            cluster,
+            (_, info, _) => Task.FromResult(info is { Mode: "FIPS", FipsProvider: false } ? "has no FIPS provider" : ""),
+            cancel
+        );
+        if (hsms.FirstOrDefault(hsm => hsm.Value is not "") is { } obstacle)
+        {
+            throw new CommandRefusedException(
+                $"{obstacle.Name} {obstacle.Value ?? "does not answer"}, so nothing was changed. Every HSM must run with a FIPS provider: docs/security/fips.md"
+            );
+        }
     }
 
     private static async Task<JsonNode> DescribeAsync(ClusterLink cluster, CancellationToken cancel)

@@ -47,7 +47,9 @@ internal sealed partial class KeyFleet
         {
             HsmRefusedException { Rv: Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange } => KmsErrors.InvalidCiphertext,
             HsmRefusedException { Rv: Ckr.KeyHandleInvalid } refusal => new AwsException("KMSInvalidStateException", Sentence(refusal.Cause)),
-            HsmRefusedException { Rv: Ckr.KeyTypeInconsistent } refusal => KmsErrors.Unsupported(Sentence(refusal.Cause)),
+            HsmRefusedException { Rv: Ckr.KeyTypeInconsistent or Ckr.MechanismInvalid or Ckr.DataInvalid } refusal => KmsErrors.Unsupported(
+                Sentence(refusal.Cause)
+            ),
             HsmRefusedException refusal => Fail(refusal),
             HsmUnreachableException unreachable => Miss(unreachable),
             HsmNotTrustedException foreign => Distrust(foreign),

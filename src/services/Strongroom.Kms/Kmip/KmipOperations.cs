@@ -6,11 +6,11 @@ using Strongroom.Kmip.Objects;
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>Runs authorised requests.</summary>
-internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes)
+internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes, KmipFips fips)
 {
     private const int SizeOfId = 48;
 
-    private readonly ObjectCreation _creation = new(index, encryption, writes);
+    private readonly ObjectCreation _creation = new(index, encryption, writes, fips);
 
     /// <returns>The payload of the response.</returns>
     public async Task<Ttlv> RunAsync(KmipCall call, CancellationToken cancel)
@@ -95,6 +95,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
     {
         var (attributes, encrypts) = (call.ReadAttributes(), call.Request.Operation == Operation.Encrypt);
         attributes.RequireUse(encrypts ? Usage.Encrypt : Usage.Decrypt, call.Now);
+        await fips.RequireUseAsync(call.Request, attributes, cancel);
         var response = Respond(call, [call.Id, .. KmipCipher.Run(call.Request, attributes, await encryption.OpenAsync(call, call.Target!, cancel))]);
         if (encrypts && attributes[KmipTag.UsageLimits] is not null)
         {

@@ -9,7 +9,7 @@ using Operation = Strongroom.Kmip.Operation;
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>Create, Register, Create Key Pair and Re-key.</summary>
-internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes)
+internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes, KmipFips fips)
 {
     private const int MaxTemplates = 8;
 
@@ -91,8 +91,12 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         return attributes;
     }
 
-    private async Task<Ttlv> GenerateAsync(KmipCall call, string id, AttributeSet attributes, CancellationToken cancel) =>
-        SymmetricKeys.ContentOf((await encryption.GenerateAsync(call, id, SymmetricKeys.SizeOfNew(attributes), cancel)).Span, attributes, call.Request.Batch);
+    private async Task<Ttlv> GenerateAsync(KmipCall call, string id, AttributeSet attributes, CancellationToken cancel)
+    {
+        var size = SymmetricKeys.SizeOfNew(attributes);
+        await fips.RequireKeyAsync(attributes, cancel);
+        return SymmetricKeys.ContentOf((await encryption.GenerateAsync(call, id, size, cancel)).Span, attributes, call.Request.Batch);
+    }
 
     // Returns lists of attributes, of which later ones take precedence. In the first field, that of KMIP 1.x, a Name is that of a template.
     private async Task<List<KmipAttribute[]>> ReadAsync(KmipCall call, KmipTag[] fields, CancellationToken cancel)

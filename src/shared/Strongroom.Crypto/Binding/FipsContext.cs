@@ -51,6 +51,15 @@ internal static unsafe partial class FipsContext
         _context = context;
     }
 
+    /// <summary>Configures libcrypto's default context like ours. <see cref="Load"/> has turned the host's openssl.cnf off.</summary>
+    public static void LoadAsDefault(string module, string configuration)
+    {
+        if (!Configure(0, module, configuration) || OSSL_PROVIDER_available(0, "fips") != 1 || EVP_set_default_properties(0, "fips=yes") != 1)
+        {
+            throw new CryptoException($"the FIPS module {module} does not load for TLS: {Errors()}");
+        }
+    }
+
     // libcrypto 3.0 takes a provider's settings only from a file. This file exists only in memory.
     private static bool Configure(nint context, string module, string configuration)
     {

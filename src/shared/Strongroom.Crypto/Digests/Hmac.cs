@@ -3,6 +3,8 @@ namespace Strongroom.Crypto;
 /// <summary>HMAC (FIPS 198-1) in one call.</summary>
 public static unsafe class Hmac
 {
+    private const int MinApprovedKeySize = 14;
+
     private static readonly nint Mac = LibCrypto.Must(LibCrypto.EVP_MAC_fetch(LibCrypto.Context, "HMAC", LibCrypto.Properties), "EVP_MAC_fetch(HMAC)");
 
     /// <summary>Computes the HMAC of the concatenated parts.</summary>
@@ -38,7 +40,15 @@ public static unsafe class Hmac
     internal static nint Start(DigestAlgorithm algorithm, ReadOnlySpan<byte> key)
     {
         var context = LibCrypto.Must(LibCrypto.EVP_MAC_CTX_new(Mac), "EVP_MAC_CTX_new");
-        var parameters = stackalloc OsslParam[] { OsslParam.Text("digest"u8, algorithm.NativeName, algorithm.Name.Length), OsslParam.End };
+
+        // SP 800-131A, 10 allows short keys for verifying. The HSM decides about that, so a FIPS provider must not refuse them.
+        var checksKey = 0;
+        var parameters = stackalloc OsslParam[]
+        {
+            OsslParam.Text("digest"u8, algorithm.NativeName, algorithm.Name.Length),
+            LibCrypto.FipsProvider && key.Length < MinApprovedKeySize ? OsslParam.Int32("key-check"u8, &checksKey) : OsslParam.End,
+            OsslParam.End,
+        };
 
         // libcrypto would take a null pointer as "keep the previous key". So an empty key needs a pointer that is not null.
         fixed (byte* start = &MemoryMarshal.GetReference(key.IsEmpty ? "\0"u8 : key))

@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Tests.Cluster;
 
@@ -63,6 +64,33 @@ public sealed class ClusterSettingsTests
 
         ValueTask<Outcome> ChangeAsync(TestInstance who, params (string, string)[] changes) =>
             hsm.Module.Cluster.ChangeSettingsAsync(who.Caller, changes, TestHsm.Cancel);
+    }
+
+    [Theory]
+    [InlineData("strict-fips")]
+    [InlineData("require-fips-provider")]
+    public async Task Settings_of_FIPS_mode_are_refused_in_the_other_mode(string name)
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync();
+
+        Assert.Equal(
+            Refusals.SettingOfFipsMode,
+            (await hsm.Module.Cluster.ChangeSettingsAsync((await hsm.AdminAsync()).Caller, [(name, "off")], TestHsm.Cancel)).Cause
+        );
+    }
+
+    [Fact]
+    public async Task HSM_without_a_provider_notices_that_another_HSM_has_required_one()
+    {
+        await using TestHsm hsm = await TestHsm.CreateClusterAsync(ClusterMode.Fips);
+        Assert.Equal([("strict-fips", "on"), ("require-fips-provider", "off")], hsm.Module.Cluster.ListOpenSettings().TakeLast(2));
+        bool hasNoticed = false;
+        hsm.Module.Cluster.SettingsChanged += () => hasNoticed = hsm.Module.Cluster.LacksFipsProvider;
+
+        await hsm.WriteElsewhereAsync(Change.Put(ClusterSettings.Path, (ClusterSettings.Default with { RequireFipsProvider = true }).Write()));
+        Assert.Null(await hsm.Module.FindStoreTroubleAsync(TestHsm.Cancel));
+
+        Assert.True(hasNoticed);
     }
 
     [Theory]

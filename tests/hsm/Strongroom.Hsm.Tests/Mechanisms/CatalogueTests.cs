@@ -121,6 +121,7 @@ public sealed partial class CatalogueTests
     [MemberData(nameof(Names))]
     public void Signature_is_valid_only_for_its_own_data(string name)
     {
+        FipsProvider.SkipUnless(Named(name).IsApproved(Use.Sign));
         var mechanism = Named(name);
         if (!mechanism.Supports(MechanismFlags.Sign))
         {
@@ -145,6 +146,7 @@ public sealed partial class CatalogueTests
     [MemberData(nameof(Names))]
     public void Decrypt_returns_the_plaintext_within_the_announced_length(string name)
     {
+        FipsProvider.SkipUnless(Named(name).IsApproved(Use.Encrypt) && Named(name) is not RsaX509);
         var mechanism = Named(name);
         if (!mechanism.Supports(MechanismFlags.Encrypt))
         {
@@ -176,6 +178,7 @@ public sealed partial class CatalogueTests
     [MemberData(nameof(Offered))]
     public void Multi_part_operation_gives_the_same_result_as_a_single_part(string name, Use use)
     {
+        FipsProvider.SkipUnless(Named(name).IsApproved(Use.Sign));
         var mechanism = Named(name);
         if (!Mechanism.WorksOnData(use))
         {
@@ -224,6 +227,7 @@ public sealed partial class CatalogueTests
     [MemberData(nameof(Offered))]
     public void Mechanisms_for_wrapping_and_derivation_refuse_data(string name, Use use)
     {
+        FipsProvider.SkipUnless(Named(name).IsApproved(use));
         var mechanism = Named(name);
         if (use is Use.Wrap or Use.Unwrap or Use.Derive or Use.Encapsulate or Use.Decapsulate)
         {
@@ -242,6 +246,7 @@ public sealed partial class CatalogueTests
     [MemberData(nameof(Names))]
     public void Unwrap_accepts_only_an_unchanged_wrapped_key(string name)
     {
+        FipsProvider.SkipUnless(Named(name).IsApproved(Use.Unwrap));
         var mechanism = Named(name);
         if (!mechanism.Supports(MechanismFlags.Wrap))
         {

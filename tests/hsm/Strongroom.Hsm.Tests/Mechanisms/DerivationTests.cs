@@ -19,6 +19,7 @@ public sealed class DerivationTests
     [MemberData(nameof(Curves))]
     public void Both_sides_of_a_key_agreement_derive_the_same_key(string name)
     {
+        FipsProvider.SkipUnless(name != "secp256k1");
         var curve = EcCurve.All.Single(curve => curve.Name == name);
         var one = TestKeys.Pair(0x1040, new RawAttribute(AttributeType.EcParams, curve.Oid));
         var other = TestKeys.Pair(0x1040, new RawAttribute(AttributeType.EcParams, curve.Oid));

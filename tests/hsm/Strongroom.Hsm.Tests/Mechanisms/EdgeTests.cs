@@ -143,7 +143,10 @@ public sealed class EdgeTests
                 expected ? Rv.Ok : Rv.DataInvalid,
                 TestKeys.Try(mechanism, Use.Encrypt, new MechanismCall(3), TestKeys.Rsa.Public, number, null, out _, ClusterMode.Fips)
             );
-            Assert.Equal(Rv.Ok, TestKeys.Try(mechanism, Use.Decrypt, new MechanismCall(3), TestKeys.Rsa.Private, number, null, out _));
+            Assert.Equal(
+                expected || !FipsProvider.IsLoaded ? Rv.Ok : Rv.EncryptedDataInvalid,
+                TestKeys.Try(mechanism, Use.Decrypt, new MechanismCall(3), TestKeys.Rsa.Private, number, null, out _)
+            );
         }
     }
 
@@ -223,7 +226,7 @@ public sealed class EdgeTests
     [Fact]
     public void Private_keys_can_be_wrapped_with_every_mechanism_that_accepts_their_length()
     {
-        foreach (var mechanism in MechanismCatalog.All.Where(mechanism => mechanism.Supports(MechanismFlags.Wrap)))
+        foreach (var mechanism in MechanismCatalog.All.Where(mechanism => mechanism.Supports(MechanismFlags.Wrap) && FipsProvider.Offers(mechanism, Use.Wrap)))
         {
             foreach (var key in new[] { TestKeys.Rsa.Private, TestKeys.P256.Private })
             {
@@ -249,6 +252,7 @@ public sealed class EdgeTests
     [Fact]
     public void Unwrap_refuses_an_RSA_key_with_a_weak_exponent_in_FIPS_mode()
     {
+        FipsProvider.SkipUnless(isApproved: false);
         var parameters = WeakExponent();
         using var stranger = RSA.Create();
         stranger.ImportParameters(parameters);

@@ -67,6 +67,7 @@ public sealed class EdwardsTests
     [Fact]
     public void X25519_gives_both_sides_the_same_secret_and_refuses_points_of_low_order()
     {
+        FipsProvider.SkipUnless(isApproved: false);
         KeyPair other = TestKeys.Pair(0x1056, new RawAttribute(AttributeType.EcParams, RawCurve.X25519.OtherNames[0]));
         byte[] mine = Derive(TestKeys.X25519, Point(other));
         Assert.Equal(mine, Derive(other, Point(TestKeys.X25519)));

@@ -110,6 +110,7 @@ public sealed class FipsModeTests
     [InlineData(ulong.MaxValue, Rv.MechanismParamInvalid)]
     public void PSS_salt_must_fit_into_the_modulus(ulong salt, Rv expected)
     {
+        FipsProvider.SkipUnless(isApproved: false);
         var mechanism = MechanismCatalog.Find(0x43)!;
         var call = TestKeys.Call(mechanism) with { Bits = salt };
         Assert.Equal(expected, TestKeys.Try(mechanism, Use.Sign, call, TestKeys.Rsa.Private, [1], null, out var signature));
@@ -236,6 +237,7 @@ public sealed class FipsModeTests
     [InlineData(ClusterMode.NonFips, 1, Rv.Ok)]
     public void Keys_can_be_derived_only_from_secrets_of_at_least_112_bits(ClusterMode mode, int length, Rv expected)
     {
+        FipsProvider.SkipUnless(mode == ClusterMode.Fips);
         using var secret = TestKeys.Secret(KeyType.GenericSecret, new byte[length]);
         foreach (
             var mechanism in MechanismCatalog.All.Where(one =>

@@ -47,6 +47,7 @@ public sealed class GeneratedIvTests
     [MemberData(nameof(Encrypting))]
     public void Equal_calls_give_equal_ciphertexts_only_when_the_caller_chose_the_IV(string name, Use use, ClusterMode mode)
     {
+        FipsProvider.SkipUnless(MechanismCatalog.All.Single(mechanism => mechanism.Name == name).IsApproved(use));
         var mechanism = MechanismCatalog.All.Single(one => one.Name == name);
         var call = CallWithoutIv(mechanism);
         var ciphertexts = new List<byte[]> { Whole(mechanism, use, call, mode), Whole(mechanism, use, call, mode) };

@@ -55,7 +55,7 @@ public sealed class LeakTests
         [
             .. from mechanism in MechanismCatalog.All
             from use in Enum.GetValues<Use>()
-            where use != Use.Digest && MechanismCatalog.Find(mechanism.Number, use) is not null
+            where use != Use.Digest && MechanismCatalog.Find(mechanism.Number, use) is not null && FipsProvider.Offers(mechanism, use)
             select ($"{mechanism} {use}", CallOf(mechanism, use)),
         ];
         Array.ForEach(calls, call => call.Run());

@@ -33,6 +33,7 @@ public sealed class RsaUnwrappingTests
     [InlineData(32)]
     public void Unwrap_works_with_and_without_CKA_VALUE_LEN(int length)
     {
+        FipsProvider.SkipUnless(isApproved: false);
         using var key = TestKeys.Secret(KeyType.Aes, RandomNumberGenerator.GetBytes(length));
         var wrapped = Pkcs.Wrap(new MechanismCall(1), Public, key, ClusterMode.NonFips).Value.Bytes.ToArray();
         Assert.Equal(key.Value.ToArray(), Unwrap(wrapped, new KeyTarget(ObjectClass.SecretKey, KeyType.Aes)));
@@ -67,6 +68,7 @@ public sealed class RsaUnwrappingTests
     [MemberData(nameof(Malformed))]
     public void Every_invalid_private_key_gets_the_same_refusal(string what, byte[] block)
     {
+        FipsProvider.SkipUnless(isApproved: false);
         var target = new KeyTarget(ObjectClass.PrivateKey, KeyType.Ec);
         var wrapped = Pkcs.Wrap(new MechanismCall(1), Public, TestKeys.P256.Private, ClusterMode.NonFips).Value.Bytes.ToArray();
         using var back = Pkcs.Unwrap(new MechanismCall(1), TestKeys.Rsa.Private, wrapped, target, ClusterMode.NonFips).Value;

@@ -20,13 +20,18 @@ internal static class TestKeys
     public static readonly KeyPair P256 = Pair(0x1040, new RawAttribute(AttributeType.EcParams, EcCurve.P256.Oid));
     public static readonly KeyPair P384 = Pair(0x1040, new RawAttribute(AttributeType.EcParams, EcCurve.P384.Oid));
     public static readonly KeyPair Ed25519 = Pair(0x1055, new RawAttribute(AttributeType.EcParams, RawCurve.Ed25519.Oid));
-    public static readonly KeyPair X25519 = Pair(0x1056, new RawAttribute(AttributeType.EcParams, RawCurve.X25519.Oid));
+
     public static readonly KeyPair MlDsa44 = Pair(0x1C, new RawAttribute(AttributeType.ParameterSet, BitConverter.GetBytes(1UL)));
     public static readonly KeyPair MlKem768 = Pair(0xF, new RawAttribute(AttributeType.ParameterSet, BitConverter.GetBytes(2UL)));
     public static readonly SecretKey Aes = Secret(KeyType.Aes, Enumerable.Range(0, 32).Select(value => (byte)value).ToArray());
     public static readonly SecretKey Generic = Secret(KeyType.GenericSecret, Enumerable.Range(0, 32).Select(value => (byte)value).ToArray());
 
     public static readonly SecretKey Des3 = Secret(KeyType.Des3, Enumerable.Range(0, 24).Select(value => (byte)(value * 5)).ToArray());
+
+    // A FIPS provider does not have this curve.
+    private static readonly Lazy<KeyPair> Montgomery = new(() => Pair(0x1056, new RawAttribute(AttributeType.EcParams, RawCurve.X25519.Oid)));
+
+    public static KeyPair X25519 => Montgomery.Value;
 
     public static SecretKey Secret(KeyType type, byte[] value) => new(type, SecretBuffer.CopyOf(value));
 

@@ -146,20 +146,24 @@ public sealed class WycheproofTests
             }
 
             using var key = RsaPublic(one.Group.GetProperty("publicKey"));
-            return Verifies(
-                numbers.Mechanism,
-                new MechanismCall(numbers.Mechanism, ParameterShape.Pss, Bits: (ulong)one.GroupNumber("sLen"), Hash: numbers.Hash, Mgf: mask.Mgf),
-                key,
-                one
-            );
+            var call = new MechanismCall(numbers.Mechanism, ParameterShape.Pss, Bits: (ulong)one.GroupNumber("sLen"), Hash: numbers.Hash, Mgf: mask.Mgf);
+            return FipsProvider.IsLoaded && !MechanismCatalog.Find(call.Number)!.Check(Use.Verify, call, key, ClusterMode.Fips).IsOk
+                ? one.IsValid
+                : Verifies(numbers.Mechanism, call, key, one);
         });
 
     [Fact]
     public void Rsa_pkcs1_signatures_are_identical_to_the_vectors() => Wycheproof.Run("rsa_pkcs1_2048_sig_gen", one =>
         {
             var numbers = one.Group.GetProperty("privateKeyPkcs8").GetString()!;
-            using var key = KeyImport.FromUnwrapped(ObjectClass.PrivateKey, KeyType.Rsa, Convert.FromHexString(numbers), ClusterMode.NonFips).Value;
-            if (Pss(one.GroupText("sha")) is not { } hash)
+            var imported = KeyImport.FromUnwrapped(ObjectClass.PrivateKey, KeyType.Rsa, Convert.FromHexString(numbers), ClusterMode.NonFips);
+            if (FipsProvider.IsLoaded && !imported.IsOk)
+            {
+                return one.GroupText("sha") != "SHA-384"; // The keys of the other groups don't meet SP 800-56B.
+            }
+
+            using var key = imported.Value;
+            if (Pss(one.GroupText("sha")) is not { } hash || !FipsProvider.Offers(MechanismCatalog.Find(hash.Pkcs1)!, Use.Sign))
             {
                 return one.IsValid;
             }

@@ -42,6 +42,7 @@ internal static class FunctionRights
             ReleaseHsm,
             WithdrawHsm,
             AcceptStore,
+            AcceptStoreAndWaive,
             ApproveRepair,
             ChangeKmsServer,
             RenewCertificate,

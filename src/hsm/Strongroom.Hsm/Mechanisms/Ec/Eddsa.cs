@@ -109,5 +109,5 @@ public sealed class Eddsa : Mechanism
             _ => Ed25519Form.Context,
         };
 
-    private static bool IsVariant(in MechanismCall call) => FormOf(call) != Ed25519Form.Context || !call.Iv.GetValueOrDefault().IsEmpty;
+    internal static bool IsVariant(in MechanismCall call) => FormOf(call) != Ed25519Form.Context || !call.Iv.GetValueOrDefault().IsEmpty;
 }

@@ -102,7 +102,7 @@ public sealed class BackupTest(
             progress.Warning("The backup would be lost with this machine. `strongroom backup region store` sends backups elsewhere.");
         }
 
-        await hsm.StartAsync(_hsms.Where(own => HsmSettings.HasFipsModule(layout, own)).Select(layout.Hsm).FirstOrDefault(), cancel);
+        await hsm.StartAsync(_hsms.Where(own => FipsFiles.Of(layout, own) is not null).Select(layout.Hsm).FirstOrDefault(), cancel);
         await HsmCertification.RunAsync(hsm.Socket, new CeremonyRoots(ceremony), secrets.RootsPassphrase, time, cancel);
         string[] key = rootKey is null ? [] : ["--root-key", rootKey];
 

@@ -29,6 +29,9 @@ public sealed partial class StoreAcceptance(
     private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
     private readonly ClusterControl _clusters = new(layout);
 
+    /// <summary>Whether the admins also turn the setting require-fips-provider off.</summary>
+    public bool WaivesFipsProvider { get; init; }
+
     /// <summary>Succeeds only if the HSMs and the KMS serve afterwards.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
@@ -103,6 +106,14 @@ public sealed partial class StoreAcceptance(
     private async Task<bool> AcceptAtHsmsAsync(CancellationToken cancel)
     {
         var found = await LookAsync(IsStarting, cancel);
+        if (WaivesFipsProvider && !found.Any(IsUnaccepted) && found.Any(hsm => Diagnosis.FipsFindings.RequiresProvider(hsm.Counters)))
+        {
+            throw new RefusalException(
+                "There is nothing to accept, so --waive-fips-provider has no effect.",
+                "To end the requirement, an admin runs: cloudhsm-cli cluster setting set --require-fips-provider off"
+            );
+        }
+
         foreach (var hsm in found.Where(Serves))
         {
             progress.Line($"{hsm.Hsm}: there is nothing to accept.");
@@ -137,7 +148,7 @@ public sealed partial class StoreAcceptance(
         var hsm = _clusters.Hsms(cluster).First(one => one.Hsm == id);
         try
         {
-            var accepted = await _clusters.AcceptStoreAsync(hsm, credentials, cancel);
+            var accepted = await _clusters.AcceptStoreAsync(hsm, credentials, cancel, WaivesFipsProvider);
             progress.Done($"accepted as it was at epoch {accepted.Epoch}, sequence {accepted.Sequence}; epoch {accepted.NewEpoch} has begun, and {id} serves");
         }
         catch (HsmRefusedException)

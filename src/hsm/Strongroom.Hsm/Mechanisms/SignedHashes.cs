@@ -1,0 +1,125 @@
+using System.Buffers.Binary;
+
+namespace Strongroom.Hsm.Mechanisms;
+
+/// <summary>Recognises the hash function in the input of a signature, if the caller has computed the hash.</summary>
+internal static class SignedHashes
+{
+    private const int PssTrailer = 0xBC,
+        ShortestHash = 16,
+        PaddingFrom = 8;
+
+    private static readonly DigestAlgorithm[] Approved =
+    [
+        DigestAlgorithm.Sha256,
+        DigestAlgorithm.Sha384,
+        DigestAlgorithm.Sha512,
+        DigestAlgorithm.Sha224,
+        DigestAlgorithm.Sha512_224,
+        DigestAlgorithm.Sha512_256,
+        DigestAlgorithm.Sha3_224,
+        DigestAlgorithm.Sha3_256,
+        DigestAlgorithm.Sha3_384,
+        DigestAlgorithm.Sha3_512,
+    ];
+
+    // RFC 8017 9.2, note 1. Some programs leave out the parameter NULL.
+    private static readonly (byte[] Prefix, int Size)[] DigestInfos =
+    [
+        .. from hash in Approved
+        from parameter in (byte[][])
+            [
+                [0x05, 0x00],
+                [],
+            ]
+        let length = hash.Oid.Length + parameter.Length
+        select ((byte[])[0x30, (byte)(length + 4 + hash.Size), 0x30, (byte)length, .. hash.Oid, .. parameter, 0x04, (byte)hash.Size], hash.Size),
+    ];
+
+    public static bool IsApprovedDigestInfo(ReadOnlySpan<byte> data)
+    {
+        foreach ((byte[] prefix, int size) in DigestInfos)
+        {
+            if (data.Length == prefix.Length + size && data.StartsWith(prefix))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether the input of raw RSA has the padding of PKCS#1 v1.5 or PSS, with an approved hash. Leading zeros may be missing.</summary>
+    public static bool IsApprovedBlock(ReadOnlySpan<byte> data, int keyBits)
+    {
+        ReadOnlySpan<byte> number = data.TrimStart((byte)0);
+        if (
+            number is [1, .. var padded]
+            && number.Length == ((keyBits + 7) / 8) - 1
+            && padded.TrimStart((byte)0xFF) is [0, .. var info]
+            && IsApprovedDigestInfo(info)
+        )
+        {
+            return true;
+        }
+
+        // RFC 8017 8.1.1: the encoded message is one bit shorter than the modulus.
+        Span<byte> message = stackalloc byte[(keyBits + 6) / 8];
+        if (number is not [.., PssTrailer] || number.Length > message.Length)
+        {
+            return false;
+        }
+
+        number.CopyTo(message[^number.Length..]);
+        foreach (int size in (ReadOnlySpan<int>)[32, 48, 64, 28])
+        {
+            foreach (DigestAlgorithm mask in Approved)
+            {
+                if (HasPssPadding(message, size, mask))
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Whether the input of ECDSA is as long as the curve needs. Callers put zeros in front of a shorter hash, and a real hash begins with eight
+    /// zero bytes only once in 2^64 times.
+    /// </summary>
+    public static bool IsAsStrongAsCurve(ReadOnlySpan<byte> data, int keyBits)
+    {
+        (int needed, int significant) = (Math.Min(keyBits, 512) / 8, data.TrimStart((byte)0).Length);
+        return data.Length >= needed && (significant < ShortestHash || significant > needed - PaddingFrom);
+    }
+
+    // RFC 8017 9.1.1: the block begins with zeros, so the masked block begins with the mask. A salt is at most as long as the hash (FIPS 186-5, 5.4).
+    private static bool HasPssPadding(ReadOnlySpan<byte> message, int hashSize, DigestAlgorithm mask)
+    {
+        int zeros = message.Length - (2 * hashSize) - 2;
+        if (zeros < mask.Size)
+        {
+            return false;
+        }
+
+        Span<byte> seed = stackalloc byte[hashSize + sizeof(int)];
+        Span<byte> block = stackalloc byte[mask.Size];
+        message[^(hashSize + 1)..^1].CopyTo(seed);
+        for (int at = 0; at < zeros; at += mask.Size)
+        {
+            BinaryPrimitives.WriteInt32BigEndian(seed[hashSize..], at / mask.Size);
+            Digest.Compute(mask, seed, block);
+
+            // The first byte is left out, because its leading bits are cleared.
+            (int from, int to) = (at == 0 ? 1 : 0, Math.Min(mask.Size, zeros - at));
+            if (!block[from..to].SequenceEqual(message[(at + from)..(at + to)]))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,90 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Processes;
+
+namespace Strongroom.Deployment.Hsms;
+
+/// <summary>A FIPS provider of OpenSSL on this machine, as "fips" in hsm.json names it.</summary>
+/// <param name="Module">The absolute path of fips.so.</param>
+/// <param name="Config">The absolute path of the file that <c>openssl fipsinstall</c> wrote for it.</param>
+/// <param name="Certificate">The number of its CMVP certificate, as the operator states it.</param>
+public sealed record FipsFiles(string Module, string Config, int? Certificate = null)
+{
+    private static readonly TimeSpan TrialWithin = TimeSpan.FromSeconds(60);
+
+    /// <summary>The options of <c>strongroom-hsm create</c>.</summary>
+    public string[] Options =>
+        [
+            "--fips-module",
+            Module,
+            "--fips-config",
+            Config,
+            .. Certificate is { } number ? ["--fips-certificate", number.ToString(CultureInfo.InvariantCulture)] : (string[])[],
+        ];
+
+    /// <summary>Returns null if the HSM has none. If its file can't be read, the HSM itself reports that.</summary>
+    public static FipsFiles? Of(Layout layout, HsmId hsm)
+    {
+        try
+        {
+            return Parse(SavedJson.ReadNode(layout.HsmSettings(hsm))?["fips"]);
+        }
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the provider that <c>strongroom fips use</c> has chosen for new HSMs, or null.</summary>
+    /// <exception cref="DeploymentException">The file is damaged.</exception>
+    public static FipsFiles? OfMachine(Layout layout)
+    {
+        try
+        {
+            return File.Exists(MachineFile(layout)) ? Parse(SavedJson.ReadNode(MachineFile(layout))) : null;
+        }
+        catch (Exception broken) when (broken is JsonException or InvalidOperationException or FormatException)
+        {
+            throw new DeploymentException($"{MachineFile(layout)} is damaged: {broken.Message} Run `strongroom fips use` again.", inner: broken);
+        }
+    }
+
+    internal static string MachineFile(Layout layout) => Path.Combine(layout.Root, "fips.json");
+
+    public static FipsFiles? Parse(JsonNode? json) =>
+        json is null ? null : new((string?)json["module"] ?? "", (string?)json["config"] ?? "", (int?)json["certificate"]);
+
+    public JsonObject ToJson()
+    {
+        var json = new JsonObject { ["module"] = Module, ["config"] = Config };
+        if (Certificate is { } number)
+        {
+            json["certificate"] = number;
+        }
+
+        return json;
+    }
+
+    /// <summary>Loads the module in a new process, as the start of an HSM does. Returns why that fails, or null.</summary>
+    public async Task<string?> FindFaultAsync(CancellationToken cancel)
+    {
+        var start = HsmProgram.StartInfo(["try-fips", "--fips-module", Module, "--fips-config", Config]);
+        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
+        using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(TrialWithin);
+        try
+        {
+            var errors = (await HsmProgram.WaitOrEndAsync(process, limit.Token)).Replace("strongroom-hsm: ", "", StringComparison.Ordinal).Trim();
+            return process.ExitCode == 0 ? null
+                : process.ExitCode == 2 ? errors.TrimEnd('.')
+                : $"the FIPS module {Module} ends the process with the status {process.ExitCode}";
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return $"the FIPS module {Module} does not load within {TrialWithin.TotalSeconds:0} s";
+        }
+    }
+}

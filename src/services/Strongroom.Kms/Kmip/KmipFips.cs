@@ -1,0 +1,40 @@
+using Strongroom.Kmip;
+using Strongroom.Kmip.Objects;
+using Strongroom.Kms.Fleet;
+using Strongroom.Wire;
+using Operation = Strongroom.Kmip.Operation;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>Refuses over KMIP what the HSMs refuse in FIPS mode, if the cluster's setting strict-fips is on. Keys of any algorithm can still be stored.</summary>
+internal sealed class KmipFips(KeyFleet fleet)
+{
+    // A cluster's mode never changes.
+    private volatile bool _isOtherMode;
+
+    public Task RequireKeyAsync(AttributeSet attributes, CancellationToken cancel) =>
+        attributes[KmipTag.CryptographicAlgorithm]?.Choice<Algorithm>()
+            is (Algorithm.Des3 or Algorithm.ChaCha20 or Algorithm.ChaCha20Poly1305)
+                and var algorithm
+            ? RefuseAsync($"In FIPS mode, the server does not generate {algorithm} keys.", cancel)
+            : Task.CompletedTask;
+
+    // SP 800-38D, 8.2.2
+    public Task RequireUseAsync(KmipRequest request, AttributeSet attributes, CancellationToken cancel) =>
+        request.Operation == Operation.Encrypt
+        && request.Payload.All(KmipTag.IvCounterNonce) is not []
+        && (request.Payload.Find(KmipTag.CryptographicParameters, ItemType.Structure) ?? attributes[KmipTag.CryptographicParameters])?.Choice<BlockMode>(
+            KmipTag.BlockCipherMode
+        ) == BlockMode.Gcm
+            ? RefuseAsync("In FIPS mode, the server generates the IV of GCM. Leave out IvCounterNonce.", cancel)
+            : Task.CompletedTask;
+
+    private async Task RefuseAsync(string why, CancellationToken cancel)
+    {
+        _isOtherMode = _isOtherMode || (await fleet.AskAsync<GetClusterInfoRequest, GetClusterInfoReply>(new(), cancel)).Mode != "FIPS";
+        if (!_isOtherMode && (await fleet.AskAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), cancel)).Settings.Contains(new("strict-fips", "on")))
+        {
+            throw Refusals.Of(Reason.FeatureNotSupported, why);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+using System.Text.Json.Nodes;
+using Strongroom.Crypto;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+using Strongroom.Tls;
+
+namespace Strongroom.ServiceHost;
+
+/// <summary>The servers and the console follow the KMS's cluster, or else the first cluster: its mode, and the FIPS provider of its HSM on this machine.</summary>
+public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
+{
+    // A process of the servers' own user can't read the HSMs' files.
+    private const string Variable = "STRONGROOM_SERVERS_FIPS";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    /// <summary>The variable for <see cref="ApplyPassed"/>.</summary>
+    public static KeyValuePair<string, string> Passed =>
+        new(Variable, new JsonObject { ["fips_mode"] = Present.IsFipsMode, ["fips"] = Present.Module?.ToJson() }.ToJsonString());
+
+    // What this process has applied.
+    private static ServersFips Present { get; set; } = new(false, null);
+
+    /// <summary>Applies what DIR's owner has passed on. Call this before any cryptography.</summary>
+    /// <exception cref="DeploymentException">The module does not load.</exception>
+    public static void ApplyPassed()
+    {
+        if (Environment.GetEnvironmentVariable(Variable) is { } text && JsonNode.Parse(text) is { } json)
+        {
+            new ServersFips((bool)json["fips_mode"]!, FipsFiles.Parse(json["fips"])).Apply();
+        }
+    }
+
+    /// <summary>Applies the deployment's choice, and watches it. Call this as DIR's owner, before any cryptography.</summary>
+    /// <param name="restart">Called when the choice has changed, because a process can't load another module.</param>
+    /// <exception cref="DeploymentException">The module does not load.</exception>
+    public static void Follow(Layout layout, Action restart, CancellationToken stop)
+    {
+        (TryFind(layout)?.Choice ?? Present).Apply();
+        _ = Task.Run(() => WatchAsync(layout, restart, stop), stop);
+    }
+
+    private static async Task WatchAsync(Layout layout, Action restart, CancellationToken stop)
+    {
+        for (var pause = Interval; ; )
+        {
+            await Task.Delay(pause, stop);
+
+            // The first cluster of the CloudHSM API must not interrupt the calls that create it.
+            if (TryFind(layout) is not var (choice, hasKms) || choice == Present || (!hasKms && choice.Module == Present.Module))
+            {
+                continue;
+            }
+
+            if (choice.Module is not { } module || await module.FindFaultAsync(stop) is null)
+            {
+                restart();
+                return;
+            }
+
+            pause = 5 * Interval; // `doctor` reports the fault.
+        }
+    }
+
+    // Returns null if a file is damaged. The servers report that themselves.
+    private static (ServersFips Choice, bool HasKms)? TryFind(Layout layout)
+    {
+        try
+        {
+            var (deployment, ofKms) = (DeploymentFile.Read(layout), new KmsFiles(layout).Read()?.Cluster);
+            var cluster = deployment.Clusters.FirstOrDefault(known => known.Cluster == (ofKms ?? known.Cluster));
+            var module = deployment
+                .Hsms.Where(hsm => hsm.Cluster == cluster?.Cluster)
+                .Select(hsm => FipsFiles.Of(layout, hsm.Id))
+                .FirstOrDefault(fips => fips is not null);
+            return (
+                cluster?.Mode != "NON_FIPS" && module is not null ? new(true, module with { Certificate = null }) : new(cluster?.Mode == "FIPS", null),
+                ofKms is not null
+            );
+        }
+        catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private void Apply()
+    {
+        try
+        {
+            if (Module is { } fips)
+            {
+                FipsModule.LoadForProcess(fips.Module, fips.Config);
+            }
+        }
+        catch (CryptoException refused)
+        {
+            throw new DeploymentException($"The servers do not start: {refused.Message}", inner: refused);
+        }
+
+        (Present, TlsOptions.IsFipsMode) = (this, IsFipsMode);
+    }
+}

@@ -1,0 +1,76 @@
+"""servers.py aws|kmip|vault: uses a server of the deployment, whose cluster is in FIPS mode."""
+
+import base64
+import json
+import os
+import ssl
+import sys
+import urllib.error
+import urllib.request
+from collections.abc import Callable
+from typing import Any
+
+
+def refused(call: Callable[[], object], text: str) -> None:
+    try:
+        call()
+    except urllib.error.HTTPError as refusal:
+        message = refusal.read().decode()
+    except Exception as refusal:  # noqa: BLE001  PyKMIP has several types
+        message = str(refusal)
+    else:
+        message = "accepted"
+    assert text in message, message
+
+
+def kmip(host: str, port: str, folder: str) -> None:
+    from kmip.core import enums
+    from kmip.pie.client import ProxyKmipClient
+
+    files = {"cert": f"{folder}/client.crt", "key": f"{folder}/client.key", "ca": f"{folder}/ca.crt"}
+    with ProxyKmipClient(host, int(port), config_file="/dev/null", **files) as client:
+        masks = [enums.CryptographicUsageMask.ENCRYPT, enums.CryptographicUsageMask.DECRYPT]
+        key = client.create(enums.CryptographicAlgorithm.AES, 256, cryptographic_usage_mask=masks)
+        client.activate(key)
+        assert len(client.get(key).value) == 32
+        gcm = {"block_cipher_mode": enums.BlockCipherMode.GCM}
+        ciphertext, iv = client.encrypt(b"secret", key, gcm)
+        assert ciphertext != b"secret" and len(iv) == 12
+        refused(lambda: client.encrypt(b"secret", key, gcm, iv), "In FIPS mode, the server generates the IV")
+        refused(lambda: client.create(enums.CryptographicAlgorithm.TRIPLE_DES, 192), "In FIPS mode")
+        assert client.get(client.create_key_pair(enums.CryptographicAlgorithm.RSA, 2048)[1]).value
+
+
+def aws() -> None:
+    import boto3
+
+    kms = boto3.client("kms", os.environ["AWS_REGION"], endpoint_url=os.environ["AWS_ENDPOINT_URL"])
+    key = kms.create_key()["KeyMetadata"]["KeyId"]
+    assert kms.decrypt(CiphertextBlob=kms.encrypt(KeyId=key, Plaintext=b"text")["CiphertextBlob"])["Plaintext"] == b"text"
+    assert kms.generate_data_key_pair(KeyId=key, KeyPairSpec="ECC_NIST_P384")["PublicKey"]
+    for spec, algorithm in ("RSA_2048", "RSASSA_PSS_SHA_256"), ("ECC_NIST_P521", "ECDSA_SHA_512"), ("ML_DSA_44", "ML_DSA_SHAKE_256"):
+        signer = kms.create_key(KeySpec=spec, KeyUsage="SIGN_VERIFY")["KeyMetadata"]["KeyId"]
+        call = {"KeyId": signer, "Message": b"text", "SigningAlgorithm": algorithm}
+        assert kms.verify(Signature=kms.sign(**call)["Signature"], **call)["SignatureValid"]
+        assert kms.get_public_key(KeyId=signer)["PublicKey"]
+    assert kms.list_keys(Limit=1)["NextMarker"]
+    sts = boto3.client("sts", os.environ["AWS_REGION"], endpoint_url=os.environ["AWS_ENDPOINT_URL"])
+    assert kms.create_grant(KeyId=key, GranteePrincipal=sts.get_caller_identity()["Arn"], Operations=["Decrypt"])["GrantToken"]
+
+
+def vault(address: str, token: str) -> None:
+    def post(path: str, **body: str) -> Any:
+        request = urllib.request.Request(f"{address}/v1/transit/{path}", json.dumps(body).encode(), {"X-Vault-Token": token})
+        context = ssl.create_default_context(cafile=os.environ["AWS_CA_BUNDLE"])
+        with urllib.request.urlopen(request, context=context) as response:
+            return json.loads(response.read() or b"{}").get("data")
+
+    long = base64.b64encode(bytes(10_000)).decode()
+    post("keys/values")
+    assert post("decrypt/values", ciphertext=post("encrypt/values", plaintext=long)["ciphertext"])["plaintext"] == long
+    post("keys/signer", type="ecdsa-p384")
+    assert post("sign/signer/sha2-384", input=long)["signature"]
+    refused(lambda: post("sign/signer/sha2-256", input=long), "as long as the key's curve")
+
+
+{"aws": aws, "kmip": kmip, "vault": vault}[sys.argv[1]](*sys.argv[2:])
