@@ -46,7 +46,7 @@ public sealed partial class FipsBoundaryTests
     [GeneratedRegex(@"<!-- ([\w. ]+) --> \|$", RegexOptions.Multiline)]
     private static partial Regex Row();
 
-    [GeneratedRegex(@"Org\.BouncyCastle|UnrestrictedContext|libgfshare|libtss2")]
+    [GeneratedRegex(@"Org\.BouncyCastle|UnrestrictedContext|libgfshare|libtss2|MD5\.")]
     private static partial Regex OtherCryptography();
 
     [GeneratedRegex(@"""lib([a-z0-9]+)[a-z0-9-]*\.so")]

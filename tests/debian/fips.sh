@@ -42,7 +42,9 @@ known_answers() {
 
 mechanisms() {
     PATH=$DOTNET_ROOT:$PATH DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 STRONGROOM_FIPS_MODULE=$module STRONGROOM_FIPS_CONFIG=$config DOTNET_TieredPGO=0 \
-        "$repository/artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' | grep -v 'SKIP\|does not compute'
+        "$repository/artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' >said
+    local status=$?
+    grep -v 'SKIP\|does not compute' said && grep -q 'does not compute' said && return $status
 }
 
 servers_use_the_module() { grep -lF "$module" /proc/[0-9]*/maps 2>/dev/null | sed 's/maps$/cmdline/' | xargs grep -qa 'serve.--dir'; }

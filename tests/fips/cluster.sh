@@ -10,7 +10,7 @@ PATH=$here/../../artifacts/strongroom:$PATH
 cd "$(mktemp -d)" || exit 1
 work=$PWD
 export STRONGROOM_DIR=$work/d
-trap 'for dir in "$work"/{d,restored,waived}; do strongroom stop --dir "$dir" >/dev/null 2>&1; done; rm -rf "$work"' EXIT
+trap 'for dir in "$work"/{d,restored,waived}; do strongroom stop --dir "$dir" >/dev/null 2>&1; done; [ -z "${minio:-}" ] || kill "$minio"; rm -rf "$work"' EXIT
 exec </dev/null
 cp "$here"/../../artifacts/fips/fips.{so,cnf} .
 fips=(--fips-module "$work/fips.so" --fips-config "$work/fips.cnf")
@@ -23,8 +23,9 @@ setting() { as_admin cluster setting set "$@"; }
 restart() { strongroom hsm restart --hsm "$hsm"; }
 in_dir() { (STRONGROOM_DIR=$work/$1 && . "$1/env" && "${@:2}"); } # DIR COMMAND…
 
-sign_rsa() { token --sign --mechanism RSA-PKCS --id 12 --input-file "$1.info" --output-file signature; }
-sign_ec() { token --sign --mechanism ECDSA --id 11 --input-file "$1" --output-file signature; }
+sign() { /usr/bin/python3 -B "$here/clients.py" sign "$@"; } # LABEL MECHANISM FILE
+sign_rsa() { sign signer CKM_RSA_PKCS "$1.info"; }
+sign_ec() { sign older CKM_ECDSA "$1"; }
 provider() { OPENSSL_MODULES=$here/../../artifacts/strongroom/providers openssl dgst -provider cloudhsm -provider default "$1" -sign signer.key -out signature data; }
 kms_sign() { aws kms sign --key-id "$edwards" --signing-algorithm "$1" --message-type "$2" --message fileb://sha512; }
 
@@ -42,14 +43,14 @@ prepare() {
 
 only_approved_hashes_sign() {
     sign_rsa sha256 && sign_ec sha256 && provider -sha256 && kms_sign ED25519_SHA_512 RAW &&
-        ! sign_rsa sha1 && ! sign_ec sha1 && ! provider -sha1 &&
+        refused CKR_DATA_INVALID sign_rsa sha1 && refused CKR_DATA_INVALID sign_ec sha1 && refused 'CKR_DATA_INVALID|FIPS mode' provider -sha1 &&
         refused 'UnsupportedOperationException.*FIPS mode' kms_sign ED25519_PH_SHA_512 DIGEST
 }
 
 earlier_rules_apply_without_the_setting() {
     setting --strict-fips off && sign_rsa sha1 && sign_ec sha1 && kms_sign ED25519_PH_SHA_512 DIGEST &&
         says 'strict-fips is off' strongroom doctor && strongroom evidence --out lenient "${admin[@]}" >/dev/null
-    grep -rq 'strict-fips is off. So the cluster signs SHA-1' lenient && setting --strict-fips on && ! sign_rsa sha1
+    grep -rq 'strict-fips is off. So the cluster signs SHA-1' lenient && setting --strict-fips on && refused CKR_DATA_INVALID sign_rsa sha1
 }
 
 connects() { timeout 20 openssl s_client -connect "$1" -ciphersuites "$2" -groups "$3" "${@:4}" 2>&1 | grep -q "Cipher is $2"; }
@@ -71,9 +72,24 @@ all_use_the_module() {
 servers_work() {
     local host
     host=$(jq -r .host kmip.json)
-    eventually aws kms generate-random --number-of-bytes 8 && /usr/bin/python3 -B "$here/servers.py" aws &&
-        /usr/bin/python3 -B "$here/servers.py" vault "https://$host:8200" "$vault_token" && /usr/bin/python3 -B "$here/servers.py" kmip "$host" 5696 kmip &&
+    eventually aws kms generate-random --number-of-bytes 8 && /usr/bin/python3 -B "$here/clients.py" aws &&
+        /usr/bin/python3 -B "$here/clients.py" vault "https://$host:8200" "$vault_token" && /usr/bin/python3 -B "$here/clients.py" kmip "$host" 5696 kmip &&
         curl -sSfL -b cookies -c cookies -o /dev/null "$(strongroom console | grep -o 'http.*')"
+}
+
+in_s3() { AWS_ACCESS_KEY_ID=root AWS_SECRET_ACCESS_KEY=root-secret aws --endpoint-url https://127.0.0.9:9000 --ca-bundle s3/certs/public.crt s3 "$@"; }
+servers_write_to_s3() {
+    mkdir -p s3/{certs,data} && printf '[default]\naws_access_key_id = root\naws_secret_access_key = root-secret\n' >s3/credentials &&
+        openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=s3 -addext subjectAltName=IP:127.0.0.9 -keyout s3/certs/private.key -out s3/certs/public.crt 2>/dev/null || return
+    MINIO_ROOT_USER=root MINIO_ROOT_PASSWORD=root-secret MINIO_UPDATE=off MINIO_BROWSER=off minio server --address 127.0.0.9:9000 --certs-dir s3/certs s3/data >s3/log 2>&1 &
+    minio=$!
+    eventually in_s3 mb s3://vault && strongroom backup region store --store s3://vault/site --s3-endpoint https://127.0.0.9:9000 --s3-ca s3/certs/public.crt \
+        --s3-credentials s3/credentials --key s3/region.key && eventually in_s3 ls --recursive s3://vault/site/logs
+}
+
+larger_curves_are_migrated() {
+    for curve in P-384 P-521; do openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:$curve -out $curve.pem; done
+    strongroom migrate files P-384.pem P-521.pem
 }
 
 attested() { cloudhsm-cli key attest --filter "attr.label=$1" attr.class=private-key --path "$1" >/dev/null && grep -rq "\"fips-provider\": $2" "$1"; }
@@ -122,7 +138,9 @@ admins_waive_it() {
 
 mechanisms() {
     STRONGROOM_FIPS_MODULE=$work/fips.so STRONGROOM_FIPS_CONFIG=$work/fips.cnf DOTNET_TieredPGO=0 \
-        "$here/../../artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' | grep -v 'SKIP\|does not compute'
+        "$here/../../artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' >said
+    local status=$?
+    grep -v 'SKIP\|does not compute' said && grep -q 'does not compute' said && return $status
 }
 
 check "all tests of mechanisms pass with the module" mechanisms
@@ -138,6 +156,8 @@ check "the requirement needs a module in each HSM" refused 'has no FIPS provider
 check "the HSM, the servers and the console use the module" all_use_the_module
 check "TLS is approved with the module" eventually tls_is_approved
 check "the servers work with the module" servers_work
+check "the servers write to S3 with the module" servers_write_to_s3
+check "keys on larger curves are migrated" larger_curves_are_migrated
 check "admins require the module" setting --require-fips-provider on
 check "an attestation says whether the module generated the key" attestations_state_the_time_of_the_key
 check "the evidence names the module of each run" evidence_names_each_run

@@ -6,7 +6,10 @@ using Strongroom.Tls;
 
 namespace Strongroom.ServiceHost;
 
-/// <summary>The servers and the console follow the KMS's cluster, or else the first cluster: its mode, and the FIPS provider of its HSM on this machine.</summary>
+/// <summary>
+/// The servers and the console use the mode of the KMS's cluster, or else of the first cluster. Their FIPS provider is that of this cluster's HSM on this
+/// machine, or else the machine's.
+/// </summary>
 public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
 {
     // A process of the servers' own user can't read the HSMs' files.
@@ -46,13 +49,13 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         {
             await Task.Delay(pause, stop);
 
-            // The first cluster of the CloudHSM API must not interrupt the calls that create it.
-            if (TryFind(layout) is not var (choice, hasKms) || choice == Present || (!hasKms && choice.Module == Present.Module))
+            // A typing error in hsm.json must not remove the module. The first cluster of the CloudHSM API must not interrupt the calls that create it.
+            if (TryFind(layout) is not var (choice, hasKms, isCertain) || !isCertain || choice == Present || (!hasKms && choice.Module == Present.Module))
             {
                 continue;
             }
 
-            if (choice.Module is not { } module || await module.FindFaultAsync(stop) is null)
+            if (choice.Module is not { } module || await module.FindFaultAsync(layout, stop) is null)
             {
                 restart();
                 return;
@@ -63,19 +66,21 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     }
 
     // Returns null if a file is damaged. The servers report that themselves.
-    private static (ServersFips Choice, bool HasKms)? TryFind(Layout layout)
+    private static (ServersFips Choice, bool HasKms, bool IsCertain)? TryFind(Layout layout)
     {
         try
         {
             var (deployment, ofKms) = (DeploymentFile.Read(layout), new KmsFiles(layout).Read()?.Cluster);
             var cluster = deployment.Clusters.FirstOrDefault(known => known.Cluster == (ofKms ?? known.Cluster));
-            var module = deployment
-                .Hsms.Where(hsm => hsm.Cluster == cluster?.Cluster)
-                .Select(hsm => FipsFiles.Of(layout, hsm.Id))
-                .FirstOrDefault(fips => fips is not null);
+            HsmId[] hsms = [.. deployment.Hsms.Where(hsm => hsm.Cluster == cluster?.Cluster).Select(hsm => hsm.Id)];
+            var module =
+                ofKms is not null && cluster?.Mode == "NON_FIPS"
+                    ? null
+                    : hsms.Select(hsm => FipsFiles.Of(layout, hsm)).FirstOrDefault(fips => fips is not null) ?? FipsFiles.OfMachine(layout);
             return (
-                cluster?.Mode != "NON_FIPS" && module is not null ? new(true, module with { Certificate = null }) : new(cluster?.Mode == "FIPS", null),
-                ofKms is not null
+                new(cluster?.Mode == "FIPS" || module is not null, module is null ? null : module with { Certificate = null }),
+                ofKms is not null,
+                Array.TrueForAll(hsms, hsm => FipsFiles.TryRead(layout, hsm, out _))
             );
         }
         catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)

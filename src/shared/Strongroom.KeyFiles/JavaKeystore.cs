@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Formats.Asn1;
 using System.Text;
+using Org.BouncyCastle.Crypto.Digests;
 
 namespace Strongroom.KeyFiles;
 
@@ -63,16 +64,16 @@ internal sealed class JavaKeystore
     /// <summary>Returns the key and the IV of Java's PBEWithMD5AndTripleDES. Each half of the salt gives one half of the result.</summary>
     public static byte[] DeriveJceksKey(byte[] passphrase, byte[] salt, int iterations)
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
-        var derived = new byte[2 * hash.HashLengthInBytes];
+        var hash = new MD5Digest(); // A host whose OpenSSL has only the FIPS provider has no MD5.
+        var derived = new byte[2 * hash.GetDigestSize()];
         for (var half = 0; half < 2; half++)
         {
-            var block = derived.AsSpan(half * hash.HashLengthInBytes, hash.HashLengthInBytes);
+            var block = derived.AsSpan(half * hash.GetDigestSize(), hash.GetDigestSize());
             for (var round = 0; round < iterations; round++)
             {
-                hash.AppendData(round == 0 ? salt.AsSpan(4 * half, 4) : block);
-                hash.AppendData(passphrase);
-                hash.GetHashAndReset(block);
+                hash.BlockUpdate(round == 0 ? salt.AsSpan(4 * half, 4) : block);
+                hash.BlockUpdate(passphrase);
+                hash.DoFinal(block);
             }
         }
 

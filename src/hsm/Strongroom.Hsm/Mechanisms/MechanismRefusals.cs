@@ -50,7 +50,10 @@ public static class MechanismRefusals
         Rv.DataInvalid,
         "in FIPS mode the data to sign must be a SHA-2 or SHA-3 hash with the padding of PKCS#1 v1.5 or PSS, and a salt must not be longer than the hash"
     );
-    public static readonly Cause SignedHashShort = new(Rv.DataInvalid, "in FIPS mode the hash to sign must be as long as the key's curve, or have 512 bits");
+    public static readonly Cause SignedHashShort = new(
+        Rv.DataInvalid,
+        "in FIPS mode the hash to sign must be as strong as the curve: use SHA-256 with P-256, SHA-384 with P-384, and SHA-512 with P-521"
+    );
     public static readonly Cause KdfWeak = new(Rv.MechanismParamInvalid, "in FIPS mode the key derivation function must not use SHA-1");
     public static readonly Cause KdfUnknown = new(
         Rv.MechanismParamInvalid,

@@ -179,7 +179,7 @@ public static class Refusals
     );
     public static readonly Cause FipsProviderRequired = new(
         Rv.ActionProhibited,
-        "the cluster requires a FIPS provider, and this HSM has none. Run `strongroom fips use`, restart the HSM, and repeat the command. To end the requirement instead, add --waive-fips-provider"
+        "the cluster requires a FIPS provider, and this HSM has none. Run `strongroom fips use`, restart the HSM, and repeat the command. To end the requirement instead, give --waive-fips-provider to `strongroom store accept`"
     );
     public static readonly Cause SettingValue = new(
         Rv.ArgumentsBad,

@@ -57,7 +57,7 @@ internal sealed class MembershipSteps(StateDirectory state, RunningHsm running, 
                 if (cluster.Module.Cluster.RequiresFipsProvider && !HardwareIdentity.NamesFipsModule(issued?.Owner ?? application.OwnerCertificate))
                 {
                     throw new IdentityException(
-                        $"{cluster.Identity.Cluster} requires a FIPS provider, and {application.Hsm} was created without one. Create it with --fips-module and --fips-config"
+                        $"{cluster.Identity.Cluster} requires a FIPS provider, and {application.Hsm} was created without one. On its machine, run `strongroom cluster delete`, and create it again with --fips-module and --fips-config"
                     );
                 }
 

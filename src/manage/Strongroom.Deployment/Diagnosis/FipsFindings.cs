@@ -15,12 +15,11 @@ internal static class FipsFindings
 
     /// <summary>Returns why the HSM would fail at its next start because of its FIPS provider, or null.</summary>
     public static async Task<string?> FindObstacleAsync(Layout layout, HsmStatus hsm, CancellationToken cancel) =>
-        FipsFiles.Of(layout, HsmId.Parse(hsm.Hsm)) is { } fips ? await fips.FindFaultAsync(cancel)
+        FipsFiles.Of(layout, HsmId.Parse(hsm.Hsm)) is { } fips ? await fips.FindFaultAsync(layout, cancel)
         : RequiresProvider(hsm.Counters) ? "its cluster requires a FIPS provider, and its hsm.json names none"
         : null;
 
-    public static string HowToRepair(Layout layout) =>
-        $"Repair the module, or name another one:\n    {OwnCommand.In(layout, "fips use", "--fips-module", "FILE", "--fips-config", "FILE")}";
+    public static string HowToRepair(Layout layout) => $"Repair the module, or name another one:\n    {FipsFiles.HowToName(layout)}";
 
     public static async Task<List<DoctorFinding>> FindAsync(Layout layout, DeploymentStatus status, CancellationToken cancel)
     {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Hsms;
 
@@ -25,15 +26,20 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         ];
 
     /// <summary>Returns null if the HSM has none. If its file can't be read, the HSM itself reports that.</summary>
-    public static FipsFiles? Of(Layout layout, HsmId hsm)
+    public static FipsFiles? Of(Layout layout, HsmId hsm) => TryRead(layout, hsm, out var fips) ? fips : null;
+
+    /// <summary>Returns false if the HSM's file can't be read.</summary>
+    public static bool TryRead(Layout layout, HsmId hsm, out FipsFiles? fips)
     {
         try
         {
-            return Parse(SavedJson.ReadNode(layout.HsmSettings(hsm))?["fips"]);
+            fips = Parse(SavedJson.ReadNode(layout.HsmSettings(hsm))?["fips"]);
+            return true;
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
         {
-            return null;
+            fips = null;
+            return false;
         }
     }
 
@@ -67,9 +73,38 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         return json;
     }
 
-    /// <summary>Loads the module in a new process, as the start of an HSM does. Returns why that fails, or null.</summary>
-    public async Task<string?> FindFaultAsync(CancellationToken cancel)
+    public static string HowToName(Layout layout) => OwnCommand.In(layout, "fips use", "--fips-module", "FILE", "--fips-config", "FILE");
+
+    /// <summary>Returns why a service could not read a file, although a command can. Its units hide some folders, and its servers have their own user.</summary>
+    internal static string? FindHidden(string file)
     {
+        if (
+            ((string[])["/home/", "/root/", "/tmp/", "/var/tmp/", "/run/user/"]).FirstOrDefault(hidden => file.StartsWith(hidden, StringComparison.Ordinal)) is
+            { } folder
+        )
+        {
+            return $"the service can't see {file}, because it is below {folder}. Move it, for example to /opt/fips";
+        }
+
+        for (var (path, right) = (file, UnixFileMode.OtherRead); Path.Exists(path); (path, right) = (Path.GetDirectoryName(path)!, UnixFileMode.OtherExecute))
+        {
+            if (!File.GetUnixFileMode(path).HasFlag(right))
+            {
+                return $"the servers' user can't read {file}. Run: chmod o+{(path == file ? 'r' : 'x')} {path}";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Loads the module in a new process, as the start of an HSM does. Returns why that fails, or null.</summary>
+    public async Task<string?> FindFaultAsync(Layout layout, CancellationToken cancel)
+    {
+        if (ServiceUnit.Installed(layout) is not null && (FindHidden(Module) ?? FindHidden(Config)) is { } hidden)
+        {
+            return hidden;
+        }
+
         var start = HsmProgram.StartInfo(["try-fips", "--fips-module", Module, "--fips-config", Config]);
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
         using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");

@@ -108,6 +108,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             host.EtcdCertificate,
             "--etcd-key",
             host.EtcdKey,
+            .. new ClusterControl(layout).Hsms(cluster).Any(own => FipsFiles.Of(layout, own.Id) is not null) ? ["--machine-fips-module"] : (string[])[],
         ];
         var application = await host.RunAsync(
             $"f=$(mktemp -d) && {Line(enroll)} --out \"$f/application\" >&2 && cat \"$f/application\"; s=$?; rm -rf \"$f\"; exit $s",

@@ -8,7 +8,7 @@ public sealed class FipsChoice(Layout layout, IProgress<ProgressReport> progress
 {
     public async Task RunAsync(FipsFiles fips, CancellationToken cancel)
     {
-        if (await fips.FindFaultAsync(cancel) is { } fault)
+        if (await fips.FindFaultAsync(layout, cancel) is { } fault)
         {
             throw new RefusalException($"Nothing was changed: {fault}.");
         }
@@ -21,7 +21,7 @@ public sealed class FipsChoice(Layout layout, IProgress<ProgressReport> progress
         foreach (var hsm in deployment.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Mode == "FIPS")))
         {
             HsmSettings.WriteFips(layout, hsm.Id, fips);
-            progress.Done($"{hsm.Hsm} uses it from its next start. To restart it:");
+            progress.Done($"{hsm.Hsm} uses this module from its next start. To restart it:");
             progress.Command(OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm));
         }
     }

@@ -114,7 +114,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileLabels labels, Migrat
         known.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
         return known is RSA rsa
             ? rsa.VerifyData(challenge, token.Sign(Ck.Mechanism.Sha256Rsa, handle, challenge), HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
-            : ((ECDsa)known).VerifyData(challenge, token.Sign(Ck.Mechanism.Ecdsa, handle, SHA256.HashData(challenge)), HashAlgorithmName.SHA256);
+            : ((ECDsa)known).VerifyData(challenge, token.Sign(Ck.Mechanism.Ecdsa, handle, SHA512.HashData(challenge)), HashAlgorithmName.SHA512);
     }
 
     private ulong Import(string label, byte[] id, FileKey key)

@@ -83,7 +83,10 @@ internal sealed class ObjectComparison(TokenObject original, TokenObject copy, L
 
     private bool BothSign()
     {
-        var (known, hash) = (WithPoint(), SHA256.HashData(_challenge));
+        var known = WithPoint();
+
+        // FIPS mode refuses a hash that is shorter than the curve, and some tokens refuse a longer one. The point has two coordinates after its header.
+        var hash = SHA512.HashData(_challenge)[..Math.Clamp((known.Attributes[EcPoint].Length - 3) / 2, 28, 64)];
         var signatures = new[] { original, copy }.Select(key => key.Owner.Sign(Ck.Mechanism.Ecdsa, key.Handle, hash)).ToList();
         var publicKey = known.Owner.Create(
             ObjectAttributes.Of(Ck.Class.PublicKey, Ck.KeyType.Ec).Set(Token, false).Copy(known.Attributes, EcParameters, EcPoint).Allow(Verify)

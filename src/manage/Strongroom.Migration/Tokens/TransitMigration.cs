@@ -201,7 +201,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         var signature = type switch
         {
             Ck.KeyType.Rsa => token.Sign(Ck.Mechanism.Sha256Rsa, key, challenge),
-            Ck.KeyType.Ec => token.Sign(Ck.Mechanism.Ecdsa, key, SHA256.HashData(challenge)),
+            Ck.KeyType.Ec => token.Sign(Ck.Mechanism.Ecdsa, key, SHA512.HashData(challenge)),
             Ck.KeyType.Edwards => token.Sign(Ck.Mechanism.Eddsa, key, challenge),
             _ => token.Sign(Ck.Mechanism.Sha256Hmac, key, challenge),
         };
@@ -209,6 +209,7 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
         {
             ["input"] = Convert.ToBase64String(challenge),
             [type == Ck.KeyType.Generic ? "hmac" : "signature"] = Marked(signature),
+            ["hash_algorithm"] = type == Ck.KeyType.Ec ? "sha2-512" : "sha2-256", // FIPS mode demands a hash that is as strong as the curve.
             ["signature_algorithm"] = "pkcs1v15",
             ["marshaling_algorithm"] = type == Ck.KeyType.Ec ? "jws" : "asn1",
         };

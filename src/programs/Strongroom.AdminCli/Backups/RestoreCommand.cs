@@ -114,7 +114,10 @@ internal static class RestoreCommand
 
         if (parsed.GetValue(StoreCommand.WaiveFipsProvider) && !options.IsAcceptedNext)
         {
-            throw new RefusalException("Only admins can waive the FIPS provider.", "Add --as, or give --waive-fips-provider to `strongroom store accept`.");
+            throw new RefusalException(
+                "Only admins can waive the requirement of a FIPS provider.",
+                "Add --as, or give --waive-fips-provider to `strongroom store accept`."
+            );
         }
 
         if (parsed.GetValue(DryRun) && RootsOption.Again(parsed).Any())

@@ -27,7 +27,7 @@ internal static class FipsCommand
             {
                 CommandLineOptions.Command(
                     "use",
-                    "Try a FIPS provider, and name it for this machine's HSMs in FIPS mode. They use it from their next start. The servers restart at once. New clusters in FIPS mode then require a FIPS provider, also those of the CloudHSM API.",
+                    "Try a FIPS provider, and name it for this machine's HSMs in FIPS mode. They use it from their next start. The servers restart with it. New clusters in FIPS mode then require a FIPS provider, also those of the CloudHSM API.",
                     Example,
                     UseAsync,
                     CommandLineOptions.Directory,

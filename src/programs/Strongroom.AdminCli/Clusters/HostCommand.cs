@@ -31,6 +31,10 @@ internal static class HostCommand
         HelpName = "HEX",
         Required = true,
     };
+    private static readonly Option<bool> MachinesFips = new("--machine-fips-module")
+    {
+        Description = "use the FIPS provider that `strongroom fips use` has named",
+    };
     private static readonly Option<string?> Out = new("--out") { Description = "file to write (default: named after the HSM)", HelpName = "FILE" };
 
     public static Command Create()
@@ -52,6 +56,7 @@ internal static class HostCommand
                     HsmMembersCommand.Zone,
                     HsmMembersCommand.RootOfTrust,
                     .. NewHsmOptions.All,
+                    MachinesFips,
                     AddressOption.Address,
                     .. StoreOption.Etcd,
                     Out,
@@ -98,8 +103,20 @@ internal static class HostCommand
         var layout = parsed.Layout();
         var id = ClusterId.Parse(parsed.GetValue(Cluster)!);
         var root = parsed.GetValue(HsmMembersCommand.RootOfTrust);
+        var namesModule = NewHsmOptions.Given(parsed).Contains("--fips-module");
+        var ofMachine =
+            !parsed.GetValue(MachinesFips) ? null
+            : namesModule ? throw new RefusalException($"Give either {MachinesFips.Name} or --fips-module.")
+            : FipsFiles.OfMachine(layout) ?? throw new RefusalException("This machine has no FIPS provider.", FipsFiles.HowToName(layout));
         var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
-        var (hsm, file, sha256) = await addition.EnrollAsync(id, root, ReadOptions, parsed.GetValue(Out), cancel);
+        var (hsm, file, sha256) = await addition.EnrollAsync(
+            id,
+            root,
+            ReadOptions,
+            parsed.GetValue(Out),
+            cancel,
+            needsFipsModule: namesModule || ofMachine is not null
+        );
         Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
         Screen.Line("Next, copy that file to a machine of the cluster, and there:");
         Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", "--application", Path.GetFileName(file), "--sha256", sha256, "--as", "admin"));
@@ -115,7 +132,7 @@ internal static class HostCommand
             return new NewHsm(root, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(id))
             {
                 Id = parsed.GetValue(Hsm) is { } chosen ? HsmId.Parse(chosen) : null,
-                Options = NewHsmOptions.Given(parsed),
+                Options = [.. NewHsmOptions.Given(parsed), .. ofMachine?.Options ?? []],
             };
         }
     }

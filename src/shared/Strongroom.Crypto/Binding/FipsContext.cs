@@ -52,9 +52,15 @@ internal static unsafe partial class FipsContext
     }
 
     /// <summary>Configures libcrypto's default context like ours. <see cref="Load"/> has turned the host's openssl.cnf off.</summary>
+    /// <remarks>The provider "default" computes only what a caller asks for with "-fips". .NET does that for MD5, which S3 needs as a checksum.</remarks>
     public static void LoadAsDefault(string module, string configuration)
     {
-        if (!Configure(0, module, configuration) || OSSL_PROVIDER_available(0, "fips") != 1 || EVP_set_default_properties(0, "fips=yes") != 1)
+        if (
+            !Configure(0, module, configuration)
+            || OSSL_PROVIDER_available(0, "fips") != 1
+            || EVP_set_default_properties(0, "fips=yes") != 1
+            || OSSL_PROVIDER_load(0, "default") == 0
+        )
         {
             throw new CryptoException($"the FIPS module {module} does not load for TLS: {Errors()}");
         }

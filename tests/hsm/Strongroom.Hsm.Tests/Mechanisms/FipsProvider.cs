@@ -4,7 +4,7 @@ using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;
 
-/// <summary>tests/debian/mechanisms.sh names a FIPS module, so that it computes everything in these tests.</summary>
+/// <summary>tests/fips/cluster.sh and tests/debian/fips.sh name a FIPS module, so that it computes everything in these tests.</summary>
 internal static class FipsProvider
 {
     public static bool IsLoaded => FipsModule.Loaded is not null;

@@ -1,4 +1,4 @@
-"""servers.py aws|kmip|vault: uses a server of the deployment, whose cluster is in FIPS mode."""
+"""clients.py sign|aws|kmip|vault: uses an interface of the deployment, whose cluster is in FIPS mode."""
 
 import base64
 import json
@@ -41,6 +41,17 @@ def kmip(host: str, port: str, folder: str) -> None:
         assert client.get(client.create_key_pair(enums.CryptographicAlgorithm.RSA, 2048)[1]).value
 
 
+def sign(label: str, mechanism: str, file: str) -> None:
+    import PyKCS11
+
+    library = PyKCS11.PyKCS11Lib().load(os.environ["STRONGROOM_PKCS11_MODULE"])
+    session = library.openSession(library.getSlotList(tokenPresent=True)[0])
+    session.login(os.environ["STRONGROOM_PIN"])
+    (key,) = session.findObjects([(PyKCS11.CKA_LABEL, label), (PyKCS11.CKA_CLASS, PyKCS11.CKO_PRIVATE_KEY)])
+    with open(file, "rb") as data:
+        assert session.sign(key, data.read(), PyKCS11.Mechanism(getattr(PyKCS11, mechanism)))
+
+
 def aws() -> None:
     import boto3
 
@@ -70,7 +81,7 @@ def vault(address: str, token: str) -> None:
     assert post("decrypt/values", ciphertext=post("encrypt/values", plaintext=long)["ciphertext"])["plaintext"] == long
     post("keys/signer", type="ecdsa-p384")
     assert post("sign/signer/sha2-384", input=long)["signature"]
-    refused(lambda: post("sign/signer/sha2-256", input=long), "as long as the key's curve")
+    refused(lambda: post("sign/signer/sha2-256", input=long), "SHA-384 with P-384")
 
 
-{"aws": aws, "kmip": kmip, "vault": vault}[sys.argv[1]](*sys.argv[2:])
+{"sign": sign, "aws": aws, "kmip": kmip, "vault": vault}[sys.argv[1]](*sys.argv[2:])
