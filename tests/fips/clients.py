@@ -38,13 +38,15 @@ def kmip(host: str, port: str, folder: str) -> None:
         assert ciphertext != b"secret" and len(iv) == 12
         refused(lambda: client.encrypt(b"secret", key, gcm, iv), "In FIPS mode, the server generates the IV")
         refused(lambda: client.create(enums.CryptographicAlgorithm.TRIPLE_DES, 192), "In FIPS mode")
+        refused(lambda: client.encrypt(b"secret", register_weak_rsa_key(client), {"padding_method": enums.PaddingMethod.OAEP}), "at least 65537")
         assert client.get(client.create_key_pair(enums.CryptographicAlgorithm.RSA, 2048)[1]).value
 
 
 def sign(label: str, mechanism: str, file: str) -> None:
     import PyKCS11
 
-    library = PyKCS11.PyKCS11Lib().load(os.environ["STRONGROOM_PKCS11_MODULE"])
+    library = PyKCS11.PyKCS11Lib()
+    library.load(os.environ["STRONGROOM_PKCS11_MODULE"])
     session = library.openSession(library.getSlotList(tokenPresent=True)[0])
     session.login(os.environ["STRONGROOM_PIN"])
     (key,) = session.findObjects([(PyKCS11.CKA_LABEL, label), (PyKCS11.CKA_CLASS, PyKCS11.CKO_PRIVATE_KEY)])
@@ -67,6 +69,18 @@ def aws() -> None:
     assert kms.list_keys(Limit=1)["NextMarker"]
     sts = boto3.client("sts", os.environ["AWS_REGION"], endpoint_url=os.environ["AWS_ENDPOINT_URL"])
     assert kms.create_grant(KeyId=key, GranteePrincipal=sts.get_caller_identity()["Arn"], Operations=["Decrypt"])["GrantToken"]
+
+
+def register_weak_rsa_key(client: Any) -> str:
+    from cryptography.hazmat.primitives import serialization
+    from cryptography.hazmat.primitives.asymmetric import rsa
+    from kmip.core import enums
+    from kmip.pie.objects import PublicKey
+
+    der = rsa.generate_private_key(3, 2048).public_key().public_bytes(serialization.Encoding.DER, serialization.PublicFormat.PKCS1)
+    key: str = client.register(PublicKey(enums.CryptographicAlgorithm.RSA, 2048, der, enums.KeyFormatType.PKCS_1, [enums.CryptographicUsageMask.ENCRYPT]))
+    client.activate(key)
+    return key
 
 
 def vault(address: str, token: str) -> None:

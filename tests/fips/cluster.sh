@@ -95,6 +95,13 @@ larger_curves_are_migrated() {
 attested() { cloudhsm-cli key attest --filter "attr.label=$1" attr.class=private-key --path "$1" >/dev/null && grep -rq "\"fips-provider\": $2" "$1"; }
 attestations_state_the_time_of_the_key() { token --keypairgen --key-type EC:prime256v1 --label newer --id 13 && attested older false && attested newer true; }
 
+# BouncyCastle computes ML-DSA if libcrypto is older than 3.5.
+attestation_of_ml_dsa_is_true() {
+    local expected=true
+    if openssl version | grep -q 'Library: OpenSSL 3\.[0-4]\.'; then expected=false; fi
+    cloudhsm-cli key generate-asymmetric-pair ml-dsa --mldsa-algorithm ML-DSA-44 --public-label quantum --private-label quantum >/dev/null && attested quantum $expected
+}
+
 evidence_names_each_run() {
     strongroom evidence --out evidence "${admin[@]}" >/dev/null
     grep -rq "$hsm ran without a FIPS provider" evidence && grep -rq "$hsm ran with OpenSSL FIPS Provider 3" evidence
@@ -107,6 +114,13 @@ changed_module_is_noticed() {
     local status=$?
     mv good.so fips.so
     return $status
+}
+
+uses_present_file() { has_module "$1" && ! grep -qF 'fips.so (deleted)' "/proc/$(pgrep -f -- "$1 $STRONGROOM_DIR\$")/maps"; }
+update_reaches_all_processes() {
+    sleep 3 # doctor compares times in whole seconds
+    cp fips.so new.so && mv new.so fips.so && echo >>fips.cnf && says 'still uses the earlier FIPS module' strongroom doctor &&
+        eventually uses_present_file 'serve --dir' && eventually uses_present_file 'console run --dir' && restart && says 'passes its self-tests' strongroom doctor
 }
 
 hsm_without_module_is_refused() {
@@ -126,9 +140,10 @@ is_required_in() { { strongroom status --json || true; } | jq -e --arg cluster "
 
 restore() { strongroom restore --dir "$work/$1" --backup backup --root-key "d/hsms/$hsm/root.key" --ceremony d/ceremony --without-kms "${admin[@]}" "${@:2}"; }
 restore_keeps_the_requirement() {
-    refused 'requires a FIPS provider.*--waive-fips-provider' restore restored && strongroom fips use --dir "$work/restored" "${fips[@]}" &&
+    refused 'requires a FIPS provider.*--waive-fips-provider' restore restored &&
+        refused 'already exists, and has no FIPS provider' restore restored "${fips[@]}" && strongroom fips use --dir "$work/restored" "${fips[@]}" &&
         strongroom hsm restart --dir "$work/restored" --hsm "$(basename restored/hsms/hsm-*)"
-    strongroom store accept --dir "$work/restored" "${admin[@]}" && says '"fips-state": "2 ' in_dir restored cloudhsm-cli cluster hsm-info &&
+    grep -q 'already exists' refusal && strongroom store accept --dir "$work/restored" "${admin[@]}" && says '"fips-state": "2 ' in_dir restored cloudhsm-cli cluster hsm-info &&
         says '"require-fips-provider": "on"' in_dir restored as_admin cluster setting list
 }
 admins_waive_it() {
@@ -160,8 +175,10 @@ check "the servers write to S3 with the module" servers_write_to_s3
 check "keys on larger curves are migrated" larger_curves_are_migrated
 check "admins require the module" setting --require-fips-provider on
 check "an attestation says whether the module generated the key" attestations_state_the_time_of_the_key
+check "and whether it computes ML-DSA" attestation_of_ml_dsa_is_true
 check "the evidence names the module of each run" evidence_names_each_run
 check "doctor and restart try a changed module" changed_module_is_noticed
+check "an update of the module reaches all processes" update_reaches_all_processes
 check "an HSM without the module is refused" hsm_without_module_is_refused
 check "a backup is written" strongroom backup --out "$work/backup"
 check "a restore keeps the requirement" restore_keeps_the_requirement

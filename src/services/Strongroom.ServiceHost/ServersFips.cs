@@ -21,6 +21,9 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     public static KeyValuePair<string, string> Passed =>
         new(Variable, new JsonObject { ["fips_mode"] = Present.IsFipsMode, ["fips"] = Present.Module?.ToJson() }.ToJsonString());
 
+    // The module's configuration contains its checksum, so it tells two modules at the same path apart.
+    private string? Installation { get; init; }
+
     // What this process has applied.
     private static ServersFips Present { get; set; } = new(false, null);
 
@@ -49,8 +52,14 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         {
             await Task.Delay(pause, stop);
 
-            // A typing error in hsm.json must not remove the module. The first cluster of the CloudHSM API must not interrupt the calls that create it.
-            if (TryFind(layout) is not var (choice, hasKms, isCertain) || !isCertain || choice == Present || (!hasKms && choice.Module == Present.Module))
+            // In FIPS mode, running servers never give up their module, because the cluster may require one.
+            // The first cluster of the CloudHSM API must not interrupt the calls that create it.
+            if (
+                TryFind(layout) is not var (choice, hasKms)
+                || choice == Present
+                || (!hasKms && choice with { IsFipsMode = Present.IsFipsMode } == Present)
+                || (choice is { Module: null, IsFipsMode: true } && Present.Module is not null)
+            )
             {
                 continue;
             }
@@ -66,7 +75,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     }
 
     // Returns null if a file is damaged. The servers report that themselves.
-    private static (ServersFips Choice, bool HasKms, bool IsCertain)? TryFind(Layout layout)
+    private static (ServersFips Choice, bool HasKms)? TryFind(Layout layout)
     {
         try
         {
@@ -78,14 +87,28 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
                     ? null
                     : hsms.Select(hsm => FipsFiles.Of(layout, hsm)).FirstOrDefault(fips => fips is not null) ?? FipsFiles.OfMachine(layout);
             return (
-                new(cluster?.Mode == "FIPS" || module is not null, module is null ? null : module with { Certificate = null }),
-                ofKms is not null,
-                Array.TrueForAll(hsms, hsm => FipsFiles.TryRead(layout, hsm, out _))
+                new(cluster?.Mode == "FIPS" || module is not null, module is null ? null : module with { Certificate = null })
+                {
+                    Installation = module is { Config.Length: > 0 } ? ReadIfPossible(module.Config) : null,
+                },
+                ofKms is not null
             );
         }
         catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
         {
             return null;
+        }
+    }
+
+    private static string? ReadIfPossible(string file)
+    {
+        try
+        {
+            return File.ReadAllText(file);
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return null; // Loading the module reports this.
         }
     }
 

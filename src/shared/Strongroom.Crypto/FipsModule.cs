@@ -8,6 +8,9 @@ public sealed record FipsModule(string Name, string Version)
     /// <summary>The module of this process, or null.</summary>
     public static FipsModule? Loaded => FipsContext.Module;
 
+    /// <summary>Whether a module is loaded and computes ML-DSA and ML-KEM. That needs version 3.5 of the module and of libcrypto.</summary>
+    public static bool ComputesPostQuantum => Loaded is not null && NativePostQuantumKey.IsAvailable;
+
     /// <summary>Loads the module, which checks its own checksum and runs its self-tests. Call this before any other cryptography.</summary>
     /// <param name="module">The absolute path of fips.so.</param>
     /// <param name="configuration">The absolute path of the file that <c>openssl fipsinstall</c> wrote for it.</param>

@@ -154,6 +154,74 @@ public sealed class KeyAccessReportTests(KmsWorld world)
             );
     }
 
+    [Theory]
+    [InlineData("grant", "Deny", "*", "Deny", "arn:aws:kms:*:*:key/other")]
+    [InlineData("", "Allow", "arn:aws:kms:*:*:key/other", "Allow", "*")]
+    public async Task Other_account_gains_when_a_statement_begins_or_ends_to_apply(
+        string grant,
+        string effect,
+        string resource,
+        string newEffect,
+        string newResource
+    )
+    {
+        var key = await world.KeyAsync();
+        var grantee = $"arn:aws:iam::{world.OtherAccount}:root";
+        _ = grant is ""
+            ? null
+            : await CallAsync(
+                "CreateGrant",
+                new()
+                {
+                    ["KeyId"] = key,
+                    ["GranteePrincipal"] = grantee,
+                    ["Operations"] = new JsonArray("Decrypt"),
+                }
+            );
+        await CallAsync("PutKeyPolicy", new() { ["KeyId"] = key, ["Policy"] = PolicyOf(effect, resource) });
+
+        var report = await CallAsync(
+            "DescribeKeyAccess",
+            new()
+            {
+                ["KeyId"] = key,
+                ["Change"] = new JsonObject { ["Policy"] = PolicyOf(newEffect, newResource) },
+            }
+        );
+
+        Assert.Equal(["Decrypt"], Entries(report, "Gains", grantee).Single().Texts("Actions"));
+
+        string PolicyOf(string kind, string named) =>
+            Policy([
+                Statement("Allow", world.UserArn("admin"), "kms:*", ""),
+                Statement(kind, grantee, "kms:Decrypt", "").Replace("\"Resource\":\"*\"", $"\"Resource\":\"{named}\"", StringComparison.Ordinal),
+            ]);
+    }
+
+    [Theory]
+    [InlineData(""" "StringEquals":{"kms:EncryptionContext:t":"${aws:ResourceTag/t}"} """)]
+    [InlineData(""" "StringEquals":{"aws:ResourceTag/t":"${kms:EncryptionContext:t}"} """)]
+    public async Task Tag_in_an_open_condition_is_a_change(string condition)
+    {
+        var (key, name) = (await world.KeyAsync(), $"variable{Guid.NewGuid():N}");
+        world.AddUser(name, Policy([Statement("Allow", "", "kms:Encrypt", condition)]));
+        var change = JsonNode.Parse("""{"Tags": [{"TagKey": "t", "TagValue": "shop"}]}""");
+
+        var report = await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = key, ["Change"] = change });
+
+        Assert.EndsWith("(aws:ResourceTag/t is \"shop\")", Entries(report, "Gains", world.UserArn(name)).Single().Text("Conditions"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Report_says_that_replicas_have_their_own_access()
+    {
+        var key = (await CallAsync("CreateKey", new() { ["MultiRegion"] = true }))["KeyMetadata"]!["KeyId"]!.ToString();
+
+        Assert.Contains((await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = key })).Texts("Notes"), note =>
+            note.Contains("replica", StringComparison.Ordinal)
+        );
+    }
+
     [Fact]
     public async Task Grants_are_shown_only_to_callers_who_may_list_them()
     {

@@ -35,7 +35,8 @@ internal sealed class NewObject : IDisposable
     {
         template.SetHistory(local: true, alwaysSensitive: template.Has(ObjectFlags.Sensitive), neverExtractable: !template.Has(ObjectFlags.Extractable));
         template.Values[AttributeType.KeyGenMechanism] = OpenAttributes.Number(mechanism.Number);
-        return Complete(template, material, Crypto.FipsModule.Loaded is null ? ObjectFlags.None : ObjectFlags.OfFipsProvider);
+        bool isOfProvider = material is PostQuantumKey ? FipsModule.ComputesPostQuantum : FipsModule.Loaded is not null;
+        return Complete(template, material, isOfProvider ? ObjectFlags.OfFipsProvider : ObjectFlags.None);
     }
 
     /// <summary>

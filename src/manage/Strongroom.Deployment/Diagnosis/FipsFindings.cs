@@ -21,7 +21,7 @@ internal static class FipsFindings
 
     public static string HowToRepair(Layout layout) => $"Repair the module, or name another one:\n    {FipsFiles.HowToName(layout)}";
 
-    public static async Task<List<DoctorFinding>> FindAsync(Layout layout, DeploymentStatus status, CancellationToken cancel)
+    public static async Task<List<DoctorFinding>> FindAsync(Layout layout, DeploymentStatus status, DateTime now, CancellationToken cancel)
     {
         List<DoctorFinding> findings = [];
         foreach (var hsm in status.Hsms)
@@ -32,10 +32,15 @@ internal static class FipsFindings
             }
             else if (FipsFiles.Of(layout, HsmId.Parse(hsm.Hsm)) is { } fips)
             {
+                var restart = OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm);
                 findings.Add(
-                    Is(hsm, Provider, 0)
-                        ? new($"{hsm.Hsm} does not use its FIPS module yet", OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm))
-                        : new($"{hsm.Hsm}: the FIPS module {fips.Module} passes its self-tests")
+                    Is(hsm, Provider, 0) ? new($"{hsm.Hsm} does not use its FIPS module yet", restart)
+                    : Is(hsm, Provider, 1)
+                    && File.GetLastWriteTimeUtc(fips.Config) is var changed
+                    && changed < now
+                    && (now - changed).TotalSeconds + 2 < hsm.UptimeSeconds
+                        ? new($"{hsm.Hsm} started before {fips.Config} was changed, so it still uses the earlier FIPS module", restart)
+                    : new($"{hsm.Hsm}: the FIPS module {fips.Module} passes its self-tests")
                 );
             }
         }

@@ -26,20 +26,15 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         ];
 
     /// <summary>Returns null if the HSM has none. If its file can't be read, the HSM itself reports that.</summary>
-    public static FipsFiles? Of(Layout layout, HsmId hsm) => TryRead(layout, hsm, out var fips) ? fips : null;
-
-    /// <summary>Returns false if the HSM's file can't be read.</summary>
-    public static bool TryRead(Layout layout, HsmId hsm, out FipsFiles? fips)
+    public static FipsFiles? Of(Layout layout, HsmId hsm)
     {
         try
         {
-            fips = Parse(SavedJson.ReadNode(layout.HsmSettings(hsm))?["fips"]);
-            return true;
+            return Parse(SavedJson.ReadNode(layout.HsmSettings(hsm))?["fips"]);
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
         {
-            fips = null;
-            return false;
+            return null;
         }
     }
 

@@ -95,6 +95,14 @@ public sealed class ProductionSetup(
         (string Name, bool? IsWanted)[] offers = [("wrap-with-trusted", answers.WrapWithTrusted), ("approve-rights", answers.ApproveRights)];
         await using var anyone = await _clusters.ConnectAsync(cluster, cancel);
         var present = (await anyone.CallAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), cancel)).Settings;
+        if (answers.FipsModule is not (null or InitAnswers.None) && present.Contains(new("require-fips-provider", "off")))
+        {
+            throw new RefusalException(
+                $"The answers name a FIPS module, but {cluster.Cluster} does not require one.",
+                "When all its HSMs have one, an admin runs: cloudhsm-cli cluster setting set --require-fips-provider on"
+            );
+        }
+
         WireSetting[] missing = [.. offers.Where(offer => offer.IsWanted == true).Select(offer => new WireSetting(offer.Name, "on")).Except(present)];
         if (missing is not [])
         {

@@ -18,11 +18,16 @@ public sealed class FipsChoice(Layout layout, IProgress<ProgressReport> progress
         var deployment = DeploymentFile.Read(layout);
         PrivateFile.Write(FipsFiles.MachineFile(layout), fips.ToJson() + "\n");
         progress.Done($"new HSMs in FIPS mode will use {fips.Module}, and new clusters in FIPS mode will require a FIPS provider");
-        foreach (var hsm in deployment.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Mode == "FIPS")))
+        foreach (var hsm in deployment.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Mode != "NON_FIPS")))
         {
             HsmSettings.WriteFips(layout, hsm.Id, fips);
             progress.Done($"{hsm.Hsm} uses this module from its next start. To restart it:");
             progress.Command(OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm));
+        }
+
+        foreach (var cluster in deployment.Clusters.Where(cluster => cluster.Mode == "NON_FIPS"))
+        {
+            progress.Warning($"{cluster.Cluster} is not in FIPS mode, so its HSMs can't use a FIPS provider.");
         }
     }
 }

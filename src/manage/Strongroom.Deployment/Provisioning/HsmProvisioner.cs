@@ -29,7 +29,13 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         new HsmCreation(layout, commands).RunAsync(cluster, wanted, cancel);
 
     public async Task<HsmRecord> FindOrCreateFirstAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel) =>
-        _clusters.Hsms(cluster) is [var first, ..] ? first : await CreateAsync(cluster, wanted, cancel);
+        _clusters.Hsms(cluster) is not [var first, ..] ? await CreateAsync(cluster, wanted, cancel)
+        : wanted.Options.Contains("--fips-module") && FipsFiles.Of(layout, first.Id) is null
+            ? throw new RefusalException(
+                $"{first.Hsm} already exists, and has no FIPS provider. Give it one, restart it, and repeat the command.",
+                FipsFiles.HowToName(layout)
+            )
+        : first;
 
     /// <summary>Returns an HSM that was created for the cluster but has not joined it. Returns null if there is none.</summary>
     public async Task<HsmRecord?> FindUnjoinedAsync(DeployedCluster cluster, CancellationToken cancel)

@@ -16,6 +16,7 @@ internal static class KeyAccessStatements
         outside += report.Texts("MissingPermissions") is [_, ..] missing
             ? $" Grants or KMIP clients can give more access. Listing them needs {string.Join(" and ", missing)}."
             : "";
+        outside += string.Concat(report.Texts("Notes").Select(note => $" {note}"));
         return new(
             $"Access to the KMS key {key}: {(own.Count == 0 ? "nobody in its account" : Describe(own))}.{outside}",
             EvidenceStatement.Observed,
@@ -27,7 +28,7 @@ internal static class KeyAccessStatements
             }
         )
         {
-            NeedsAttention = report.Flag("IsPublic"),
+            NeedsAttention = others.Any(one => $"{one!["Principal"]}" == "*") || report.Texts("MissingPermissions") is [_, ..],
         };
     }
 
@@ -36,7 +37,10 @@ internal static class KeyAccessStatements
             $"The access to the KMS key {key} was not read. That needs iam:SimulatePrincipalPolicy, and kms:GetKeyPolicy for the key.",
             EvidenceStatement.Observed,
             new JsonObject { ["key"] = key }
-        );
+        )
+        {
+            NeedsAttention = true,
+        };
 
     private static string Describe(JsonArray entries) =>
         string.Join(

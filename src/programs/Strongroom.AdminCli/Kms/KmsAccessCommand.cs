@@ -9,6 +9,8 @@ namespace Strongroom.AdminCli.Kms;
 /// <summary><c>strongroom kms access</c> prints the answer of the KMS's DescribeKeyAccess.</summary>
 internal static class KmsAccessCommand
 {
+    private const string Denied = "Denied to this session";
+
     private static readonly Argument<string> Key = new("KEY") { Description = "the key's id, ARN or alias/NAME" };
 
     public static Command Create()
@@ -41,9 +43,27 @@ internal static class KmsAccessCommand
                 list == "Access"
                     ? one.OptionalText("Conditions") ?? ""
                     : $"at most, as denials and the other account's policies allow {one.OptionalText("Conditions")}".TrimEnd(),
-                new(string.Join(", ", one.Texts("Actions"))) { Data = one["Actions"]!.DeepClone() },
+                CellOf(one.Text("Through") == Denied ? [] : one.Texts("Actions")),
+                CellOf(one.Text("Through") == Denied ? one.Texts("Actions") : []),
             };
-        Results.Print(parsed, ["principal", "through", "conditions", "permissions"], [.. rows]);
+        string[] headings = ["principal", "through", "conditions", "permissions", "denied"];
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            Results.Print(
+                new JsonObject
+                {
+                    ["key"] = report.Text("KeyArn"),
+                    ["state"] = report.Text("KeyState"),
+                    ["access"] = Results.ToJson(headings, [.. rows]),
+                    ["missing_permissions"] = CellOf(report.Texts("MissingPermissions")).Data,
+                    ["notes"] = CellOf(report.Texts("Notes")).Data,
+                }
+            );
+            return 0;
+        }
+
+        Screen.Table(headings, [.. rows]);
+        Array.ForEach([.. report.Texts("Notes")], note => Screen.Note(note));
         if (report.Text("KeyState") is not "Enabled" and var state)
         {
             Screen.Note($"The key's state is {state}, so it can't be used now. The list shows the permissions.");
@@ -56,4 +76,6 @@ internal static class KmsAccessCommand
 
         return 0;
     }
+
+    private static Cell CellOf(IEnumerable<string> names) => new(string.Join(", ", names)) { Data = new JsonArray([.. names.Select(name => (JsonNode)name)]) };
 }

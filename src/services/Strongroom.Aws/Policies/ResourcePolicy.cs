@@ -104,22 +104,27 @@ public sealed class ResourcePolicy
     /// both are ignored, except conditions that name the account.
     /// </summary>
     /// <returns>Also the statement's conditions in words, and those of all denials that name the action.</returns>
-    public IEnumerable<(string Principal, string Action, string Conditions, string Denials)> FindOutsiders(string account, IEnumerable<string> actions) =>
+    public IEnumerable<(string Principal, string Action, string Conditions, string Denials)> FindOutsiders(
+        string account,
+        IEnumerable<string> actions,
+        string resource
+    ) =>
         from action in actions
-        let applying = Array.FindAll(_statements, statement =>
-            (statement with { Conditions = [], Resources = ["*"], ExceptResources = false }).AppliesTo(PolicyRequest.WithoutValues(action, "*"))
-        )
-        let denials = string.Join(
-            ';',
-            applying
-                .Where(statement => statement.IsDenial)
-                .Select(denial => $"{denial.Principals!.Except} {string.Join(',', [.. denial.Principals.Names, .. denial.Resources])} {WordsOf(denial)}")
-        )
-        from statement in applying
+        let denials = DenialsForOutsiders(account, action, resource)
+        from statement in Applying(action, resource)
         where !statement.IsDenial && !Array.Exists(statement.Conditions, condition => condition.AdmitsOnly(account))
         from principal in statement.Principals!.Names
-        where principal != account && principal.Split(':').ElementAtOrDefault(4) != account
+        where IsOutside(principal, account)
         select (principal, action, WordsOf(statement), denials);
+
+    /// <summary>Returns a text that changes with the denials that can apply to a principal outside an account.</summary>
+    public string DenialsForOutsiders(string account, string action, string resource) =>
+        string.Join(
+            ';',
+            from denial in Applying(action, resource)
+            where denial.IsDenial && (denial.Principals!.Except || denial.Principals.Names.Any(name => IsOutside(name, account)))
+            select $"{denial.Principals!.Except} {string.Join(',', [.. denial.Principals.Names, .. denial.Resources])} {WordsOf(denial)}"
+        );
 
     public ResourceDecision Decide(Caller caller, PolicyRequest request)
     {
@@ -143,6 +148,26 @@ public sealed class ResourcePolicy
 
         return new ResourceDecision(false, allowsCaller, allowsAccount);
     }
+
+    private static bool IsOutside(string principal, string account) => principal != account && principal.Split(':').ElementAtOrDefault(4) != account;
+
+    // Conditions and variables can match in some request.
+    private IEnumerable<Statement> Applying(string action, string resource) =>
+        _statements.Where(statement =>
+            (
+                Array.Exists(statement.Resources, Wildcards.HasVariables)
+                    ? statement with
+                    {
+                        Conditions = [],
+                        Resources = ["*"],
+                        ExceptResources = false,
+                    }
+                    : statement with
+                    {
+                        Conditions = [],
+                    }
+            ).AppliesTo(PolicyRequest.WithoutValues(action, resource))
+        );
 
     private static string WordsOf(Statement statement) =>
         statement.Conditions is [] ? "" : $"if {string.Join(" and ", statement.Conditions.Select(condition => condition.Words))}";

@@ -35,11 +35,19 @@ internal static class UnknownValues
         from statement in statements
         let closed = Close(statement, outlook)
         where !ReferenceEquals(closed, statement) && closed.AppliesTo(request)
-        let words = statement.Conditions.Except(closed.Conditions).Select(condition => condition.Words)
+        let words = statement.Conditions.Except(closed.Conditions).Select(condition => condition.Words + KnownValues(condition, outlook, request))
         let resource = closed.Resources == statement.Resources
             ? []
             : (string[])[$"the key {(statement.ExceptResources ? "is not" : "is")} {string.Join(" or ", statement.Resources)}"]
         select $"{(statement.IsDenial ? "not if" : "if")} {string.Join(" and ", words.Concat(resource))}";
+
+    // An open condition can compare an unknown value with a known one, such as a tag of the key.
+    private static string KnownValues(Condition condition, Outlook outlook, PolicyRequest request) =>
+        string.Concat(
+            from key in condition.Keys.Distinct()
+            where IsKnown(key, outlook)
+            select request.Context.GetValueOrDefault(key) is [_, ..] values ? $" ({key} is \"{string.Join("\", \"", values)}\")" : $" ({key} is missing)"
+        );
 
     // Returns the statement without its open conditions. Returns the same object if it has none.
     private static Statement Close(Statement statement, Outlook outlook)

@@ -37,6 +37,17 @@ public static class KmipCipher
         };
     }
 
+    /// <summary>Whether the object is an RSA key whose exponent is below 65537.</summary>
+    public static bool HasSmallExponent(KmipRequest request, AttributeSet attributes, Ttlv content)
+    {
+        using var key =
+            AsymmetricKeys.IsRsa(attributes) && attributes.Type is ObjectType.PublicKey or ObjectType.PrivateKey
+                ? Open(attributes, content, request.Batch)
+                : null;
+        using var exponent = key is { Curve: null, Raw: null } ? key.ReadNumber("e") : null;
+        return exponent is not null && new System.Numerics.BigInteger(exponent.Span, isUnsigned: true) < 65537;
+    }
+
     internal static AwsException Failure => Refusals.Of(Reason.CryptographicFailure, "The length, padding or tag of the data is wrong.");
 
     private static ReadOnlyMemory<byte> RunRsa(KmipRequest request, Ttlv parameters, AttributeSet attributes, Ttlv content)

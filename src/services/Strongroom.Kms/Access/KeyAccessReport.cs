@@ -114,6 +114,20 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         return Array.FindAll(permissions, one => one.Role is null || !all.Contains((one.Role, one.Operation, one.Basis)));
     }
 
+    // Ways to the key's use that the lists don't have.
+    private static IEnumerable<string> NotesOn(KeyRecord key, KeyPermission[] permissions)
+    {
+        if (key.IsMultiRegion)
+        {
+            yield return "This is a multi-Region key. Each replica has its own policy and grants, and opens the same ciphertexts. Check the key in each of its regions.";
+        }
+
+        if (Array.Exists(permissions, one => one.Role is not null || one.Principal.Contains(":role/", StringComparison.Ordinal)))
+        {
+            yield return "Each caller whom a listed role trusts can get its permissions, and can choose the name of the session. Check the role's trust policy.";
+        }
+    }
+
     private static IEnumerable<KeyPermission> FindExcepted(KeyPermission[] permissions, IEnumerable<Caller> sessions, string region)
     {
         var byPrincipal = permissions.ToLookup(one => one.Principal, one => one.Operation);
@@ -138,6 +152,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
             ["OtherAccounts"] = Show(others),
             ["DeletedPrincipals"] = Members.Array(DeletedPrincipal.AllIn(call, next.Key.Record).Select(one => one.Show(call.Region))),
             ["IsPublic"] = next.Key.Policy.IsPublic,
+            ["Notes"] = Members.Array(NotesOn(now.Key.Record, own).Select(note => (JsonNode)note)),
             ["MissingPermissions"] = Members.Array(hidden.Select(name => (JsonNode)name)),
         };
         if (present != proposed)

@@ -57,18 +57,23 @@ internal sealed class KeyPermissions
     {
         var ofKey = string.Join(' ', _view.Aliases.Concat(Key.Tags.Select(tag => $"{tag}").Order(StringComparer.Ordinal)));
         var deleted = DeletedPrincipal.AllIn(_asking, Key).Select(one => one.Written).ToHashSet();
+        var written = Written;
         var byPolicy =
-            from one in Written.FindOutsiders(Key.Account, OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action))
+            from one in written.FindOutsiders(Key.Account, OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action), _view.Key.Arn)
             where !deleted.Contains(one.Principal)
-            let basis = one.Conditions + one.Denials
-            let needsKey = basis.Contains("ResourceTag", StringComparison.OrdinalIgnoreCase) || basis.Contains("Alias", StringComparison.OrdinalIgnoreCase)
-            select new KeyPermission(one.Principal, ByPolicies, one.Action.Split(':')[1], one.Conditions, needsKey ? basis + ofKey : basis);
+            select new KeyPermission(one.Principal, ByPolicies, one.Action.Split(':')[1], one.Conditions, WithKey(one.Conditions + one.Denials));
         var byGrants =
             from grant in _view.Grants.ById.Values
             where grant.Grantee.Split(':').ElementAtOrDefault(4) != Key.Account
             let constraints = _grants.ConstraintsOf(grant)
-            select new KeyPermission(Shown(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash);
+            let denials = written.DenialsForOutsiders(Key.Account, $"kms:{grant.Operations[0]}", _view.Key.Arn)
+            select new KeyPermission(Shown(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash + WithKey(denials));
         return byPolicy.Concat(byGrants).Distinct();
+
+        string WithKey(string basis) =>
+            basis.Contains("ResourceTag", StringComparison.OrdinalIgnoreCase) || basis.Contains("Alias", StringComparison.OrdinalIgnoreCase)
+                ? basis + ofKey
+                : basis;
     }
 
     /// <summary>A client makes its new objects under its own key, and reads the objects of its scope under theirs.</summary>

@@ -1,4 +1,5 @@
 using Strongroom.Kmip;
+using Strongroom.Kmip.Keys;
 using Strongroom.Kmip.Objects;
 using Strongroom.Kms.Fleet;
 using Strongroom.Wire;
@@ -20,14 +21,16 @@ internal sealed class KmipFips(KeyFleet fleet)
             : Task.CompletedTask;
 
     // SP 800-38D, 8.2.2
-    public Task RequireUseAsync(KmipRequest request, AttributeSet attributes, CancellationToken cancel) =>
-        request.Operation == Operation.Encrypt
+    public Task RequireUseAsync(KmipRequest request, AttributeSet attributes, Ttlv content, CancellationToken cancel) =>
+        !_isOtherMode && KmipCipher.HasSmallExponent(request, attributes, content)
+            ? RefuseAsync("In FIPS mode, the exponent of an RSA key must be at least 65537.", cancel)
+        : request.Operation == Operation.Encrypt
         && request.Payload.All(KmipTag.IvCounterNonce) is not []
         && (request.Payload.Find(KmipTag.CryptographicParameters, ItemType.Structure) ?? attributes[KmipTag.CryptographicParameters])?.Choice<BlockMode>(
             KmipTag.BlockCipherMode
         ) == BlockMode.Gcm
             ? RefuseAsync("In FIPS mode, the server generates the IV of GCM. Leave out IvCounterNonce.", cancel)
-            : Task.CompletedTask;
+        : Task.CompletedTask;
 
     private async Task RefuseAsync(string why, CancellationToken cancel)
     {

@@ -95,8 +95,9 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
     {
         var (attributes, encrypts) = (call.ReadAttributes(), call.Request.Operation == Operation.Encrypt);
         attributes.RequireUse(encrypts ? Usage.Encrypt : Usage.Decrypt, call.Now);
-        await fips.RequireUseAsync(call.Request, attributes, cancel);
-        var response = Respond(call, [call.Id, .. KmipCipher.Run(call.Request, attributes, await encryption.OpenAsync(call, call.Target!, cancel))]);
+        var content = await encryption.OpenAsync(call, call.Target!, cancel);
+        await fips.RequireUseAsync(call.Request, attributes, content, cancel);
+        var response = Respond(call, [call.Id, .. KmipCipher.Run(call.Request, attributes, content)]);
         if (encrypts && attributes[KmipTag.UsageLimits] is not null)
         {
             await writes.ChangeAsync(call, newest => newest.Consume(call.Payload), cancel);

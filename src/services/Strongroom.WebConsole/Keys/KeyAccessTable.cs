@@ -10,7 +10,11 @@ internal static class KeyAccessTable
     {
         var report = await key.AskAsync(visit, "DescribeKeyAccess");
         var rows = report.Items("Access").Select(one => new[] { NameOf(visit, one), one.Text("Through"), Permissions(one) });
-        return Join(Warnings(report), Table(["User or role", "Through", "Permissions"], rows, "No user or role of this account has access."));
+        return Join(
+            Warnings(report),
+            Table(["User or role", "Through", "Permissions"], rows, "No user or role of this account has access."),
+            Join(report.Texts("Notes").Select(note => Hint(note)))
+        );
     }
 
     /// <summary>Shows who gains and who loses by a change.</summary>

@@ -92,6 +92,11 @@ internal static class NewKeyPage
             throw new RefusedException($"No key was created. {hopeless.Message}");
         }
 
+        if (AskAboutOutsiders(visit) is { } question)
+        {
+            return question;
+        }
+
         var made = await visit.KmsAsync(
             "CreateKey",
             new()
@@ -118,7 +123,12 @@ internal static class NewKeyPage
                 await visit.KmsAsync("CreateAlias", new() { ["AliasName"] = KeyChanges.Alias(visit), ["TargetKeyId"] = id });
             }
 
-            return new Done(To("key", id), "The key was created.");
+            return new Done(
+                To("key", id),
+                visit.IsSet("alias") || visit.IsSet("tags")
+                    ? "The key was created. An alias or a tag can give more people access. Its tab Policy lists them."
+                    : "The key was created."
+            );
         }
         catch (RefusedException refusal)
         {
@@ -126,13 +136,35 @@ internal static class NewKeyPage
         }
     }
 
+    // The KMS previews only keys that exist. A new key has no data yet, so only access from outside needs a question.
+    private static Fragment? AskAboutOutsiders(Visit visit)
+    {
+        var account = visit.Session.Person.Account;
+        var outsiders = MoreUsers(visit).Where(name => name != account && name.Split(':').ElementAtOrDefault(4) != account).ToArray();
+        if (outsiders is [] || visit["seen"] == string.Join(' ', outsiders))
+        {
+            return null;
+        }
+
+        var values = visit.Form.Where(field => field.Key != "seen").SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
+        var who = outsiders.Contains("*") ? "every account" : string.Join(", ", outsiders);
+        return new Fragment(
+            Join(
+                Notice(outsiders.Contains("*") ? "bad" : "warn", $"No key is created yet. This key's policy gives access to {who}."),
+                Form.Of("keys/new", Form.Submit("Confirm"), Join(values), Field.Hidden("seen", string.Join(' ', outsiders)))
+            )
+        );
+    }
+
+    private static string[] MoreUsers(Visit visit) => visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
     private static (string Spec, string Usage) KindOf(Visit visit) =>
         visit["kind"].Split(' ') is [var spec, var usage] && Uses.ContainsKey(usage) ? (spec, usage) : throw new RefusedException("Choose a purpose and type.");
 
     private static string PolicyOf(Visit visit)
     {
         var (person, (spec, usage)) = (visit.Session.Person, KindOf(visit));
-        var more = visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        var more = MoreUsers(visit);
         string[] reading = !KmsKeyKind.HasPublicKey(spec) ? ["kms:DescribeKey"] : ["kms:DescribeKey", "kms:GetPublicKey"];
         (string Sid, string[] Principals, string[] Actions)[] statements =
         [

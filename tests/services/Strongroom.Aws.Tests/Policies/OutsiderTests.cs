@@ -26,7 +26,7 @@ public sealed class OutsiderTests
     {
         var conditions = condition.Length == 0 ? "" : $$""","Condition":{{{condition}}}""";
         var policy = $$"""{"Statement":[{"Effect":"Allow","Principal":{"AWS":"{{principal}}"},"Action":"kms:Decr*","Resource":"*"{{conditions}}}]}""";
-        var found = ResourcePolicy.Parse(policy, ResourcePolicy.MaxKeyPolicyLength).FindOutsiders(Own, ["kms:Encrypt", "kms:Decrypt"]);
+        var found = ResourcePolicy.Parse(policy, ResourcePolicy.MaxKeyPolicyLength).FindOutsiders(Own, ["kms:Encrypt", "kms:Decrypt"], "*");
         Assert.Equal(isListed ? [(principal, "kms:Decrypt")] : [], found.Select(one => (one.Principal, one.Action)));
     }
 }

@@ -108,6 +108,17 @@ public sealed class OfficerTests(ShopConsole shop)
         Assert.Empty((await shop.KmsAsync("olivia", "ListKeyDetails", new() { ["Text"] = "unwanted" })).Items("Keys"));
     }
 
+    [Theory]
+    [InlineData("*", "every account")]
+    [InlineData("111122223333", "111122223333")]
+    public async Task New_key_for_other_accounts_needs_a_confirmation(string more, string named)
+    {
+        using var officer = await HttpPerson.LogInAsync(shop, "olivia");
+        var (_, text) = await officer.PostAsync("keys/new", $"kind=SYMMETRIC_DEFAULT+ENCRYPT_DECRYPT&account=yes&description=unconfirmed&more={more}");
+        Assert.Contains($"gives access to {named}", text, StringComparison.Ordinal);
+        Assert.Empty((await shop.KmsAsync("olivia", "ListKeyDetails", new() { ["Text"] = "unconfirmed" })).Items("Keys"));
+    }
+
     [Fact]
     public async Task Downloaded_public_key_verifies_a_signature()
     {
