@@ -159,5 +159,5 @@ public static class RightsGain
 
     private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    private static string Compact(string policy) => JsonNode.Parse(policy)!.ToJsonString();
+    private static string Compact(string policy) => PolicyText.Format(policy);
 }

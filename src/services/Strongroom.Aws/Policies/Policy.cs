@@ -7,19 +7,22 @@ public sealed class Policy
     public const int MaxDocumentLength = 6144;
 
     private readonly Statement[] _statements;
+    private readonly string? _document;
 
-    private Policy(Statement[] statements) => (_statements, NeedsValues) = (statements, Array.Exists(statements, statement => statement.NeedsValues));
+    private Policy(Statement[] statements, string? document = null) =>
+        (_statements, _document, NeedsValues) = (statements, document, Array.Exists(statements, statement => statement.NeedsValues));
 
     /// <summary>Whether a decision can depend on the request's values of condition keys.</summary>
     internal bool NeedsValues { get; }
 
     /// <exception cref="PolicyException">The document is malformed, or has a rule that this server does not support.</exception>
-    public static Policy Parse(string document) => new(new PolicyReader(MaxDocumentLength, isOfResource: false).Read(document));
+    public static Policy Parse(string document) => new(new PolicyReader(MaxDocumentLength, isOfResource: false).Read(document), document);
 
     /// <summary>Checks a new policy. Policies that an earlier release has stored need not follow these rules.</summary>
     /// <exception cref="PolicyException">The policy would not mean the same as in AWS.</exception>
     public Policy RequireNew()
     {
+        PolicyText.RequireUnicode(_document);
         StatementCheck.RequireNew(_statements);
         return this;
     }

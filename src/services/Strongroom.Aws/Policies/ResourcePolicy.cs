@@ -9,8 +9,10 @@ public sealed class ResourcePolicy
     // AWS's limit for a role's trust policy.
     private const int MaxTrustLength = 4096;
     private readonly Statement[] _statements;
+    private readonly string? _document;
 
-    private ResourcePolicy(Statement[] statements) => (_statements, NeedsValues) = (statements, Array.Exists(statements, statement => statement.NeedsValues));
+    private ResourcePolicy(Statement[] statements, string? document = null) =>
+        (_statements, _document, NeedsValues) = (statements, document, Array.Exists(statements, statement => statement.NeedsValues));
 
     /// <summary>Whether a decision can depend on the request's values of condition keys.</summary>
     public bool NeedsValues { get; }
@@ -26,18 +28,20 @@ public sealed class ResourcePolicy
     /// <param name="document">The policy in JSON.</param>
     /// <param name="longest">Maximum length, see <see cref="LengthOf"/>.</param>
     /// <exception cref="PolicyException">The policy is malformed, or has a rule that this server does not support.</exception>
-    public static ResourcePolicy Parse(string document, int longest) => new(new PolicyReader(longest, isOfResource: true).Read(document));
+    public static ResourcePolicy Parse(string document, int longest) => new(new PolicyReader(longest, isOfResource: true).Read(document), document);
 
     /// <summary>Like <see cref="Parse"/>, but a statement without a resource applies to the resource that has the policy.</summary>
     /// <param name="document">The policy in JSON.</param>
     /// <param name="longest">Maximum length, see <see cref="LengthOf"/>.</param>
     /// <exception cref="PolicyException">The policy is malformed, or has a rule that this server does not support.</exception>
-    public static ResourcePolicy ParseAboutItself(string document, int longest) => AboutItself(new PolicyReader(longest, isOfResource: true).Read(document));
+    public static ResourcePolicy ParseAboutItself(string document, int longest) =>
+        AboutItself(new PolicyReader(longest, isOfResource: true).Read(document), document);
 
     /// <summary>Checks a new policy. Policies that an earlier release has stored need not follow these rules.</summary>
     /// <exception cref="PolicyException">AWS would refuse the policy.</exception>
     public ResourcePolicy RequireNew()
     {
+        PolicyText.RequireUnicode(_document);
         StatementCheck.RequireNew(_statements);
         return _statements.Any(statement => statement is { IsDenial: false, Principals.Except: true })
             ? throw new PolicyException("NotPrincipal can be used only with Effect Deny. With Allow, it would allow access to everybody else.")
@@ -78,7 +82,7 @@ public sealed class ResourcePolicy
         var statements = new PolicyReader(MaxTrustLength, isOfResource: true).Read(document);
         return statements.Any(statement => statement.Resources.Length > 0 || statement.ExceptResources)
             ? throw new PolicyException("A statement of a trust policy can't have Resource.")
-            : AboutItself(statements);
+            : AboutItself(statements, document);
     }
 
     /// <inheritdoc cref="StatementCheck.FindIdle"/>
@@ -172,8 +176,9 @@ public sealed class ResourcePolicy
     private static string WordsOf(Statement statement) =>
         statement.Conditions is [] ? "" : $"if {string.Join(" and ", statement.Conditions.Select(condition => condition.Words))}";
 
-    private static ResourcePolicy AboutItself(Statement[] statements) =>
-        new([
-            .. statements.Select(statement => statement.Resources.Length > 0 || statement.ExceptResources ? statement : statement with { Resources = ["*"] }),
-        ]);
+    private static ResourcePolicy AboutItself(Statement[] statements, string document) =>
+        new(
+            [.. statements.Select(statement => statement.Resources.Length > 0 || statement.ExceptResources ? statement : statement with { Resources = ["*"] })],
+            document
+        );
 }
