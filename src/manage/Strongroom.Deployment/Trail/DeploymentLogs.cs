@@ -8,6 +8,9 @@ namespace Strongroom.Deployment.Trail;
 /// <summary>Finds the logs of calls of all machines, and says which calls this machine can't show.</summary>
 public sealed class DeploymentLogs
 {
+    // A signature does not cover the calls that arrive while the HSM is asked for it.
+    private static readonly TimeSpan MaxSigningDelay = TimeSpan.FromSeconds(15);
+
     private readonly Layout _layout;
     private readonly TrailFolders _folders;
     private readonly TrailAnchoring _anchoring;
@@ -23,6 +26,12 @@ public sealed class DeploymentLogs
     {
         /// <summary>Whether only the last moments of a lost machine are missing, which no store can have.</summary>
         public bool IsUnavoidable { get; init; }
+
+        /// <summary>No call before this time is missing.</summary>
+        public DateTimeOffset Since { get; init; } = DateTimeOffset.MinValue;
+
+        /// <summary>Whether calls of a period may be missing. The period does not include its end.</summary>
+        public bool Overlaps(DateTimeOffset since, DateTimeOffset until) => Until >= since && Since < until;
     }
 
     /// <summary>Describes calls that this machine's log has lost before their time; null if it has all its files.</summary>
@@ -35,6 +44,9 @@ public sealed class DeploymentLogs
             : null;
 
     public IReadOnlyList<Gap> Gaps => _gaps;
+
+    /// <summary>The newest calls of other machines can be missing without a gap, because they need up to a minute to arrive.</summary>
+    public bool HasOtherMachines => _anchoring.HasOtherMachines;
 
     /// <summary>Why the cluster's anchors are not known; null if they are.</summary>
     public string? Unanchored => _anchors is null ? _anchoring.Cause : null;
@@ -176,6 +188,7 @@ public sealed class DeploymentLogs
             !anchor.IsMember
         )
         {
+            Since = CopyOf(anchor)?.Time - MaxSigningDelay ?? DateTimeOffset.MinValue,
             IsUnavoidable = !anchor.IsMember && cause is null && CopyOf(anchor)?.Sequence + 2 >= anchor.Sequence,
         };
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Strongroom.Deployment.Trail;
 
 namespace Strongroom.Evidence.Sections;
 
@@ -7,18 +8,15 @@ internal sealed class KmipExports
 {
     public const string EventName = "KmipGet";
 
-    private readonly Dictionary<(string Client, string User, string? Object, string? Error), (long Count, DateTimeOffset First, DateTimeOffset Last)> _gets =
-    [];
+    private readonly Dictionary<
+        (string Client, TrueCaller User, string? Object, string? Error),
+        (long Count, DateTimeOffset First, DateTimeOffset Last)
+    > _gets = [];
 
     /// <summary>Counts a call. The calls must be added in the order of the log.</summary>
     public void Add(JsonObject call, DateTimeOffset time)
     {
-        var key = (
-            $"{call["requestParameters"]?["clientName"]}",
-            $"{call["userIdentity"]?["arn"]}",
-            KmsStatements.ResourceOf(call),
-            (string?)call["errorCode"]
-        );
+        var key = ($"{call["requestParameters"]?["clientName"]}", TrueCaller.Of(call), KmsStatements.ResourceOf(call), (string?)call["errorCode"]);
         _gets[key] = _gets.TryGetValue(key, out var old) ? (old.Count + 1, old.First, time) : (1, time, time);
     }
 
@@ -32,15 +30,20 @@ internal sealed class KmipExports
             {
                 ["operation"] = EventName,
                 ["client"] = client,
-                ["user"] = user,
+                ["user"] = user.Arn,
                 ["object"] = arn,
                 ["error"] = error,
                 ["calls"] = count,
                 ["first"] = Period.Iso(first),
                 ["last"] = Period.Iso(last),
             };
+            if (user.AssumedBy is not "")
+            {
+                facts["assumed_by"] = user.AssumedBy;
+            }
+
             yield return new EvidenceStatement(
-                $"The KMIP client {client} of {user} requested {arn ?? "an unknown object"} {when}. {result}",
+                $"The KMIP client {client} of {user.FullName} requested {arn ?? "an unknown object"} {when}. {result}",
                 EvidenceStatement.KmsLogged,
                 facts
             )

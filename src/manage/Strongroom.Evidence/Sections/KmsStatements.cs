@@ -52,7 +52,7 @@ internal static class KmsStatements
     )
     {
         var since = history.Period.Since ?? DateTimeOffset.MinValue;
-        gaps.AddRange((logs?.Gaps ?? []).Where(gap => gap.Until >= since).Select(gap => gap.Text));
+        gaps.AddRange((logs?.Gaps ?? []).Where(gap => gap.Overlaps(since, history.Period.Until)).Select(gap => gap.Text));
         return Calls(kms, [.. (logs?.Folders ?? []).Select(folder => (folder, logs!.Verify(folder, since, now)))], history, gaps, exports);
     }
 
@@ -215,7 +215,7 @@ internal static class KmsStatements
     private static DateTimeOffset? TimeOf(JsonObject? call) =>
         call?["eventTime"] is JsonValue value && value.TryGetValue(out DateTimeOffset time) ? time : null;
 
-    private static EvidenceStatement Of(JsonObject call, AuditEntry[] entries)
+    internal static EvidenceStatement Of(JsonObject call, AuditEntry[] entries)
     {
         var key = ResourceOf(call)
             ?? (
@@ -225,10 +225,7 @@ internal static class KmsStatements
             );
         var client = call["requestParameters"]?["clientName"] is { } name ? $" (KMIP client {name})" : "";
         var error = (string?)call["errorCode"];
-        var actor =
-            (string?)call["eventType"] != "AwsServiceEvent"
-                ? $"{call["userIdentity"]?["arn"] ?? call["userIdentity"]?["invokedBy"]} called"
-                : "The KMS itself performed";
+        var actor = (string?)call["eventType"] != "AwsServiceEvent" ? $"{TrueCaller.Of(call).FullName} called" : "The KMS itself performed";
         var forKey = key is "" ? "" : $" for {key}";
         var refusal = error is null ? "" : $" The KMS refused it with {error}.";
         return new EvidenceStatement(

@@ -13,7 +13,7 @@ internal static class CallTable
         if (width is null)
         {
             return (
-                ["time", "caller", "operation", "key", "result", "request", "alias"],
+                ["time", "caller", "operation", "key", "result", "request", "alias", "assumed by"],
                 Rows(call =>
                     [
                         Time(call, "yyyy-MM-ddTHH:mm:ss.fffZ"),
@@ -22,7 +22,8 @@ internal static class CallTable
                         Key(call),
                         Result(call),
                         call.Request,
-                        Alias(call) ?? "",
+                        Alias(call) ?? (call.AssumedBy is "" ? "" : "-"), // An empty cell would shift the next one for awk.
+                        Printable.Text(call.AssumedBy),
                     ]
                 )
             );
@@ -48,8 +49,12 @@ internal static class CallTable
             call.NamedAlias is { } named ? Printable.Text(named) : aliases.FirstOrDefault(alias => alias.KeyId == LoggedCall.NameIn(Key(call)))?.Name;
 
         Cell[] Named(LoggedCall call, string timeFormat, int idLength) =>
-            [Time(call, timeFormat), Printable.Text(call.User), call.Operation, Alias(call) ?? string.Concat(LoggedCall.IdIn(Key(call)).Take(idLength))];
+            [Time(call, timeFormat), Printable.Text(Caller(call)), call.Operation, Alias(call) ?? string.Concat(LoggedCall.IdIn(Key(call)).Take(idLength))];
     }
+
+    // An account is named if it is not the key's account.
+    private static string Caller(LoggedCall call) =>
+        new TrueCaller(call.Caller, call.AssumedBy).NameFor((call.Keys is [var key, ..] ? key : call.Caller).Split(':').ElementAtOrDefault(4) ?? "");
 
     // A request that is refused can name a key by any text.
     private static string Key(LoggedCall call) => call.Keys is [var first, ..] ? first : Printable.Text(call.NamedKey);

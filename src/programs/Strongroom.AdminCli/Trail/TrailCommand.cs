@@ -44,7 +44,7 @@ internal static class TrailCommand
         var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(3), cancel);
         var newest = Read(() => logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel));
-        var gaps = logs.Gaps.Where(gap => gap.Until >= filter.Since).Select(gap => gap.Text);
+        var gaps = logs.Gaps.Where(gap => gap.Overlaps(filter.Since, filter.Until)).Select(gap => gap.Text);
         foreach (var gap in gaps.Append(logs.FindDeleted(filter.Since, TimeProvider.System.GetUtcNow())).OfType<string>())
         {
             Screen.Warning(gap);

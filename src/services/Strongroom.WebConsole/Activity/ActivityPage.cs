@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Strongroom.Deployment.Trail;
 
 namespace Strongroom.WebConsole.Activity;
 
@@ -7,6 +8,9 @@ namespace Strongroom.WebConsole.Activity;
 internal static class ActivityPage
 {
     private const string Section = "Activity";
+
+    // The operation of an export's row that describes a gap.
+    private const string Missing = "MissingEvents";
     private const int PageSize = 50,
         RecentChanges = 6,
         MaxNewerPages = 100,
@@ -54,20 +58,29 @@ internal static class ActivityPage
                     [.. Presets.Select(preset => (preset.Name, Address(visit, "activity", ("hours", preset.Hours), ("from", null), ("until", null))))]
                 ),
                 H($"""<div class="search">{filter}</div>"""),
+                Join(timeline.KeysOfAlias.Select(MeaningOfAlias)),
                 Join(timeline.Gaps.Select(gap => Refusal(gap, "warn"))),
                 await EventTable.OfAsync(visit, events),
                 PagerOf(visit, events.Length, hasMore ? events[^1].Time : null),
-                Hint("Changes to IAM and calls to the CloudHSM API appear only if they were made in this console, not on a command line."),
+                When(timeline.HasOtherMachines, Hint("The last minute of calls to other machines may be missing.")),
                 Hint("To include the audit logs of a cluster's HSMs, log in to that cluster as an admin. Keys are shown with their present alias.")
             ),
-            Form.Download("Export CSV", Address(visit, "activity/export")),
-            Form.Download("Export JSON", Address(visit, "activity/export", ("format", "json")))
+            Export("CSV", null),
+            Export("JSON", "json")
         );
         return new Page(Section, Section, Join(Verification(timeline.Verification), list))
         {
             Actions = [Form.Button("Verify the log of calls", "activity/verify")],
             Commands = ["strongroom trail list", "strongroom trail verify", "cloudhsm-cli audit list --last", "cloudhsm-cli audit verify"],
         };
+
+        Html Export(string name, string? format) =>
+            timeline.Gaps is []
+                ? Form.Download($"Export {name}", Address(visit, "activity/export", ("format", format)))
+                : Form.Download($"Export {name} anyway", Address(visit, "activity/export", ("format", format), ("incomplete", "yes")));
+
+        static Html MeaningOfAlias(string arn) =>
+            Hint($"In {arn.Split(':')[3]}, this alias now means the key {Link(To("key", ("id", arn), ("region", arn.Split(':')[3])), arn.ShortName())}.");
     }
 
     /// <summary>The newest uses and changes of a KMS key.</summary>
@@ -79,9 +92,11 @@ internal static class ActivityPage
     {
         var timeline = await OpenAsync(visit);
         var isJson = visit["format"] == "json";
+        HashSet<string> named = [];
         var (first, hasMore) = await ReadAsync();
+        var name = named.Count == 0 ? "activity" : "activity-incomplete";
         string[] headings = ["time", "source", "user", "operation", "target", "error", "address", "request id", "role assumed by", "account"];
-        var file = isJson ? new Download("activity.jsonl", "application/jsonl", first) : new("activity.csv", "text/csv", [.. Csv.Of(headings, []), .. first]);
+        var file = isJson ? new Download($"{name}.jsonl", "application/jsonl", first) : new($"{name}.csv", "text/csv", [.. Csv.Of(headings, []), .. first]);
         return file with { Rest = hasMore ? ReadRestAsync() : null };
 
         async IAsyncEnumerable<byte[]> ReadRestAsync()
@@ -93,13 +108,25 @@ internal static class ActivityPage
             }
         }
 
-        // An auditor could mistake an incomplete export for a complete one.
+        // An auditor could mistake an incomplete export for a complete one. So the person must ask for it, and each gap gets a row.
         async Task<(byte[], bool)> ReadAsync()
         {
             var (events, isCut) = await timeline.ReadAsync(ExportPageSize, withAuditLogs: true);
-            return timeline.Gaps is [var gap, ..] ? throw gap
-                : isJson ? (Encoding.UTF8.GetBytes(string.Concat(events.Select(one => one.Logged.ToJsonString() + "\n"))), isCut)
-                : (Csv.Rows(events.Select(RowOf)), isCut);
+            if (timeline.Gaps is [var first, ..] && !visit.IsSet("incomplete"))
+            {
+                throw new RefusedException(
+                    $"{first.Message} To export the other events, search again and press \"Export CSV anyway\".",
+                    first.Code,
+                    first.Request
+                );
+            }
+
+            string[] gaps = [.. timeline.Gaps.Select(gap => gap.Message).Where(named.Add)];
+            var lines = gaps.Select(JsonNode (gap) => new JsonObject { ["eventName"] = Missing, ["errorMessage"] = gap })
+                .Concat(events.Select(one => one.Logged));
+            return isJson
+                ? (Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line.ToJsonString() + "\n"))), isCut)
+                : (Csv.Rows(gaps.Select(gap => new[] { "", "", "", Missing, "", gap, "", "", "", "" }).Concat(events.Select(RowOf))), isCut);
         }
 
         static string[] RowOf(TimelineEvent one) =>
@@ -129,7 +156,10 @@ internal static class ActivityPage
         var (events, _) = await timeline.ReadAsync(count, withAuditLogs: false);
         return Card(
             title,
-            timeline.Gaps is [var gap] ? Refusal(gap, "quiet") : await EventTable.OfAsync(visit, events),
+            Join(
+                Join(timeline.Gaps.Select(gap => Refusal(gap, "quiet"))),
+                events is [] && timeline.Gaps is not [] ? null : await EventTable.OfAsync(visit, events)
+            ),
             LinkButton(To("activity", ("key", key), ("show", show)), "Search all activity")
         );
     }
@@ -137,22 +167,25 @@ internal static class ActivityPage
     // The log names keys by their ids, and the table shows them by their aliases. So the text is looked up as an alias, in each region.
     private static async Task<Timeline> OpenAsync(Visit visit)
     {
-        var (text, ids, isHidden) = (visit["key"], new List<string>(), false);
-        var alias = text.StartsWith("alias/", StringComparison.Ordinal) ? text : "alias/" + text;
+        var (text, keys, isHidden) = (visit["key"], new List<string>(), false);
+        var alias = ActivitySearch.IsAlias(text) ? text : LoggedCall.AliasPrefix + text;
         var regions =
-            text is "" || text.Contains(':', StringComparison.Ordinal)
-                ? []
-                : (await visit.TryAsync("strongroom", "ListRegions", [])).Texts("Regions").Union([visit.Region]);
+            alias.Split(':') is ["arn", _, _, var named, _, _] ? [named]
+            : text is "" || text.Contains(':', StringComparison.Ordinal) || text.EndsWith('/') ? []
+            : (await visit.TryAsync("strongroom", "ListRegions", [])).Texts("Regions").Union([visit.Region]);
         foreach (var region in regions)
         {
             var refusal = await visit.Calls.ForecastAsync("kms:DescribeKey", new() { ["KeyId"] = alias }, region, visit.Cancel);
             var found = refusal is null ? await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = alias }, region) : null;
-            ids.AddRange(found is null ? [] : [found["KeyMetadata"].Text("KeyId")]);
+            keys.AddRange(found is null ? [] : [found["KeyMetadata"].Text("Arn")]);
             isHidden |= found is null && refusal is null or { IsDenial: true };
         }
 
-        var timeline = new Timeline(visit, text, visit.IsSet("request") ? "all" : visit["show"].OrNull() ?? "uses") { KeysOfAlias = [.. ids.Distinct()] };
-        if (isHidden || (alias == text && ids is []))
+        // The default selection hides reads, and the form always sends it. It must not hide an operation that the person has typed.
+        var show = visit["show"].OrNull() ?? "uses";
+        var showsAll = visit.IsSet("request") || (show == "uses" && visit.IsSet("operation"));
+        var timeline = new Timeline(visit, keys is [] ? text : alias, showsAll ? "all" : show) { KeysOfAlias = [.. keys.Distinct()] };
+        if (isHidden || (alias == text && keys is []))
         {
             timeline.Gaps.Add(new RefusedException($"The key of {alias} can't be looked up, so calls that used its id are missing. Search for the key's id."));
         }

@@ -80,20 +80,12 @@ internal static class EventTable
         var whole = Code(one.Logged.Indented());
         var content = difference is null ? whole : H($"""{difference}<details class="whole"><summary>The whole event</summary>{whole}</details>""");
         return $"""
-            <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(kind)} {CallerOf(one, account)}</td>
+            <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(kind)} {one.Caller.NameFor(account)}</td>
             <td class="operation"><button type="button" class="expands" aria-expanded="false">{one.Action}</button></td>
             <td class="target" title="{one.Target}">{target}</td><td class="address" title="{one.Address}">{one.Address}</td>
             <td class="outcome" title="{one.Error}">{ResultOf(one.Error)}</td></tr>
             <tr class="details" hidden><td colspan="{Headings.Length}">{facts}{content}</td></tr>
             """;
-    }
-
-    // A session's name proves nothing, and users of different accounts can have the same name.
-    internal static string CallerOf(TimelineEvent one, string account)
-    {
-        return one.AssumedBy is "" ? NameOf(one.User) : $"{NameOf(one.AssumedBy)} as {NameOf(one.User)}";
-
-        string NameOf(string arn) => arn.Split(':') is ["arn", _, _, _, var owner, ..] && owner != account ? $"{arn.ShortName()} of {owner}" : arn.ShortName();
     }
 
     private static Html ResultOf(string error) =>

@@ -33,7 +33,7 @@ internal static class PolicyDifference
             return Join(Hint("The previous policy was not found in the log of calls. This is the new policy:"), Code(policy));
         }
 
-        var author = EventTable.CallerOf(previous, visit.Session.Person.Account);
+        var author = previous.Caller.NameFor(visit.Session.Person.Account);
         return Join(
             When(found.Items("Gaps") is [_, ..], Notice("warn", "A part of the log can't be read, so another change may have come in between.")),
             Hint($"Compared with the policy that {author} set with {previous.Action} on {Time(previous.Time, "seconds")}:"),
@@ -55,7 +55,7 @@ internal static class PolicyDifference
     // Both policies get the same layout, so that only changes of their content are shown.
     private static string PolicyOf(TimelineEvent one)
     {
-        var arn = KeyOf(one)!.Split(':');
-        return JsonNode.Parse(one.Logged["requestParameters"].Text("policy").OrNull() ?? DefaultKeyPolicy.Of(arn[4], arn[3]))!.Indented();
+        var standard = KeyOf(one)?.Split(':') is ["arn", _, _, var region, var account, _] ? DefaultKeyPolicy.Of(account, region) : "";
+        return (one.Logged["requestParameters"].Text("policy").OrNull() ?? standard).IndentedPolicy();
     }
 }

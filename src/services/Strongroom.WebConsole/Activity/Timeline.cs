@@ -46,11 +46,13 @@ internal sealed class Timeline(Visit visit, string key, string show)
         .. visit.Session.Clusters.Where(one => one.Value is { Role: Role.Admin, Challenge: null }),
     ];
 
-    /// <summary>The keys that have the searched text as their alias. Calls about them match too.</summary>
+    /// <summary>The ARNs of the keys that have the searched alias. Calls about them match too.</summary>
     public string[] KeysOfAlias { get; init; } = [];
 
     /// <summary>Why events may be missing.</summary>
     public List<RefusedException> Gaps { get; } = [];
+
+    public bool HasOtherMachines { get; private set; }
 
     /// <summary>The result of the last verification of the logs of calls. Null if there was none.</summary>
     public JsonNode? Verification { get; private set; }
@@ -107,7 +109,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
                 ["Limit"] = count.ToString(CultureInfo.InvariantCulture),
                 ["User"] = visit["user"].OrNull(),
                 ["Key"] = key.OrNull(),
-                ["KeyIds"] = string.Join(' ', KeysOfAlias).OrNull(),
+                ["KeyIds"] = string.Join(' ', KeysOfAlias.Select(arn => arn.ShortName()).Distinct()).OrNull(),
                 ["Action"] = visit["operation"].OrNull(),
                 ["Request"] = visit["request"].OrNull(),
                 ["Show"] = show,
@@ -116,6 +118,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
             }
         );
         Verification = found[nameof(Verification)];
+        HasOtherMachines = found.Flag(nameof(HasOtherMachines));
         Gaps.AddRange(found.Items(nameof(Gaps)).Select(gap => new RefusedException($"{gap}")));
         return found.Items("Events").Select(TimelineEvent.OfCall);
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Deployment.Trail;
 
 namespace Strongroom.WebConsole.Activity;
 
@@ -21,6 +22,7 @@ internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string 
         "groupName",
         "userName",
         "roleName",
+        "roleArn",
         "hsmId",
         "backupId",
         "clusterId",
@@ -30,7 +32,9 @@ internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string 
     public bool IsOfCluster => Logged["hsm"] is not null;
 
     /// <summary>The ARN of the user who assumed the role. Unlike the session's name, the caller can't choose it. Empty for other callers.</summary>
-    public string AssumedBy => (Logged["userIdentity"]?["sessionContext"]).Text("sourceIdentity");
+    public string AssumedBy => TrueCaller.Of(Logged).AssumedBy;
+
+    public TrueCaller Caller => new(User, AssumedBy);
 
     /// <summary>The caller's account. Empty if the caller has none.</summary>
     public string Account => Logged["userIdentity"].Text("accountId");
@@ -44,7 +48,7 @@ internal sealed record TimelineEvent(DateTimeOffset Time, string Source, string 
         new(
             DateTimeOffset.Parse(call.Text("eventTime"), CultureInfo.InvariantCulture),
             call.Text("eventSource").Split('.')[0],
-            call["userIdentity"].Text("arn").OrNull() ?? call["userIdentity"].Text("invokedBy"),
+            TrueCaller.Of(call).Arn,
             call.Text("eventName"),
             call.Items("resources")
                 .Select(resource => resource.Text("ARN"))

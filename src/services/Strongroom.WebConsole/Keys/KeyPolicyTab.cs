@@ -57,5 +57,5 @@ internal static class KeyPolicyTab
     private static async Task<string> ReadAsync(Visit visit, string key) =>
         (await visit.KmsAsync("GetKeyPolicy", new() { ["KeyId"] = key, ["PolicyName"] = "default" })).Text("Policy");
 
-    private static string InLines(string policy) => policy.Trim().Contains('\n', StringComparison.Ordinal) ? policy : JsonNode.Parse(policy)!.Indented();
+    private static string InLines(string policy) => policy.Trim().Contains('\n', StringComparison.Ordinal) ? policy : policy.IndentedPolicy();
 }

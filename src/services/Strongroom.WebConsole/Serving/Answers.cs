@@ -9,7 +9,7 @@ internal static class Answers
     // The text is escaped later, when it becomes part of a page.
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static string Text(this JsonNode? node, string name) => node?[name]?.ToString() ?? "";
+    public static string Text(this JsonNode? node, string name) => (node as JsonObject)?[name]?.ToString() ?? "";
 
     public static bool Flag(this JsonNode? node, string name) => node.Text(name) == "true";
 
@@ -25,6 +25,9 @@ internal static class Answers
     public static JsonArray ToJson(this IEnumerable<string> texts) => new([.. texts.Select(text => (JsonNode)text)]);
 
     public static string Indented(this JsonNode node) => node.ToJsonString(Readable);
+
+    /// <summary>Returns a policy that can't be formatted unchanged.</summary>
+    public static string IndentedPolicy(this string policy) => Aws.Policies.PolicyText.Format(policy, Readable);
 
     /// <summary>Returns the last part of an ARN.</summary>
     public static string ShortName(this string arn) => arn[(arn.IndexOf('/', StringComparison.Ordinal) + 1)..];

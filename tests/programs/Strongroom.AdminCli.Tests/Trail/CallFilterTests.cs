@@ -71,7 +71,7 @@ public sealed class CallFilterTests
 
     [Theory]
     [InlineData(200, 6, Id)]
-    [InlineData(110, 5, Id)]
+    [InlineData(120, 5, Id)]
     [InlineData(80, 5, "1234abcd-12a")]
     public void Table_fits_the_terminal(int width, int columns, string key)
     {
@@ -79,6 +79,13 @@ public sealed class CallFilterTests
         Assert.InRange(Screen.WidthOf(headings, rows), 0, width);
         Assert.Equal((columns, key), (rows[0].Length, rows[0][3].Text));
     }
+
+    [Theory]
+    [InlineData(200, 1, "alice as backup/bob")]
+    [InlineData(null, 1, "arn:aws:sts::111122223333:assumed-role/backup/bob")]
+    [InlineData(null, 7, "arn:aws:iam::111122223333:user/alice")]
+    public void Table_names_the_user_who_assumed_the_role(int? width, int column, string shown) =>
+        Assert.Equal(shown, CallTable.Of([Refused], [], width).Rows[0][column].Text);
 
     [Fact]
     public void Table_shows_no_control_characters_that_a_caller_sent()

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
 using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.WebConsole.Activity;
 
 namespace Strongroom.WebConsole.Tests.Browser;
@@ -30,6 +31,67 @@ public sealed class ActivityTests(ServedConsole console)
         using var auditor = await HttpPerson.LogInAsync(console, blind);
         Assert.Contains("be looked up", await auditor.GetAsync($"activity?key={name}"), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task Alias_finds_only_its_key_and_a_typed_read_is_found()
+    {
+        var (key, other) = (await CreateKeyAsync([]), await CreateKeyAsync([]));
+        await console.KmsAsync("admin", "CreateAlias", new() { ["AliasName"] = "alias/exact/q", ["TargetKeyId"] = key });
+        await console.KmsAsync("admin", "CreateAlias", new() { ["AliasName"] = "alias/exact/q2", ["TargetKeyId"] = other });
+        await console.KmsAsync(
+            "admin",
+            "Encrypt",
+            new()
+            {
+                ["KeyId"] = other,
+                ["Plaintext"] = "eA==",
+                ["EncryptionContext"] = new JsonObject { ["for"] = $"alias/exact/q {key}" },
+            }
+        );
+        await console.KmsAsync("admin", "GetKeyPolicy", new() { ["KeyId"] = key });
+        using var admin = await HttpPerson.LogInAsync(console);
+        var region = new EndpointFiles(console.Layout).Read()!.Region;
+        foreach (var alias in new[] { "exact/q", "alias/exact/q", $"arn:aws:kms:{region}:{console.Account}:alias/exact/q" })
+        {
+            await admin.GetUntilAsync($"activity/export?key={alias}&operation=GetKeyPolicy&show=uses", rows => rows.Contains(key, StringComparison.Ordinal));
+            Assert.DoesNotContain(other, await admin.GetAsync($"activity/export?key={alias}&show=all&format=json"), StringComparison.Ordinal);
+            Assert.Matches($"now means the key <a [^>]*>{key}<", await admin.GetAsync($"activity?key={alias}"));
+        }
+    }
+
+    [Theory]
+    [InlineData("csv")]
+    [InlineData("json")]
+    public async Task Export_with_a_gap_needs_consent_and_names_the_gap(string format)
+    {
+        var (key, alias) = (await CreateKeyAsync([]), $"alias/deleted-{format}");
+        await console.KmsAsync("admin", "CreateAlias", new() { ["AliasName"] = alias, ["TargetKeyId"] = key });
+        await console.KmsAsync("admin", "DeleteAlias", new() { ["AliasName"] = alias });
+        using var admin = await HttpPerson.LogInAsync(console);
+        Assert.Matches("incomplete=yes[^>]*>Export CSV anyway", await admin.GetAsync($"activity?key={alias}"));
+        Assert.DoesNotContain("DeleteAlias", await admin.GetAsync($"activity/export?key={alias}&format={format}"), StringComparison.Ordinal);
+        Assert.Matches("MissingEvents.*be looked up.*\n.*DeleteAlias", await admin.GetAsync($"activity/export?key={alias}&format={format}&incomplete=yes"));
+    }
+
+    [Fact]
+    public async Task Key_policy_with_half_a_surrogate_pair_is_refused()
+    {
+        var key = await CreateKeyAsync([]);
+        const string Policy = """{"Statement":{"Sid":"\ud800","Effect":"Allow","Principal":"*","Action":"kms:*","Resource":"*"}}""";
+        var refused = await Assert.ThrowsAnyAsync<KmsClientException>(() =>
+            console.KmsAsync("admin", "PutKeyPolicy", new() { ["KeyId"] = key, ["Policy"] = Policy })
+        );
+        Assert.Contains("MalformedPolicyDocumentException", refused.Message, StringComparison.Ordinal);
+        using var admin = await HttpPerson.LogInAsync(console);
+        Assert.Contains("surrogate pair", await admin.GetAsync($"activity?key={key}"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""{"roleArn":"arn:aws:iam::111111111111:role/admins","roleSessionName":"carol"}""", "arn:aws:iam::111111111111:role/admins")]
+    [InlineData("[1]", "")]
+    [InlineData("null", "")]
+    public void Target_is_read_from_any_parameters(string parameters, string target) =>
+        Assert.Equal(target, TimelineEvent.OfCall(new JsonObject { ["eventTime"] = "2026-01-01", ["requestParameters"] = JsonNode.Parse(parameters) }).Target);
 
     [Fact]
     public async Task Export_has_each_event_once_beyond_its_first_pages()
@@ -84,7 +146,7 @@ public sealed class ActivityTests(ServedConsole console)
             ["arn"] = $"arn:aws:iam::111111111111:{caller}",
             ["sessionContext"] = new JsonObject { ["sourceIdentity"] = assumedBy },
         };
-        Assert.Equal(shown, EventTable.CallerOf(TimelineEvent.OfCall(new JsonObject { ["eventTime"] = "2026-01-01", ["userIdentity"] = identity }), reader));
+        Assert.Equal(shown, TimelineEvent.OfCall(new JsonObject { ["eventTime"] = "2026-01-01", ["userIdentity"] = identity }).Caller.NameFor(reader));
     }
 
     private async Task<string> CreateKeyAsync(JsonObject input) => (await console.KmsAsync("admin", "CreateKey", input))!["KeyMetadata"]!["KeyId"]!.ToString();
