@@ -118,8 +118,7 @@ changed_module_is_noticed() {
 
 uses_present_file() { has_module "$1" && ! grep -qF 'fips.so (deleted)' "/proc/$(pgrep -f -- "$1 $STRONGROOM_DIR\$")/maps"; }
 update_reaches_all_processes() {
-    sleep 3 # doctor compares times in whole seconds
-    cp fips.so new.so && mv new.so fips.so && echo >>fips.cnf && says 'still uses the earlier FIPS module' strongroom doctor &&
+    cp fips.so new.so && mv new.so fips.so && echo >>fips.cnf && says 'still uses an earlier FIPS module' strongroom doctor &&
         eventually uses_present_file 'serve --dir' && eventually uses_present_file 'console run --dir' && restart && says 'passes its self-tests' strongroom doctor
 }
 
@@ -129,6 +128,12 @@ hsm_without_module_is_refused() {
         ! strongroom up && eventually says 'the cluster requires a FIPS provider' strongroom status
     local status=$?
     cp kept.json "$settings" && strongroom stop && strongroom up && return $status
+}
+
+repeated_addition_keeps_to_its_options() {
+    refused 'password' strongroom hsm add --as admin --as-password-file data &&
+        refused 'already exists without this FIPS provider' strongroom hsm add "${admin[@]}" "${fips[@]}" --fips-certificate 5000 &&
+        strongroom hsm add "${admin[@]}" "${fips[@]}"
 }
 
 api_creates_a_cluster_that_requires_it() {
@@ -141,7 +146,7 @@ is_required_in() { { strongroom status --json || true; } | jq -e --arg cluster "
 restore() { strongroom restore --dir "$work/$1" --backup backup --root-key "d/hsms/$hsm/root.key" --ceremony d/ceremony --without-kms "${admin[@]}" "${@:2}"; }
 restore_keeps_the_requirement() {
     refused 'requires a FIPS provider.*--waive-fips-provider' restore restored &&
-        refused 'already exists, and has no FIPS provider' restore restored "${fips[@]}" && strongroom fips use --dir "$work/restored" "${fips[@]}" &&
+        refused 'already exists without this FIPS provider' restore restored "${fips[@]}" && strongroom fips use --dir "$work/restored" "${fips[@]}" &&
         strongroom hsm restart --dir "$work/restored" --hsm "$(basename restored/hsms/hsm-*)"
     grep -q 'already exists' refusal && strongroom store accept --dir "$work/restored" "${admin[@]}" && says '"fips-state": "2 ' in_dir restored cloudhsm-cli cluster hsm-info &&
         says '"require-fips-provider": "on"' in_dir restored as_admin cluster setting list
@@ -183,5 +188,6 @@ check "an HSM without the module is refused" hsm_without_module_is_refused
 check "a backup is written" strongroom backup --out "$work/backup"
 check "a restore keeps the requirement" restore_keeps_the_requirement
 check "admins can waive it" admins_waive_it
+check "a repeated addition of an HSM does not drop its options" repeated_addition_keeps_to_its_options
 check "the CloudHSM API creates a cluster that requires the module" api_creates_a_cluster_that_requires_it
 finish

@@ -157,6 +157,8 @@ public sealed class KeyAccessReportTests(KmsWorld world)
     [Theory]
     [InlineData("grant", "Deny", "*", "Deny", "arn:aws:kms:*:*:key/other")]
     [InlineData("", "Allow", "arn:aws:kms:*:*:key/other", "Allow", "*")]
+    [InlineData("", "Allow", "arn:aws:kms:*:*:key/${aws:username}", "Allow", "*")]
+    [InlineData("grant", "Deny", "arn:aws:kms:*:*:key/*${aws:username}", "Deny", "arn:aws:kms:*:*:key/other")]
     public async Task Other_account_gains_when_a_statement_begins_or_ends_to_apply(
         string grant,
         string effect,
@@ -210,6 +212,54 @@ public sealed class KeyAccessReportTests(KmsWorld world)
         var report = await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = key, ["Change"] = change });
 
         Assert.EndsWith("(aws:ResourceTag/t is \"shop\")", Entries(report, "Gains", world.UserArn(name)).Single().Text("Conditions"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("t", "if aws:ResourceTag/t is \"b\" (the key has the tag t=b)")]
+    [InlineData("other", null)]
+    public async Task Other_account_gains_only_by_a_tag_that_its_condition_reads(string tag, string? words)
+    {
+        var (key, other) = (await world.KeyAsync(), $"arn:aws:iam::{world.OtherAccount}:root");
+        var policy = Policy([
+            Statement("Allow", world.UserArn("admin"), "kms:*", ""),
+            Statement("Allow", other, "kms:Decrypt", """ "StringEquals":{"aws:ResourceTag/t":"b"} """),
+        ]);
+        await CallAsync("PutKeyPolicy", new() { ["KeyId"] = key, ["Policy"] = policy });
+        var change = JsonNode.Parse($$"""{"Tags": [{"TagKey": "{{tag}}", "TagValue": "b"}]}""");
+
+        var report = await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = key, ["Change"] = change });
+
+        Assert.Equal(words, Entries(report, "Gains", other).SingleOrDefault()?.Text("Conditions"));
+    }
+
+    [Fact]
+    public async Task Grant_of_a_deleted_user_of_another_account_gives_its_successor_nothing()
+    {
+        var (key, name) = (await world.KeyAsync(), $"successor{Guid.NewGuid():N}");
+        var grantee = $"arn:aws:iam::{world.OtherAccount}:user/{name}";
+        JsonObject Grant() => new() { ["GranteePrincipal"] = grantee, ["Operations"] = new JsonArray("Decrypt") };
+        world.AddUser(name, null, world.OtherAccount);
+        var input = Grant();
+        input["KeyId"] = key;
+        await CallAsync("CreateGrant", input);
+        world.DeleteUser(name, world.OtherAccount);
+        world.AddUser(name, null, world.OtherAccount);
+
+        Assert.Empty(Entries(await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = key }), "OtherAccounts", grantee));
+        Assert.Single(
+            Entries(
+                await CallAsync(
+                    "DescribeKeyAccess",
+                    new()
+                    {
+                        ["KeyId"] = key,
+                        ["Change"] = new JsonObject { ["Grant"] = Grant() },
+                    }
+                ),
+                "Gains",
+                grantee
+            )
+        );
     }
 
     [Fact]

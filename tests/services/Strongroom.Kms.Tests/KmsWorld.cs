@@ -206,7 +206,8 @@ public sealed class KmsWorld : IAsyncLifetime
         return new AccessKey(Value("AccessKeyId"), Value("SecretAccessKey"), DateTimeOffset.UtcNow);
     }
 
-    internal void DeleteUser(string name) => _identities.Change(record => record.WithoutUser(record.Find(record.Accounts[0], name)));
+    internal void DeleteUser(string name, string? account = null) =>
+        _identities.Change(record => record.WithoutUser(record.Find(account ?? record.Accounts[0], name)));
 
     internal string UserArn(string name) => $"arn:aws:iam::{Account}:user/{name}";
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Strongroom.Files;
 
 namespace Strongroom.HsmHost.State;
 
@@ -6,6 +7,9 @@ namespace Strongroom.HsmHost.State;
 internal sealed record FipsSettings
 {
     private static (string Module, string Config)? _loaded;
+
+    /// <summary>The <see cref="FipsMark"/> of this process's module; null if it has none.</summary>
+    public static ulong? LoadedMark { get; private set; }
 
     /// <summary>The absolute path of fips.so.</summary>
     [JsonPropertyName("module")]
@@ -43,6 +47,6 @@ internal sealed record FipsSettings
         }
 
         FipsModule.LoadForProcess(Module, Config);
-        _loaded = (Module, Config);
+        (_loaded, LoadedMark) = ((Module, Config), FipsMark.Of(Module, Config, Certificate));
     }
 }

@@ -26,7 +26,6 @@ public static class Doctor
     )
     {
         var status = File.Exists(layout.DeploymentFile) ? await new StatusReader(layout, time).ReadAsync(cancel) : null;
-        var statusTime = time.GetUtcNow().UtcDateTime;
         var servers = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { ChecksPolicies = true }, cancel);
         return
         [
@@ -39,7 +38,7 @@ public static class Doctor
                     .. Check(status),
                     .. await certificates.FindingsAsync(status.Hsms, time.GetUtcNow(), cancel),
                     .. await StoredBackupCheck.RunAsync(layout, cancel),
-                    .. await FipsFindings.FindAsync(layout, status, statusTime, cancel),
+                    .. await FipsFindings.FindAsync(layout, status, cancel),
                     .. await MachineFindings.OfEtcdVersionAsync(status, cancel),
                     .. PolicyFindings.Find(layout, servers?.IdleStatements ?? []),
                     .. (servers?.TrailFailures ?? []).Select(failure => new DoctorFinding(

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
+using Strongroom.Files;
 
 namespace Strongroom.Deployment.Diagnosis;
 
@@ -21,7 +22,7 @@ internal static class FipsFindings
 
     public static string HowToRepair(Layout layout) => $"Repair the module, or name another one:\n    {FipsFiles.HowToName(layout)}";
 
-    public static async Task<List<DoctorFinding>> FindAsync(Layout layout, DeploymentStatus status, DateTime now, CancellationToken cancel)
+    public static async Task<List<DoctorFinding>> FindAsync(Layout layout, DeploymentStatus status, CancellationToken cancel)
     {
         List<DoctorFinding> findings = [];
         foreach (var hsm in status.Hsms)
@@ -35,11 +36,8 @@ internal static class FipsFindings
                 var restart = OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm);
                 findings.Add(
                     Is(hsm, Provider, 0) ? new($"{hsm.Hsm} does not use its FIPS module yet", restart)
-                    : Is(hsm, Provider, 1)
-                    && File.GetLastWriteTimeUtc(fips.Config) is var changed
-                    && changed < now
-                    && (now - changed).TotalSeconds + 2 < hsm.UptimeSeconds
-                        ? new($"{hsm.Hsm} started before {fips.Config} was changed, so it still uses the earlier FIPS module", restart)
+                    : hsm.Counters.TryGetValue(FipsMark.Counter, out var mark) && mark != FipsMark.Of(fips.Module, fips.Config, fips.Certificate)
+                        ? new($"{hsm.Hsm} still uses an earlier FIPS module, or its earlier settings", restart)
                     : new($"{hsm.Hsm}: the FIPS module {fips.Module} passes its self-tests")
                 );
             }

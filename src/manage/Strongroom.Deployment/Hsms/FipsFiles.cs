@@ -68,6 +68,27 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         return json;
     }
 
+    /// <summary>A repeated command continues with the HSM that it has created. That HSM must have the module that the command names now.</summary>
+    /// <param name="options">Those of <c>strongroom-hsm create</c>.</param>
+    /// <param name="remedy">Null if the HSM can get another module.</param>
+    internal static HsmRecord Require(Layout layout, HsmRecord hsm, IReadOnlyList<string> options, string? remedy = null)
+    {
+        var present = Of(layout, hsm.Id)?.Options ?? [];
+        var differs = options
+            .Zip(options.Skip(1), (name, value) =>
+                (Name: name, Value: name is "--fips-module" or "--fips-config" && value is not "" ? Path.GetFullPath(value) : value)
+            )
+            .Where(option => option.Name.StartsWith("--fips-", StringComparison.Ordinal))
+            .Except(present.Zip(present.Skip(1)))
+            .Any();
+        return !differs
+            ? hsm
+            : throw new RefusalException(
+                $"{hsm.Hsm} already exists without this FIPS provider. {(remedy is null ? "Name the provider, restart the HSM" : "Delete it")}, and repeat the command.",
+                remedy ?? HowToName(layout)
+            );
+    }
+
     public static string HowToName(Layout layout) => OwnCommand.In(layout, "fips use", "--fips-module", "FILE", "--fips-config", "FILE");
 
     /// <summary>Returns why a service could not read a file, although a command can. Its units hide some folders, and its servers have their own user.</summary>

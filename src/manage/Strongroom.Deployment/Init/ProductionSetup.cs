@@ -229,7 +229,10 @@ public sealed class ProductionSetup(
                 Options =
                 [
                     .. answers.ShareSet is { } set ? ["--share-set", set] : (string[])[],
-                    .. answers.FipsModule is { } module and not InitAnswers.None ? new FipsFiles(module, answers.FipsConfig!).Options : [],
+                    // The saved answers stay as they are when the module is updated.
+                    .. answers.FipsModule is { } module and not InitAnswers.None && _clusters.Hsms(cluster).All(made => FipsFiles.Of(layout, made.Id) is null)
+                        ? new FipsFiles(module, answers.FipsConfig!).Options
+                        : [],
                 ],
             },
             cancel

@@ -59,20 +59,17 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         Func<NewHsm> wanted,
         string? file,
         CancellationToken cancel,
-        bool needsFipsModule = false
+        IReadOnlyList<string>? options = null
     )
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode, time);
         var hsm = await _provisioner.FindUnjoinedAsync(cluster, cancel) ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
-        var difference =
-            root is not null && root != hsm.RootOfTrust ? $"its root of trust is {hsm.RootOfTrust}"
-            : needsFipsModule && FipsFiles.Of(layout, hsm.Id) is null ? "it has no FIPS provider"
-            : null;
-        if (difference is not null)
+        FipsFiles.Require(layout, hsm, options ?? [], OwnCommand.In(layout, "cluster delete", "--cluster", id.Value));
+        if (root is not null && root != hsm.RootOfTrust)
         {
             throw new RefusalException(
-                $"{hsm.Hsm} already exists, and {difference}. To create another one, first delete it:",
+                $"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:",
                 OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
             );
         }

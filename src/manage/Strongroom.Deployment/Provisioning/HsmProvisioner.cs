@@ -29,13 +29,7 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         new HsmCreation(layout, commands).RunAsync(cluster, wanted, cancel);
 
     public async Task<HsmRecord> FindOrCreateFirstAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel) =>
-        _clusters.Hsms(cluster) is not [var first, ..] ? await CreateAsync(cluster, wanted, cancel)
-        : wanted.Options.Contains("--fips-module") && FipsFiles.Of(layout, first.Id) is null
-            ? throw new RefusalException(
-                $"{first.Hsm} already exists, and has no FIPS provider. Give it one, restart it, and repeat the command.",
-                FipsFiles.HowToName(layout)
-            )
-        : first;
+        _clusters.Hsms(cluster) is [var first, ..] ? FipsFiles.Require(layout, first, wanted.Options) : await CreateAsync(cluster, wanted, cancel);
 
     /// <summary>Returns an HSM that was created for the cluster but has not joined it. Returns null if there is none.</summary>
     public async Task<HsmRecord?> FindUnjoinedAsync(DeployedCluster cluster, CancellationToken cancel)
@@ -140,7 +134,9 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         CancellationToken cancel
     )
     {
-        var hsm = await FindUnjoinedAsync(cluster, cancel) ?? await CreateAsync(cluster, wanted, cancel);
+        var hsm = await FindUnjoinedAsync(cluster, cancel) is { } begun
+            ? FipsFiles.Require(layout, begun, wanted.Options)
+            : await CreateAsync(cluster, wanted, cancel);
         await StartAsync(hsm, again, cancel, unsealsFromPipe: true);
         await JoinAsync(cluster, hsm, wanted.Ceremony, passphrase, credentials, cancel);
     }

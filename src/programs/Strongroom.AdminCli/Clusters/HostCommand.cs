@@ -108,15 +108,9 @@ internal static class HostCommand
             !parsed.GetValue(MachinesFips) ? null
             : namesModule ? throw new RefusalException($"Give either {MachinesFips.Name} or --fips-module.")
             : FipsFiles.OfMachine(layout) ?? throw new RefusalException("This machine has no FIPS provider.", FipsFiles.HowToName(layout));
+        string[] options = [.. NewHsmOptions.Given(parsed), .. ofMachine?.Options ?? []];
         var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
-        var (hsm, file, sha256) = await addition.EnrollAsync(
-            id,
-            root,
-            ReadOptions,
-            parsed.GetValue(Out),
-            cancel,
-            needsFipsModule: namesModule || ofMachine is not null
-        );
+        var (hsm, file, sha256) = await addition.EnrollAsync(id, root, ReadOptions, parsed.GetValue(Out), cancel, options);
         Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
         Screen.Line("Next, copy that file to a machine of the cluster, and there:");
         Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", "--application", Path.GetFileName(file), "--sha256", sha256, "--as", "admin"));
@@ -132,7 +126,7 @@ internal static class HostCommand
             return new NewHsm(root, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(id))
             {
                 Id = parsed.GetValue(Hsm) is { } chosen ? HsmId.Parse(chosen) : null,
-                Options = [.. NewHsmOptions.Given(parsed), .. ofMachine?.Options ?? []],
+                Options = options,
             };
         }
     }

@@ -16,7 +16,11 @@ internal static class NewHsmOptions
         Description = "the file that `openssl fipsinstall` wrote for it",
         HelpName = "FILE",
     };
-    private static readonly Option<int?> Certificate = new("--fips-certificate") { Description = "number of its CMVP certificate", HelpName = "NUMBER" };
+    private static readonly Option<int?> Certificate = new("--fips-certificate")
+    {
+        Description = "with --fips-module: number of its CMVP certificate",
+        HelpName = "NUMBER",
+    };
 
     public static Option[] All => [.. RootOfTrustOptions.Details, Module, Config, Certificate];
 

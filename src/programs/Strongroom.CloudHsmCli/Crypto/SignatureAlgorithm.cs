@@ -51,7 +51,7 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
         new("ecdsa", "ECDSA; the signature is r and s, one after the other", [HashFunction.Option, DataType], call =>
             Hashed(call, Chosen(call), Mechanisms.Plain(Mechanisms.Ecdsa))
         ),
-        new("ed25519", "Ed25519, outside FIPS mode", [], _ => new SignaturePlan(Mechanisms.Ed25519(), null, false)),
+        new("ed25519", "Ed25519", [], _ => new SignaturePlan(Mechanisms.Ed25519(), null, false)),
         new("ed25519ph", "Ed25519ph, which signs a digest; outside FIPS mode", [OnlySha512, DataType], call =>
             Hashed(call, HashFunction.Sha512, Mechanisms.Ed25519OfDigest())
         ),

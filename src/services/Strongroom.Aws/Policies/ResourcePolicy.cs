@@ -174,7 +174,14 @@ public sealed class ResourcePolicy
         );
 
     private static string WordsOf(Statement statement) =>
-        statement.Conditions is [] ? "" : $"if {string.Join(" and ", statement.Conditions.Select(condition => condition.Words))}";
+        statement.Conditions.Select(condition => condition.Words).Concat(VariableResource(statement)).ToArray() is [_, ..] words
+            ? $"if {string.Join(" and ", words)}"
+            : "";
+
+    private static string[] VariableResource(Statement statement) =>
+        Array.Exists(statement.Resources, Wildcards.HasVariables)
+            ? [$"the key {(statement.ExceptResources ? "is not" : "is")} {string.Join(" or ", statement.Resources)}"]
+            : [];
 
     private static ResourcePolicy AboutItself(Statement[] statements, string document) =>
         new(

@@ -55,25 +55,46 @@ internal sealed class KeyPermissions
     /// <summary>Lists the most that callers of other accounts could get. Their own policies decide the rest, and are not shown.</summary>
     public IEnumerable<KeyPermission> OfOtherAccounts()
     {
-        var ofKey = string.Join(' ', _view.Aliases.Concat(Key.Tags.Select(tag => $"{tag}").Order(StringComparer.Ordinal)));
         var deleted = DeletedPrincipal.AllIn(_asking, Key).Select(one => one.Written).ToHashSet();
         var written = Written;
         var byPolicy =
             from one in written.FindOutsiders(Key.Account, OperationRule.For(Key).Where(rule => rule.OtherAccounts).Select(rule => rule.Action), _view.Key.Arn)
             where !deleted.Contains(one.Principal)
-            select new KeyPermission(one.Principal, ByPolicies, one.Action.Split(':')[1], one.Conditions, WithKey(one.Conditions + one.Denials));
+            select Permission(one.Principal, ByPolicies, one.Action.Split(':')[1], one.Conditions, one.Conditions, one.Denials);
         var byGrants =
             from grant in _view.Grants.ById.Values
-            where grant.Grantee.Split(':').ElementAtOrDefault(4) != Key.Account
+            where
+                grant.Grantee.Split(':').ElementAtOrDefault(4) != Key.Account
+                && (grant.GranteeId is null || grant.GranteeId == _asking.Rights.IdOf(grant.Grantee))
             let constraints = _grants.ConstraintsOf(grant)
             let denials = written.DenialsForOutsiders(Key.Account, $"kms:{grant.Operations[0]}", _view.Key.Arn)
-            select new KeyPermission(Shown(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash + WithKey(denials));
+            select Permission(Shown(grant.Grantee), ByGrant, grant.Operations[0], constraints.Words, constraints.Hash, denials);
         return byPolicy.Concat(byGrants).Distinct();
 
-        string WithKey(string basis) =>
-            basis.Contains("ResourceTag", StringComparison.OrdinalIgnoreCase) || basis.Contains("Alias", StringComparison.OrdinalIgnoreCase)
-                ? basis + ofKey
-                : basis;
+        // A denial of a deleted principal applies again if the policy is saved with the name of its successor.
+        KeyPermission Permission(string principal, string through, string operation, string words, string basis, string denials)
+        {
+            var facts = string.Join(", ", FactsFor(basis + denials));
+            var dead = string.Join(',', deleted.Where(name => denials.Contains(name, StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+            return new(principal, through, operation, facts is "" ? words : $"{words} (the key has {facts})".TrimStart(), basis + denials + facts + dead);
+        }
+    }
+
+    // The key's aliases and tags that the conditions can read.
+    private IEnumerable<string> FactsFor(string conditions)
+    {
+        if (conditions.Contains("Alias", StringComparison.OrdinalIgnoreCase))
+        {
+            yield return _view.Aliases.IsEmpty ? "no alias" : string.Join(" and ", _view.Aliases);
+        }
+
+        if (conditions.Contains("ResourceTag", StringComparison.OrdinalIgnoreCase))
+        {
+            var tags = Key
+                .Tags.Where(tag => conditions.Contains($"ResourceTag/{tag.Key}", StringComparison.OrdinalIgnoreCase))
+                .Select(tag => $"the tag {tag.Key}={tag.Value}");
+            yield return string.Join(" and ", tags.Order(StringComparer.Ordinal).DefaultIfEmpty("no such tag"));
+        }
     }
 
     /// <summary>A client makes its new objects under its own key, and reads the objects of its scope under theirs.</summary>

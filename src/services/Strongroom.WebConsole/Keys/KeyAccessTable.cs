@@ -10,11 +10,7 @@ internal static class KeyAccessTable
     {
         var report = await key.AskAsync(visit, "DescribeKeyAccess");
         var rows = report.Items("Access").Select(one => new[] { NameOf(visit, one), one.Text("Through"), Permissions(one) });
-        return Join(
-            Warnings(report),
-            Table(["User or role", "Through", "Permissions"], rows, "No user or role of this account has access."),
-            Join(report.Texts("Notes").Select(note => Hint(note)))
-        );
+        return Join(Warnings(report), Table(["User or role", "Through", "Permissions"], rows, "No user or role of this account has access."), NotesOf(report));
     }
 
     /// <summary>Shows who gains and who loses by a change.</summary>
@@ -24,7 +20,7 @@ internal static class KeyAccessTable
         var rows =
             from name in gains.Select(one => one.Key).Union(losses.Select(one => one.Key)).Order(StringComparer.Ordinal)
             select new[] { name, Join(gains[name].Select(Permissions)), Join(losses[name].Select(Permissions)) };
-        return Table(["User or role", "Gains", "Loses"], rows, "Nobody gains or loses a permission.");
+        return Join(Table(["User or role", "Gains", "Loses"], rows, "Nobody gains or loses a permission."), NotesOf(report));
     }
 
     public static Html Warnings(JsonObject report) =>
@@ -50,6 +46,8 @@ internal static class KeyAccessTable
         var rest = H($""" <details class="more"><summary>{ordered.Length - MaxShown} more</summary>{string.Join(", ", ordered.Skip(MaxShown))}</details>""");
         return $"<div>{Below(Join(string.Join(", ", ordered.Take(MaxShown)), When(ordered.Length > MaxShown, rest)), entry.Text("Conditions"))}</div>";
     }
+
+    private static Html NotesOf(JsonObject report) => Join(report.Texts("Notes").Select(note => Hint(note)));
 
     private static Html Deleted(JsonNode principal)
     {
