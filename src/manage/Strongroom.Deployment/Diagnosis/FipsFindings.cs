@@ -1,7 +1,6 @@
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Diagnosis;
 
