@@ -10,7 +10,13 @@ PATH=$here/../../artifacts/strongroom:$PATH
 cd "$(mktemp -d)" || exit 1
 work=$PWD
 export STRONGROOM_DIR=$work/d
-trap 'for dir in "$work"/{d,restored,waived}; do strongroom stop --dir "$dir" >/dev/null 2>&1; done; [ -z "${minio:-}" ] || kill "$minio"; rm -rf "$work"' EXIT
+clean_up() {
+    local dir
+    for dir in "$work"/{d,restored,waived}; do strongroom stop --dir "$dir" >/dev/null 2>&1; done
+    [ -z "${minio:-}" ] || kill "$minio"
+    rm -rf "$work"
+}
+trap clean_up EXIT
 exec </dev/null
 cp "$here"/../../artifacts/fips/fips.{so,cnf} .
 fips=(--fips-module "$work/fips.so" --fips-config "$work/fips.cnf")
