@@ -59,7 +59,8 @@ earlier_rules_apply_without_the_setting() {
     grep -rq 'strict-fips is off. So the cluster signs SHA-1' lenient && setting --strict-fips on && refused CKR_DATA_INVALID sign_rsa sha1
 }
 
-connects() { timeout 20 openssl s_client -connect "$1" -ciphersuites "$2" -groups "$3" "${@:4}" 2>&1 | grep -q "Cipher is $2"; }
+# KMIP then refuses the missing client certificate, so the exit status of s_client says nothing.
+connects() { [[ $(timeout 60 openssl s_client -connect "$1" -ciphersuites "$2" -groups "$3" 2>&1) == *"Cipher is $2"* ]]; }
 tls_is_approved() {
     local host=${AWS_ENDPOINT_URL#https://} place
     for place in "$(jq -r .address "d/hsms/$hsm/hsm.json"):2223" "$host" "${host%:*}":{8200,5696}; do
@@ -71,7 +72,7 @@ tls_is_approved() {
 has_module() { grep -qF "$work/fips.so" "/proc/$(pgrep -f -- "$1 $STRONGROOM_DIR\$")/maps"; }
 all_use_the_module() {
     strongroom fips use "${fips[@]}" && says 'does not use its FIPS module yet' strongroom doctor && restart &&
-        says '"fips-state": "2 ' cloudhsm-cli cluster hsm-info && eventually has_module 'serve --dir' && eventually has_module 'console run --dir' &&
+        eventually says '"fips-state": "2 ' cloudhsm-cli cluster hsm-info && eventually has_module 'serve --dir' && eventually has_module 'console run --dir' &&
         eventually strongroom ready && says 'does not require a FIPS provider' strongroom doctor
 }
 
@@ -154,7 +155,7 @@ restore_keeps_the_requirement() {
     refused 'requires a FIPS provider.*--waive-fips-provider' restore restored &&
         refused 'already exists without this FIPS provider' restore restored "${fips[@]}" && strongroom fips use --dir "$work/restored" "${fips[@]}" &&
         strongroom hsm restart --dir "$work/restored" --hsm "$(basename restored/hsms/hsm-*)"
-    grep -q 'already exists' refusal && strongroom store accept --dir "$work/restored" "${admin[@]}" && says '"fips-state": "2 ' in_dir restored cloudhsm-cli cluster hsm-info &&
+    grep -q 'already exists' refusal && strongroom store accept --dir "$work/restored" "${admin[@]}" && eventually says '"fips-state": "2 ' in_dir restored cloudhsm-cli cluster hsm-info &&
         says '"require-fips-provider": "on"' in_dir restored as_admin cluster setting list
 }
 admins_waive_it() {
@@ -166,7 +167,8 @@ mechanisms() {
     STRONGROOM_FIPS_MODULE=$work/fips.so STRONGROOM_FIPS_CONFIG=$work/fips.cnf DOTNET_TieredPGO=0 \
         "$here/../../artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' >said
     local status=$?
-    grep -v 'SKIP\|does not compute' said && grep -q 'does not compute' said && return $status
+    # The tests of algorithms that are not approved skip themselves here, and run in the suite Hsm. Their count must not reach the runner.
+    grep -v 'SKIP\|does not compute\|Total: ' said && grep -q 'does not compute' said && return $status
 }
 
 check "all tests of mechanisms pass with the module" mechanisms
@@ -177,14 +179,14 @@ hsm=$(basename d/hsms/hsm-*)
 check "keys and servers are prepared" prepare
 check "only approved hashes are signed" only_approved_hashes_sign
 check "without strict-fips the earlier rules apply, and doctor and the evidence say so" earlier_rules_apply_without_the_setting
-check "TLS is approved without a module" tls_is_approved
-check "the requirement needs a module in each HSM" refused 'has no FIPS provider' setting --require-fips-provider on
+check "TLS is approved without a module" eventually tls_is_approved
+check "the requirement needs a module in each HSM" eventually refused 'has no FIPS provider' setting --require-fips-provider on
 check "the HSM, the servers and the console use the module" all_use_the_module
 check "TLS is approved with the module" eventually tls_is_approved
 check "the servers work with the module" servers_work
 check "the servers write to S3 with the module" servers_write_to_s3
 check "keys on larger curves are migrated" larger_curves_are_migrated
-check "admins require the module" setting --require-fips-provider on
+check "admins require the module" eventually setting --require-fips-provider on
 check "an attestation says whether the module generated the key" attestations_state_the_time_of_the_key
 check "and whether it computes ML-DSA" attestation_of_ml_dsa_is_true
 check "the evidence names the module of each run" evidence_names_each_run

@@ -146,7 +146,11 @@ public sealed class FipsModeTests : IClassFixture<FipsDeployment>, IDisposable
                 _token.Unwrap(pkcs1, rsaPrivate, new byte[256], CkAttribute.Of(Cka.Class, Ck.SecretKey), CkAttribute.Of(Cka.KeyType, Ck.Aes)).Rv,
                 false
             ),
-            ("PKCS#1 signatures", _token.Sign(pkcs1, rsaPrivate, new byte[32]).Rv, true),
+            (
+                "PKCS#1 signatures",
+                _token.Sign(pkcs1, rsaPrivate, [.. Convert.FromHexString("3031300d060960864801650304020105000420"), .. new byte[32]]).Rv,
+                true
+            ),
             ("OAEP", _token.Encrypt(Mechanism.Oaep("SHA-256", "SHA-256", []), rsaPublic, [1]).Rv, true),
             ("signing with SHA-1", _token.Begin("C_Sign", new Mechanism(0x6), rsaPrivate), false),
             ("ECDSA with SHA-1", _token.Begin("C_Sign", new Mechanism(0x1042), ecPrivate), false),
@@ -158,6 +162,8 @@ public sealed class FipsModeTests : IClassFixture<FipsDeployment>, IDisposable
             ("wrapping by KWP", _token.Wrap(new Mechanism(Ckm.AesKeyWrapKwp), aes, Aes(Cka.Encrypt)).Rv, true),
         ];
         Assert.Empty(rows.Where(row => row.Rv != (row.Works ? Ck.Ok : MechanismInvalid)).Select(row => $"{row.What}: 0x{row.Rv:X}"));
+
+        Assert.Equal(0x20UL, _token.Sign(pkcs1, rsaPrivate, new byte[32]).Rv); // CKR_DATA_INVALID: this is not a DigestInfo
 
         // Old signatures can still be verified: the HSM refuses these signatures, not the mechanism.
         Assert.Equal(0xC0UL, _token.Verify(new Mechanism(0x6), rsaPublic, [1], new byte[256]));

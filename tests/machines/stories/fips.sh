@@ -18,7 +18,8 @@ step join
 refused 'requires a FIPS provider' page b join
 [ ! -e b/strongroom/hsms ]
 approved page b join --fips-module /srv/opt/fips.so --fips-config /srv/opt/fips.cnf
-[ "$(on b cloudhsm-cli cluster hsm-info | grep -c '"fips-state": "2 ')" = 2 ]
+both_have_a_module() { [ "$(on b cloudhsm-cli cluster hsm-info | grep -c '"fips-state": "2 ')" = 2 ]; }
+eventually both_have_a_module
 eventually on b sh -c 'grep -q /srv/opt/fips.so "/proc/$(pgrep -f "strongroom [s]erve --dir")/maps"'
 eventually sr b ready
 new_kms_key b web

@@ -141,9 +141,13 @@ public sealed partial class KeyTypesTests(TestHsm hsm) : IClassFixture<TestHsm>,
         foreach (var curve in (ECCurve[])[ECCurve.NamedCurves.nistP256, ECCurve.NamedCurves.nistP384, ECCurve.NamedCurves.nistP521])
         {
             using var key = await _keys.CreateECDsaAsync($"ec-{curve.Oid.FriendlyName}", curve, Cancel);
-            var signature = key.SignData(Message, HashAlgorithmName.SHA256);
-            Assert.True(key.VerifyData(Message, signature, HashAlgorithmName.SHA256));
-            Assert.False(key.VerifyData((byte[])[.. Message, 0], signature, HashAlgorithmName.SHA256));
+            var hash = new HashAlgorithmName($"SHA{Math.Min(key.KeySize, 512)}");
+            var signature = key.SignData(Message, hash);
+            Assert.True(key.VerifyData(Message, signature, hash));
+            Assert.False(key.VerifyData((byte[])[.. Message, 0], signature, hash));
+
+            // The cluster is in FIPS mode, which refuses a hash that is weaker than the curve.
+            Assert.Equal(key.KeySize > 256, Record.Exception(() => key.SignData(Message, HashAlgorithmName.SHA256)) is CryptographicException);
 
             // Anybody with the public key can verify this.
             using var anybody = ECDsa.Create();

@@ -50,8 +50,11 @@ public sealed class FunctionRightsTests
             asked[function] = await NeedsApprovalsAsync(ask);
         }
 
-        // AcceptanceTests has the quorum of AcceptStore, which needs a store that was rolled back.
-        var approved = FunctionRights.All.Where(row => row.Reason is null).SelectMany(row => row.Functions).Except([Function.AcceptStore]);
+        // AcceptanceTests has the quorum of the two acceptances, which need a store that was rolled back.
+        var approved = FunctionRights
+            .All.Where(row => row.Reason is null)
+            .SelectMany(row => row.Functions)
+            .Except([Function.AcceptStore, Function.AcceptStoreAndWaive]);
         Assert.Equal(approved.Order(), asked.Where(one => one.Value).Select(one => one.Key).Order());
     }
 

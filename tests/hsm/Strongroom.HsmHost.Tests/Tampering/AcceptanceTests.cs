@@ -99,7 +99,15 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
             var said = SHA256.HashData(Encoding.UTF8.GetBytes(asked.Split('\'')[1]));
             await RefusedAsync("no unlocked admin", KeptHsm.Word("admin"), KeptHsm.Word("second", other.SignHash(said, DSASignatureFormat.Rfc3279DerSequence)));
             await using var control = Control();
-            await control.AcceptStoreAsync([KeptHsm.Word("admin"), KeptHsm.Word("second", key.SignHash(said, DSASignatureFormat.Rfc3279DerSequence))], Cancel);
+            WireAdminWord[] both = [KeptHsm.Word("admin"), KeptHsm.Word("second", key.SignHash(said, DSASignatureFormat.Rfc3279DerSequence))];
+
+            // Waiving the FIPS provider needs the same quorum, and a signature that names the waiver.
+            var alone = await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAndWaiveAsync(both[..1], Cancel));
+            Assert.Contains("2 different admins", alone.Message, StringComparison.Ordinal);
+            var unsigned = await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAndWaiveAsync(both, Cancel));
+            Assert.Contains("no unlocked admin", unsigned.Message, StringComparison.Ordinal);
+
+            await control.AcceptStoreAsync(both, Cancel);
             await _hsm.CreateUserAsync("after");
             var details = string.Join('\n', _hsm.AuditDetails());
             Assert.Contains("by admin: the store at", details, StringComparison.Ordinal);
