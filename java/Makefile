@@ -24,7 +24,7 @@ JAVAC := $(JDK)/bin/javac $(QUICK) --release 8 -encoding UTF-8 -Xlint:all,-optio
 
 all: $(JAR) $(MAVEN).jar
 
-../native/build/libstrongroom_pkcs11.so: ../VERSION $(wildcard ../native/pkcs11/* ../native/system/* ../native/include/*)
+../native/build/libstrongroom_pkcs11.so: ../VERSION $(wildcard ../native/pkcs11/* ../native/pkcs11/*/* ../native/system/* ../native/include/*)
 	$(MAKE) -C ../native build/libstrongroom_pkcs11.so
 
 $(CONSTANTS): $(wildcard ../native/include/*.h)
@@ -39,7 +39,7 @@ $(OUT)/compiled: $(SOURCES) $(shell find src -type d) $(CONSTANTS) Makefile
 	touch $@
 
 # The stub of libdl beside the library keeps the bridge usable with an old glibc (native/glibc/glibc.mk).
-$(NATIVE)/bridge.so: $(wildcard bridge/*) ../native/pkcs11/json.c $(OUT)/compiled $(LIBRARY)
+$(NATIVE)/bridge.so: $(wildcard bridge/*) ../native/pkcs11/base/json.c $(OUT)/compiled $(LIBRARY)
 	@mkdir -p $(@D)
 	$(CC) -std=c11 -D_GNU_SOURCE -Wall -Wextra -Werror -Wshadow -fvisibility=hidden -fPIC -fstack-protector-strong $(CFLAGS) \
 	  -I../native/include -I../native/pkcs11 -I$(OUT)/generated -isystem $(JDK)/include -isystem $(JDK)/include/linux \

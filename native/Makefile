@@ -22,8 +22,10 @@ include version.mk
 # The library is the same whatever folder it is built in.
 ALL_CFLAGS := $(STRICT) -ffile-prefix-map="$(CURDIR)"=/strongroom/native $(CFLAGS) $(SANITIZE) -Iinclude -Ipkcs11 $(OPENSSL_HEADERS) $(VERSION_FLAGS)
 
-SOURCES := $(wildcard pkcs11/*.c)
-OBJECTS := $(SOURCES:pkcs11/%.c=$(OUT)/%.o) $(OUT)/linux.o
+# The layers of the library. Each includes only headers of its own and of those before it; `make layers` checks this.
+LAYERS := base transport cluster session api
+SOURCES := $(wildcard $(LAYERS:%=pkcs11/%/*.c))
+OBJECTS := $(SOURCES:%.c=$(OUT)/%.o) $(OUT)/linux.o
 LIBRARY := $(OUT)/libstrongroom_pkcs11.so
 
 # OpenSSL is linked statically and hidden. --exclude-libs removes its symbols from the exports, and -Bsymbolic binds the
@@ -59,7 +61,7 @@ include glibc/glibc.mk
 $(LIBRARY): $(OBJECTS) $(if $(SAN),,$(OLD_GLIBC)) pkcs11/exports.map
 	$(CC) $(SANITIZE) $(LINK) -o $@ $(OBJECTS) $(ARCHIVES) $(LINK_OLD_GLIBC) -ldl -lpthread
 
-$(OUT)/core.o: $(filter-out $(OUT)/default_config.o,$(OBJECTS))
+$(OUT)/core.o: $(filter-out $(OUT)/pkcs11/base/default_config.o,$(OBJECTS))
 	$(CC) -r -nostdlib -o $@ $^ $(ARCHIVES)
 	$(OBJCOPY) --wildcard $(CORE_NAMES:%=--keep-global-symbol='%') $@
 
@@ -79,7 +81,8 @@ $(OUT)/engine_%.o: openssl-engine/%.c | $(OUT)
 $(OUT)/provider_%.o: openssl-provider/%.c openssl-provider/host.h | $(OUT)
 	$(CC) $(ALL_CFLAGS) -Iopenssl-keys -Iopenssl-provider -c -o $@ $<
 
-$(OUT)/%.o: pkcs11/%.c | $(OUT)
+$(OUT)/pkcs11/%.o: pkcs11/%.c
+	@mkdir -p $(@D)
 	$(CC) $(ALL_CFLAGS) -c -o $@ $<
 
 $(OUT)/%.o: system/%.c | $(OUT)
@@ -95,4 +98,4 @@ clean:
 
 .DELETE_ON_ERROR:
 .PHONY: all clean test
--include $(wildcard $(OUT)/*.d)
+-include $(wildcard $(OUT)/*.d $(OUT)/pkcs11/*/*.d)

@@ -8,7 +8,7 @@ CFLAGS ?= -O2
 include version.mk
 ALL_CFLAGS := -std=c11 -D_GNU_SOURCE -D_POSIX_THREAD_SAFE_FUNCTIONS=200112L -D_WIN32_WINNT=0x0A00 -Wall -Wextra -Werror -Wshadow \
   -Wstrict-prototypes -fstack-protector-strong -MMD -MP $(CFLAGS) -Iinclude -Ipkcs11 -isystem $(OPENSSL)/include $(VERSION_FLAGS)
-CORE := $(patsubst pkcs11/%.c,$(OUT)/%.o,$(filter-out pkcs11/default_config.c,$(sort $(wildcard pkcs11/*.c)))) $(OUT)/windows.o
+CORE := $(patsubst %.c,$(OUT)/%.o,$(filter-out %/default_config.c,$(sort $(wildcard pkcs11/*/*.c)))) $(OUT)/windows.o
 
 # The results need only Windows's own DLLs, and contain no time.
 DLL := -shared -s -Wl,--disable-auto-image-base
@@ -20,13 +20,14 @@ tests: all
 
 $(CORE): ../VERSION
 
-$(OUT)/cloudhsm_pkcs11.dll: $(CORE) $(OUT)/default_config.o $(OUT)/pkcs11.def
+$(OUT)/cloudhsm_pkcs11.dll: $(CORE) $(OUT)/pkcs11/base/default_config.o $(OUT)/pkcs11.def
 	$(CC) $(DLL) -o $@ $^ $(LIBRARIES)
 
 $(OUT)/pkcs11.def: include/pkcs11_functions.h | $(OUT)
 	(echo EXPORTS && grep -oP 'X\(\KC_\w+' $<) >$@
 
-$(OUT)/%.o: pkcs11/%.c | $(OUT)
+$(OUT)/pkcs11/%.o: pkcs11/%.c
+	@mkdir -p $(@D)
 	$(CC) $(ALL_CFLAGS) -c -o $@ $<
 
 # A new OpenSSL causes everything to be linked again.
@@ -37,5 +38,5 @@ $(OUT):
 	mkdir -p $@
 
 include tests/wine/wine.mk
--include ksp/ksp.mk $(wildcard $(OUT)/*.d)
+-include ksp/ksp.mk $(wildcard $(OUT)/*.d $(OUT)/pkcs11/*/*.d)
 .PHONY: all tests

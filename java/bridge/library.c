@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "call.h"
-#include "json.h"
+#include "base/json.h"
 
 static const char *find_functions(const char *path, struct library *library) {
   void *module = dlopen(path, RTLD_NOW | RTLD_LOCAL);

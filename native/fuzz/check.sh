@@ -14,7 +14,7 @@ passed=0
 failed=0
 
 # The sources of each reader, and a pattern for those of their functions whose coverage counts.
-declare -A sources=([frame]="pkcs11/cbor.c pkcs11/protocol.g.c" [json]="pkcs11/json.c")
+declare -A sources=([frame]="pkcs11/base/cbor.c pkcs11/base/protocol.g.c" [json]="pkcs11/base/json.c")
 declare -A readers=([frame]='(^|:)(sr_get_|sr_read_|get_|is_utf8)' [json]='.')
 
 # The bugs that must be found. Each removes a check from a copy of the source. FUZZER FILE SED-EXPRESSION
@@ -62,9 +62,9 @@ covered() { # covered FUZZER: prints how many branches the corpus covers; fails 
 finds() { # finds FUZZER FILE EXPRESSION: succeeds if the fuzzer, starting from the corpus, finds the planted bug
     local copy=$out/planted others=() source
     mkdir -p "$copy"
-    sed "$3" "pkcs11/$2" >"$copy/$2"
-    ! cmp -s "pkcs11/$2" "$copy/$2" || { echo "nothing is planted in $2 by $3"; return 1; }
-    for source in ${sources[$1]}; do [ "$source" = "pkcs11/$2" ] && others+=("$copy/$2") || others+=("$source"); done
+    sed "$3" "pkcs11/base/$2" >"$copy/$2"
+    ! cmp -s "pkcs11/base/$2" "$copy/$2" || { echo "nothing is planted in $2 by $3"; return 1; }
+    for source in ${sources[$1]}; do [ "$source" = "pkcs11/base/$2" ] && others+=("$copy/$2") || others+=("$source"); done
     fuzzer "$copy/$1" "$1" "${others[@]}" || return 1
     ! "$copy/$1" -max_total_time=60 "-artifact_prefix=$copy/" "$copy/new" "$out/corpus/$1"
 }

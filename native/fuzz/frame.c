@@ -1,5 +1,5 @@
 // Fuzzes the readers of replies. The first byte of an input is the number of a function. The rest is read as its reply.
-#include "protocol.g.h"
+#include "base/protocol.g.h"
 
 #define X(name, number)                                \
   static void read_##name(sr_reader *r, sr_arena *a) { \

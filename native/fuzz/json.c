@@ -1,5 +1,5 @@
 // Fuzzes the JSON parser and the functions that look up values in its result.
-#include "json.h"
+#include "base/json.h"
 
 #include <stdint.h>
 #include <string.h>

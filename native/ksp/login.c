@@ -1,7 +1,7 @@
 #include "login.h"
 
 #include "credentials.h"
-#include "pbkdf2.h"
+#include "base/pbkdf2.h"
 #include "provider.h"
 #include "turn.h"
 

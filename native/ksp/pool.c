@@ -1,6 +1,6 @@
 #include "pool.h"
 
-#include "config.h"
+#include "base/config.h"
 #include "login.h"
 
 // Sessions stay open, because temporary keys end with the session that generated them.

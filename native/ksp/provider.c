@@ -1,7 +1,7 @@
 #include "provider.h"
 
-#include "config.h"
-#include "fork.h"
+#include "base/config.h"
+#include "base/fork.h"
 
 // The file that `configure-ksp` writes.
 const char sr_default_config[] = "cloudhsm-ksp.cfg";

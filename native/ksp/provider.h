@@ -8,7 +8,7 @@
 #include <wchar.h>
 
 #include "interface.h"
-#include "log.h"
+#include "base/log.h"
 
 #define KSP_DECLARE(name, ...) SECURITY_STATUS ksp_##name(__VA_ARGS__);
 KSP_FUNCTIONS(KSP_DECLARE)

@@ -1,4 +1,4 @@
-#include "config.h"
+#include "base/config.h"
 
 // The file that `configure-dyn` writes.
 const char sr_default_config[] = "cloudhsm-dyn.cfg";

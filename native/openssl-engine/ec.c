@@ -6,7 +6,7 @@
 
 #include "errors.h"
 #include "hsm.h"
-#include "log.h"
+#include "base/log.h"
 #include "methods.h"
 #include "reference.h"
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "engine_errors.h"
-#include "log.h"
+#include "base/log.h"
 
 const char key_user[] = "OpenSSL engine";
 const char key_login_test[] = "test this one with: openssl engine -t -post LOGIN cloudhsm";

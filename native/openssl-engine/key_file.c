@@ -6,7 +6,7 @@
 
 #include "errors.h"
 #include "reference.h"
-#include "text.h"
+#include "base/text.h"
 
 enum { MAX_KEY_FILE = 64 << 10 };
 

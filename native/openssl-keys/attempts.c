@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "pbkdf2.h"
+#include "base/pbkdf2.h"
 
 enum { REFUSALS = 64, HASH_ROUNDS = 1000 };
 enum { AGAIN_AFTER = 60, TIMEOUT = 15 };  // seconds

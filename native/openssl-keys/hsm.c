@@ -7,7 +7,7 @@
 
 #include "attempts.h"
 #include "errors.h"
-#include "log.h"
+#include "base/log.h"
 #include "pool.h"
 
 enum { KEPT_SESSIONS = 64, PIN_SIZE = 257 };

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/random.h>
 
-#include "pbkdf2.h"
+#include "base/pbkdf2.h"
 
 enum { LARGEST_KEY = 2048, PADDING = 11 };  // bytes; RFC 8017, 7.2.1
 

@@ -5,7 +5,7 @@
 
 #include "errors.h"
 #include "hsm.h"
-#include "log.h"
+#include "base/log.h"
 #include "pool.h"
 #include "rejection.h"
 #include "strongroom_vendor.h"

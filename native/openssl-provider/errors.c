@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "host.h"
-#include "log.h"
+#include "base/log.h"
 
 const char key_user[] = "OpenSSL provider";
 const char key_login_test[] = "wait a minute";

@@ -16,7 +16,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "system.h"
+#include "base/system.h"
 
 const bool sr_system_forks = true;
 
@@ -68,15 +68,23 @@ uint64_t sr_now_ns(void) {
   return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
 }
 
+uint64_t sr_now_with_sleep(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_BOOTTIME, &now);
+  return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / SR_MILLISECOND;
+}
+
 void sr_sleep(uint64_t milliseconds) {
   nanosleep(&(struct timespec){(time_t)(milliseconds / 1000), (long)(milliseconds % 1000) * 1000000}, NULL);
 }
 
-void sr_futex_wait(_Atomic uint32_t *word, uint32_t expected) {
-  syscall(SYS_futex, word, FUTEX_WAIT_PRIVATE, expected, NULL, NULL, 0);
+void sr_futex_wait(_Atomic uint32_t *word, uint32_t expected, uint32_t bits) {
+  syscall(SYS_futex, word, FUTEX_WAIT_BITSET_PRIVATE, expected, NULL, NULL, bits);
 }
 
-void sr_futex_wake(_Atomic uint32_t *word) { syscall(SYS_futex, word, FUTEX_WAKE_PRIVATE, INT_MAX, NULL, NULL, 0); }
+void sr_futex_wake(_Atomic uint32_t *word, uint32_t bits) {
+  syscall(SYS_futex, word, FUTEX_WAKE_BITSET_PRIVATE, INT_MAX, NULL, NULL, bits);
+}
 
 bool sr_rwlock_init(pthread_rwlock_t *lock) {
   pthread_rwlockattr_t attributes;
@@ -144,7 +152,7 @@ ssize_t sr_socket_send(int fd, const void *data, size_t size) {
 }
 
 ssize_t sr_socket_receive(int fd, void *room, size_t size, enum sr_receive how) {
-  return result_of(recv(fd, room, size, (how == SR_WAIT_A_TICK ? 0 : MSG_DONTWAIT) | (how == SR_PEEK ? MSG_PEEK : 0)));
+  return result_of(recv(fd, room, size, how == SR_WAIT_A_TICK ? 0 : MSG_DONTWAIT));
 }
 
 void sr_socket_close(int fd) { close(fd); }
@@ -196,14 +204,6 @@ int sr_local_accept(int listener, uint64_t user) {
     return fd;
   close(fd);
   return -1;
-}
-
-ssize_t sr_local_send(int fd, const struct sr_piece *pieces, unsigned count) {
-  _Static_assert(sizeof(struct sr_piece) == sizeof(struct iovec) &&
-                     offsetof(struct sr_piece, size) == offsetof(struct iovec, iov_len),
-                 "the kernel reads a piece as an iovec");
-  struct msghdr message = {.msg_iov = (struct iovec *)pieces, .msg_iovlen = count};
-  return result_of(sendmsg(fd, &message, MSG_NOSIGNAL));
 }
 
 const char *sr_config_file(const char *name, char *room, size_t size) {

@@ -7,7 +7,7 @@
 #include <io.h>
 #include <stdio.h>
 
-#include "system.h"
+#include "base/system.h"
 
 enum { MAX_TEXT = 4096 };
 
@@ -69,13 +69,20 @@ uint64_t sr_now_ns(void) {
   return (uint64_t)((__int128)count.QuadPart * 1000000000 / rate.QuadPart);
 }
 
+uint64_t sr_now_with_sleep(void) { return sr_now(); }
+
 void sr_sleep(uint64_t milliseconds) { Sleep((DWORD)milliseconds); }
 
-void sr_futex_wait(_Atomic uint32_t *word, uint32_t expected) {
+// Windows has no bits, so each wake reaches all threads.
+void sr_futex_wait(_Atomic uint32_t *word, uint32_t expected, uint32_t bits) {
+  (void)bits;
   WaitOnAddress((void *)word, &expected, sizeof expected, INFINITE);
 }
 
-void sr_futex_wake(_Atomic uint32_t *word) { WakeByAddressAll((void *)word); }
+void sr_futex_wake(_Atomic uint32_t *word, uint32_t bits) {
+  (void)bits;
+  WakeByAddressAll((void *)word);
+}
 
 // In winpthreads, a waiting writer always holds up new readers.
 bool sr_rwlock_init(pthread_rwlock_t *lock) { return pthread_rwlock_init(lock, NULL) == 0; }
@@ -140,7 +147,7 @@ ssize_t sr_socket_send(int fd, const void *data, size_t size) { return result_of
 
 ssize_t sr_socket_receive(int fd, void *room, size_t size, enum sr_receive how) {
   if (how == SR_WAIT_A_TICK) sr_socket_wait(fd, SR_READABLE, SR_TICK);
-  return result_of(recv(fd, room, (int)size, how == SR_PEEK ? MSG_PEEK : 0));
+  return result_of(recv(fd, room, (int)size, 0));
 }
 
 void sr_socket_close(int fd) { closesocket(fd); }
@@ -149,9 +156,6 @@ void sr_socket_close(int fd) { closesocket(fd); }
 bool sr_local_place(int fd, char *place, size_t size) { return (void)fd, (void)place, (void)size, false; }
 int sr_local_listen(const uint8_t name[16]) { return (void)name, -1; }
 int sr_local_accept(int listener, uint64_t user) { return (void)listener, (void)user, -1; }
-ssize_t sr_local_send(int fd, const struct sr_piece *pieces, unsigned count) {
-  return (void)fd, (void)pieces, (void)count, SR_FAILED;
-}
 
 const char *sr_config_file(const char *name, char *room, size_t size) {
   const char *data = sr_environment("ProgramData", (char[MAX_PATH]){0}, MAX_PATH);

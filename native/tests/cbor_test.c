@@ -1,5 +1,5 @@
 // Tests the CBOR reader and writer, which decode and encode requests and replies.
-#include "cbor.h"
+#include "base/cbor.h"
 #include "check.h"
 
 static sr_reader reader(const void *data, size_t size) { return (sr_reader){.data = data, .size = size}; }

@@ -2,7 +2,7 @@
 
 #include "application.h"
 #include "check.h"
-#include "log.h"
+#include "base/log.h"
 
 #define ROW(name, parameters) {#name, (any_function)(void (*)(void))name, #parameters},
 const struct function functions[] = {PKCS11_FUNCTIONS_2_40(ROW) PKCS11_FUNCTIONS_3_0(ROW) PKCS11_FUNCTIONS_3_2(ROW)};

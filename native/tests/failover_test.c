@@ -1,12 +1,13 @@
 // An HSM of a cluster fails. The library must continue with another one, and the application must notice as little as
 // possible.
 #include <pthread.h>
+#include <signal.h>
 #include <unistd.h>
 
+#include "api/instance.h"
+#include "base/protocol.g.h"
 #include "check.h"
-#include "instance.h"
-#include "handles.h"
-#include "protocol.g.h"
+#include "session/handles.h"
 #include "three_hsms.h"
 
 static uint64_t all_logins(void) {
@@ -101,8 +102,8 @@ static void Repeated_login_keeps_its_id_when_the_reply_was_lost(void) {
   finalize();
 }
 
-// Everything that existed only in the lost HSM is gone. The return values are those in docs/reference/pkcs11.md. The session
-// still works.
+// Everything that existed only in the lost HSM is gone. The return values are those in docs/reference/pkcs11.md. The
+// session still works.
 static void Session_keys_and_multi_part_operations_end_with_their_HSM(void) {
   initialize_cluster();
   CK_SESSION_HANDLE h = open_and_log_in(), other;
@@ -110,7 +111,7 @@ static void Session_keys_and_multi_part_operations_end_with_their_HSM(void) {
   int home = home_of(h);
   CK_OBJECT_HANDLE session_key;
   CHECK_EQUAL(sr_handle_give(NULL, 1ull << 62 | (uint64_t)hsms[home].port, &session_key), CKR_OK);
-  CK_BYTE data[100000] = {0}, out[64];
+  static CK_BYTE data[SR_STREAM_PART + 1], out[64];
   CK_ULONG length = sizeof out;
   CHECK_EQUAL(sign(h, session_key), CKR_OK);
   CHECK_EQUAL(C_SignInit(h, &ecdsa, session_key), CKR_OK);
@@ -138,18 +139,111 @@ static void Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it(v
   initialize_cluster();
   list((const struct mock_hsm *const[]){&hsms[0], &hsms[1]}, 2);
   CK_SESSION_HANDLE h = open_and_log_in();
+  CK_SESSION_INFO info;
   int first = home_of(h), second = 1 - first;
   uint64_t closed = count(first, SR_FUNCTION_CLOSE_ALL_SESSIONS);
+  uint64_t closed_at_second = count(second, SR_FUNCTION_CLOSE_ALL_SESSIONS);
   pause_hsm(first);
   CHECK_EQUAL(home_of(h), second);
-  CHECK_EQUAL(count(second, SR_FUNCTION_CLOSE_ALL_SESSIONS), 0);
+  CHECK_EQUAL(C_GetSessionInfo(h, &info), CKR_OK);  // only the home answers this
+  CHECK_EQUAL(count(second, SR_FUNCTION_CLOSE_ALL_SESSIONS), closed_at_second);
   resume_hsm(first);
   pause_hsm(second);
+  CHECK_EQUAL(C_GetSessionInfo(h, &info), CKR_OK);
   CHECK_EQUAL(home_of(h), first);
   CHECK(count(first, SR_FUNCTION_CLOSE_ALL_SESSIONS) > closed);  // the library repeats the request if the reply is late
   resume_hsm(second);
   finalize();
 }
+
+static CK_OBJECT_HANDLE make_session_key(CK_SESSION_HANDLE h, int home) {
+  CK_OBJECT_HANDLE key = 0;
+  hsms[home].control->makes_session_keys = 1;
+  CHECK_EQUAL(C_GenerateKey(h, &generate_aes, NULL, 0, &key), CKR_OK);
+  return key;
+}
+
+static void *resume_soon(void *hsm_number) {
+  usleep(1500000);
+  resume_hsm(*(int *)hsm_number);
+  return NULL;
+}
+
+static void Session_key_survives_a_short_silence_while_token_keys_work_elsewhere(void) {
+  initialize_cluster();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  int home = home_of(h);
+  CK_OBJECT_HANDLE key = make_session_key(h, home);
+  pause_hsm(home);
+  CHECK(home_of(h) != home);
+  pthread_t thread;
+  pthread_create(&thread, NULL, resume_soon, &home);
+  CHECK_EQUAL(sign(h, key), CKR_OK);
+  pthread_join(thread, NULL);
+  finalize();
+}
+
+static void Call_is_repeated_at_the_same_HSM_when_a_firewall_forgets_its_connection(void) {
+  initialize_cluster();
+  let_hellos_take_long();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  int home = home_of(h);
+  CK_OBJECT_HANDLE key = make_session_key(h, home);
+  hsms[home].control->forgotten = hsms[home].control->connections;
+  CHECK_EQUAL(sign(h, key), CKR_OK);
+  finalize();
+}
+
+static int answerer_of_session_info(CK_SESSION_HANDLE h) {
+  CK_SESSION_INFO info;
+  for (int i = 0; i < HSMS; i++) hsms[i].control->counts[SR_FUNCTION_GET_SESSION_INFO] = 0;
+  CHECK_EQUAL(C_GetSessionInfo(h, &info), CKR_OK);
+  for (int i = 0; i < HSMS; i++)
+    if (count(i, SR_FUNCTION_GET_SESSION_INFO) > 0) return i;
+  return -1;
+}
+
+static void Program_returns_to_its_HSM_when_it_has_no_session_key_elsewhere(void) {
+  initialize_cluster();
+  let_hellos_take_long();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  int first = home_of(h);
+  hsms[first].control->refuse = 1;
+  hsms[first].control->fault_function = SR_FUNCTION_GET_SESSION_INFO;
+  hsms[first].control->fault = MOCK_CLOSE;
+  CHECK_EQUAL(C_GetSessionInfo(h, &(CK_SESSION_INFO){0}), CKR_OK);
+  int second = answerer_of_session_info(h);
+  CHECK(second != first);
+  CK_OBJECT_HANDLE key = make_session_key(h, second);
+  hsms[first].control->refuse = 0;
+  for (uint64_t echoes = count(first, SR_FUNCTION_ECHO); count(first, SR_FUNCTION_ECHO) == echoes; usleep(50000)) {
+    let_the_library_ask_for_the_list();
+    CHECK_EQUAL(sign(h, key), CKR_OK);
+  }
+  CHECK_EQUAL(answerer_of_session_info(h), second);
+  let_the_library_ask_for_the_list();
+  CHECK_EQUAL(C_DestroyObject(h, key), CKR_OK);
+  CHECK_EQUAL(answerer_of_session_info(h), first);
+  finalize();
+}
+
+#ifdef CAN_FORK
+// The HSM replies while the program is stopped, for longer than the library waits for a silent HSM.
+static void Paused_program_reads_the_reply_that_has_arrived(void) {
+  mock_reset(&hsms[0]);
+  uint64_t before = count(0, SR_FUNCTION_PERFORM);
+  hsms[0].control->slow_function = SR_FUNCTION_PERFORM;
+  pid_t child = fork();
+  if (child == 0) _exit(C_Initialize(NULL) != CKR_OK || sign(open_and_log_in(), 1) != CKR_OK);
+  while (count(0, SR_FUNCTION_PERFORM) == before) usleep(1000);
+  kill(child, SIGSTOP);
+  sleep(16);
+  kill(child, SIGCONT);
+  int status = 1;
+  CHECK(waitpid(child, &status, 0) == child && status == 0);
+  CHECK_EQUAL(count(0, SR_FUNCTION_PERFORM), before + 1);
+}
+#endif
 
 static _Atomic int over;
 static _Atomic uint64_t failed, signatures;
@@ -197,6 +291,12 @@ int main(void) {
   RUN_IN_REAL_TIME(Repeated_login_keeps_its_id_when_the_reply_was_lost);
   RUN_IN_REAL_TIME(Session_keys_and_multi_part_operations_end_with_their_HSM);
   RUN_IN_REAL_TIME(Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it);
+  RUN_IN_REAL_TIME(Session_key_survives_a_short_silence_while_token_keys_work_elsewhere);
+  RUN_IN_REAL_TIME(Call_is_repeated_at_the_same_HSM_when_a_firewall_forgets_its_connection);
+  RUN_IN_REAL_TIME(Program_returns_to_its_HSM_when_it_has_no_session_key_elsewhere);
+#ifdef CAN_FORK
+  RUN_IN_REAL_TIME(Paused_program_reads_the_reply_that_has_arrived);
+#endif
   RUN(No_call_of_many_threads_fails_while_HSMs_stop_in_turn);
   stop_hsms();
   return CHECK_END();

@@ -6,7 +6,7 @@
 
 #include "application.h"
 #include "check.h"
-#include "protocol.g.h"
+#include "base/protocol.g.h"
 #include "threads.h"
 
 static int forks = 100;  // in each test; ten times as many with STRONGROOM_SOAK=1

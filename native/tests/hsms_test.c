@@ -1,5 +1,5 @@
 // Which HSM the library chooses, from the configuration, the list that the cluster gives, and the HSMs that were lost.
-#include "hsms.h"
+#include "cluster/hsms.h"
 #include "check.h"
 
 static struct sr_cluster_config config;
@@ -29,7 +29,9 @@ static sr_hsm_place place(const char *id, const char *host, const char *zone) {
   return (sr_hsm_place){.hsm = text(id), .address = text(host), .port = 2223, .zone = text(zone)};
 }
 
-static const char *home(void) { return sr_hsms_find(&hsms, hsms.home)->address.host; }
+static struct sr_hsm *best(void) { return sr_hsms_best(&hsms, 0, 0); }
+
+static const char *home(void) { return best()->address.host; }
 
 static bool knows(const char *host) {
   for (unsigned i = 0; i < hsms.count; i++)
@@ -50,16 +52,15 @@ static void List_adds_new_HSMs_and_removes_old_ones(void) {
   configure(1, 1);
   const sr_hsm_place first[] = {place("a", "10.0.0.1", "x"), place("b", "10.0.0.2", "x")};
   const sr_hsm_place later[] = {place("b", "10.0.0.2", "x"), place("c", "10.0.0.3", "x")};
-  sr_hsms_list(&hsms, first, 2, 0);
+  sr_hsms_list(&hsms, first, 2);
   CHECK_EQUAL(hsms.count, 2);
-  CHECK(strcmp(home(), "10.0.0.1") == 0);
-  sr_hsms_list(&hsms, later, 2, 0);
+  sr_hsms_list(&hsms, later, 2);
   CHECK_EQUAL(hsms.count, 3);  // the file still names the first
   CHECK(strcmp(home(), "10.0.0.1") != 0);
-  sr_hsms_list(&hsms, later + 1, 1, 0);
+  sr_hsms_list(&hsms, later + 1, 1);
   CHECK(!knows("10.0.0.2"));
   CHECK(strcmp(home(), "10.0.0.3") == 0);
-  sr_hsms_list(&hsms, NULL, 0, 0);  // an empty list is ignored: no cluster is without HSMs
+  sr_hsms_list(&hsms, NULL, 0);  // an empty list is ignored: no cluster is without HSMs
   CHECK_EQUAL(hsms.count, 2);
 }
 
@@ -68,11 +69,11 @@ static void Address_at_which_an_HSM_answers_is_kept(void) {
   configure(1, 1);
   strcpy(hsms.all[0].id, "a");  // as it said in Hello
   const sr_hsm_place inside = place("a", "172.17.0.2", "x");
-  sr_hsms_list(&hsms, &inside, 1, 0);
+  sr_hsms_list(&hsms, &inside, 1);
   CHECK_EQUAL(hsms.count, 1);
   CHECK(strcmp(home(), "10.0.0.1") == 0);
-  sr_hsms_lose(&hsms, hsms.home, 0);
-  sr_hsms_list(&hsms, &inside, 1, 0);  // it may have moved, so the listed address is tried too
+  sr_hsm_lose(best(), 0);
+  sr_hsms_list(&hsms, &inside, 1);  // it may have moved, so the listed address is tried too
   CHECK_EQUAL(hsms.count, 2);
 }
 
@@ -82,10 +83,9 @@ static void Home_HSM_is_in_the_preferred_zone(void) {
     configure(3, i);
     const sr_hsm_place places[] = {place("a", "10.0.0.1", "x"), place("b", "10.0.0.2", "y"),
                                    place("c", "10.0.0.3", "x")};
-    sr_hsms_list(&hsms, places, 3, 0);
-    sr_hsms_settle(&hsms, 0);
+    sr_hsms_list(&hsms, places, 3);
     CHECK(strcmp(home(), "10.0.0.2") == 0);
-    sr_hsms_lose(&hsms, hsms.home, 0);
+    sr_hsm_lose(best(), 0);
     CHECK(strcmp(home(), "10.0.0.2") != 0);
   }
   config.zone[0] = '\0';
@@ -93,43 +93,69 @@ static void Home_HSM_is_in_the_preferred_zone(void) {
 
 static void Lost_HSM_is_avoided_for_longer_each_time(void) {
   configure(2, 1);
-  uint64_t lost = hsms.home, other = 3 - lost, now = 1000;
-  sr_hsms_lose(&hsms, lost, now);
-  CHECK_EQUAL(hsms.home, other);
-  CHECK(!sr_hsms_has_other(&hsms, other, now + 999));
-  CHECK(sr_hsms_has_other(&hsms, other, now + 1000));
-  sr_hsms_lose(&hsms, lost, now + 1000);
-  CHECK(!sr_hsms_has_other(&hsms, other, now + 2999));
-  for (int i = 0; i < 20; i++) sr_hsms_lose(&hsms, lost, now += 100000);
-  CHECK(sr_hsms_has_other(&hsms, other, now + 60000));
-  CHECK(sr_hsms_reached(&hsms, other, false, now));
-  CHECK(!sr_hsms_reached(&hsms, lost, false, now));  // it answers again, but the library stays with the home
-  CHECK(sr_hsms_has_other(&hsms, other, now));
+  struct sr_hsm *lost = best();
+  uint64_t now = 1000;
+  sr_hsm_lose(lost, now);
+  CHECK(sr_hsms_best(&hsms, 0, now + 999) != lost);
+  CHECK(sr_hsms_best(&hsms, 0, now + 1000) == lost);
+  sr_hsm_lose(lost, now + 1000);
+  CHECK(sr_hsms_best(&hsms, 0, now + 2999) != lost);
+  for (int i = 0; i < 20; i++) sr_hsm_lose(lost, now += 100000);
+  CHECK(sr_hsms_best(&hsms, 0, now + 60000) == lost);
 }
 
 static void Every_HSM_is_tried_once_and_the_home_first(void) {
   configure(3, 7);
-  uint64_t tried[4];
+  hsms.home = sr_hsms_best(&hsms, best()->bit, 0)->number;
+  CHECK_EQUAL(sr_hsms_for_home(&hsms, 0, false, 0)->number, hsms.home);
+  uint64_t tried = 0;
   unsigned count = 0;
-  for (struct sr_hsm *next; (next = sr_hsms_next(&hsms, tried, count, 0)) != NULL && count < 4;)
-    tried[count++] = next->number;
+  for (struct sr_hsm *next; count < 4 && (next = sr_hsms_for_home(&hsms, tried, false, 0)) != NULL; count++)
+    tried |= next->bit;
   CHECK_EQUAL(count, 3);
-  CHECK_EQUAL(tried[0], hsms.home);
-  CHECK(tried[1] != tried[0] && tried[2] != tried[0] && tried[2] != tried[1]);
+  CHECK_EQUAL(tried, 7);
 }
 
-// An HSM may still have old sessions if another HSM was used after it.
-static void Former_home_is_remembered(void) {
-  configure(2, 1);
-  uint64_t a = hsms.home, b = 3 - a;
-  CHECK(sr_hsms_reached(&hsms, a, false, 0));
-  sr_hsms_lose(&hsms, a, 0);
-  sr_hsms_lose(&hsms, b, 0);
-  CHECK(sr_hsms_reached(&hsms, a, true, 0));
-  CHECK(!sr_hsms_find(&hsms, a)->was_used);  // the other one never was
-  sr_hsms_lose(&hsms, a, 0);
-  CHECK(sr_hsms_reached(&hsms, b, true, 0));
-  CHECK(sr_hsms_find(&hsms, a)->was_used);
+static void Home_with_state_is_left_only_after_long_and_recent_failures(void) {
+  static const struct {
+    uint64_t first, last, now;
+    bool has_state, has_ended, is_kept;
+  } cases[] = {
+      {1000, 1000, 1000, false, false, false}, {1000, 1000, 1000, true, false, true},
+      {1000, 1000, 1000, true, true, false},   {1000, 5999, 7000, true, false, true},
+      {1000, 6000, 6000, true, false, false},  {1000, 6000, 60000, true, false, true},
+      {1000, 20000, 20000, true, false, true},  // the program was paused in between
+  };
+  for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+    configure(2, 1);
+    struct sr_hsm *worst = sr_hsms_best(&hsms, best()->bit, 0);
+    hsms.home = worst->number;
+    sr_hsm_lose(worst, cases[i].first);
+    sr_hsm_lose(worst, cases[i].last);
+    worst->has_ended = cases[i].has_ended;
+    CHECK_EQUAL(sr_hsms_for_home(&hsms, 0, cases[i].has_state, cases[i].now) == worst, cases[i].is_kept);
+  }
+}
+
+// Returns how many of the simultaneous calls go to the best HSM. The two others are farther away.
+static unsigned calls_at_the_best(unsigned calls, uint64_t farther, uint64_t service) {
+  configure(3, 1);
+  hsms.home = best()->number;
+  for (struct sr_hsm *hsm = hsms.all; hsm < hsms.all + 3; hsm++) {
+    hsm->links = 1;
+    hsm->round_trip = 200000 + (hsm == best() ? 0 : farther);
+    sr_hsm_measure(hsm, hsm->round_trip + service, 0, 10000);
+  }
+  for (unsigned i = 0; i < calls; i++) sr_hsms_quickest(&hsms, 0, 10000)->in_flight++;
+  return best()->in_flight;
+}
+
+static void Calls_leave_the_best_HSM_only_when_that_saves_time(void) {
+  enum { P256 = 25000, RSA4096 = 5000000, OTHER_ZONE = 1000000 };  // nanoseconds
+  CHECK_EQUAL(calls_at_the_best(1, 0, RSA4096), 1);
+  CHECK_EQUAL(calls_at_the_best(8, 0, P256), 8);
+  CHECK_EQUAL(calls_at_the_best(32, OTHER_ZONE, P256), 32);
+  CHECK_EQUAL(calls_at_the_best(30, OTHER_ZONE, RSA4096), 10);
 }
 
 int main(void) {
@@ -139,6 +165,7 @@ int main(void) {
   RUN(Home_HSM_is_in_the_preferred_zone);
   RUN(Lost_HSM_is_avoided_for_longer_each_time);
   RUN(Every_HSM_is_tried_once_and_the_home_first);
-  RUN(Former_home_is_remembered);
+  RUN(Home_with_state_is_left_only_after_long_and_recent_failures);
+  RUN(Calls_leave_the_best_HSM_only_when_that_saves_time);
   return CHECK_END();
 }

@@ -1,10 +1,10 @@
 // Tests the readers of configuration files: JSON, and text in the encodings in which people save it.
-#include "json.h"
+#include "base/json.h"
 
 #include <unistd.h>
 
 #include "check.h"
-#include "text.h"
+#include "base/text.h"
 
 static void Only_well_formed_JSON_is_accepted(void) {
   char error[128];

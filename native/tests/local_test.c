@@ -1,12 +1,12 @@
 // Tests connections that move to a Unix socket, and those that can't.
-#include "local.h"
+#include "transport/local.h"
 
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "application.h"
 #include "check.h"
-#include "protocol.g.h"
+#include "base/protocol.g.h"
 #include "strongroom_vendor.h"
 #include "threads.h"
 
@@ -26,18 +26,17 @@ static CK_SESSION_HANDLE begin(int local) {
 }
 
 static void keep_busy(CK_SESSION_HANDLE h) {
-  for (int i = 0; i <= SR_BATCHES_BEFORE_MOVE; i++) CHECK_EQUAL(sign(h, 1), CKR_OK);
+  for (int i = 0; i < 3; i++) CHECK_EQUAL(sign(h, 1), CKR_OK);
 }
 
 static void Connection_asks_once_and_moves_only_with_the_right_secret_and_user(void) {
   for (int local = 0; local <= MOCK_LOCAL_MOVES; local++) {
-    CK_SESSION_HANDLE h = begin(local);
     hsm.control->counts[SR_FUNCTION_CONNECT_LOCAL_SOCKET] = hsm.control->counts[SR_FUNCTION_ATTACH] = 0;
-    keep_busy(h);
-    keep_busy(h);
+    CK_SESSION_HANDLE h = begin(local);
     CHECK_EQUAL(hsm.control->moved, local == MOCK_LOCAL_MOVES);
+    for (int i = 0; i < 100; i++) keep_busy(h);
     CHECK_EQUAL(hsm.control->counts[SR_FUNCTION_CONNECT_LOCAL_SOCKET], 1);
-    CHECK_EQUAL(hsm.control->counts[SR_FUNCTION_ATTACH], 0);
+    CHECK_EQUAL(hsm.control->counts[SR_FUNCTION_ATTACH], 1);
     CHECK_EQUAL(open_sockets(), 1);
     finalize();
   }
@@ -53,13 +52,12 @@ static void Connection_moves_only_after_a_login(void) {
   finalize();
 }
 
-static void Connection_asks_again_if_the_login_had_ended(void) {
-  CK_SESSION_HANDLE h = begin(MOCK_LOCAL_LOGIN_ENDED);
-  keep_busy(h);
-  CHECK_EQUAL(hsm.control->moved, 0);
-  hsm.control->local = MOCK_LOCAL_MOVES;
-  keep_busy(h);
-  CHECK_EQUAL(hsm.control->moved, 1);
+static void New_connection_of_a_login_moves_before_its_first_call(void) {
+  CK_SESSION_HANDLE h = begin(MOCK_LOCAL_MOVES);
+  hsm.control->fault_function = SR_FUNCTION_PERFORM;
+  hsm.control->fault = MOCK_CLOSE;
+  CHECK_EQUAL(sign(h, 1), CKR_OK);
+  CHECK_EQUAL(hsm.control->moved, 2);
   finalize();
 }
 
@@ -68,11 +66,11 @@ static void Calls_succeed_despite_each_fault_during_and_after_the_move(void) {
                                    SR_FUNCTION_PERFORM};
   for (unsigned step = 0; step < sizeof steps / sizeof *steps; step++) {
     for (int fault = MOCK_CLOSE; fault < MOCK_FAULTS; fault++) {
-      CK_SESSION_HANDLE h = begin(MOCK_LOCAL_MOVES);
-      if (steps[step] == SR_FUNCTION_PERFORM) keep_busy(h);
+      initialize();
+      hsm.control->local = MOCK_LOCAL_MOVES;
       hsm.control->fault_function = steps[step];
       hsm.control->fault = fault;
-      keep_busy(h);
+      keep_busy(open_and_log_in());
       CHECK_EQUAL(hsm.control->fault, MOCK_NONE);
       CHECK_EQUAL(open_sockets(), 1);
       finalize();
@@ -105,7 +103,7 @@ static void Data_around_each_buffer_size_is_returned_unchanged(void) {
 
 static void Each_thread_gets_its_own_replies_while_connections_move(void) {
   begin(MOCK_LOCAL_MOVES);
-  calls = SR_SINGLE_LINKS * SR_BATCHES_BEFORE_MOVE;
+  
   run_threads(16, sign_repeatedly);
   CHECK_EQUAL(failed, 0);
   CHECK(hsm.control->moved > 0);
@@ -113,18 +111,19 @@ static void Each_thread_gets_its_own_replies_while_connections_move(void) {
 }
 
 #ifdef CAN_FORK
-static void *sign_until_moved(void *session) {
-  keep_busy(*(CK_SESSION_HANDLE *)session);
-  return NULL;
+static void *sign_until_moved(void *unused) {
+  keep_busy(open_and_log_in());
+  return unused;
 }
 
 static void Forked_child_keeps_no_socket_of_a_moving_connection(void) {
-  CK_SESSION_HANDLE h = begin(MOCK_LOCAL_MOVES);
+  initialize();
+  hsm.control->local = MOCK_LOCAL_MOVES;
   hsm.control->counts[SR_FUNCTION_MOVE_TO_LOCAL_SOCKET] = 0;
   hsm.control->slow_function = SR_FUNCTION_MOVE_TO_LOCAL_SOCKET;
   hsm.control->holds_slow = 1;
   pthread_t thread;
-  pthread_create(&thread, NULL, sign_until_moved, &h);
+  pthread_create(&thread, NULL, sign_until_moved, NULL);
   while (hsm.control->counts[SR_FUNCTION_MOVE_TO_LOCAL_SOCKET] == 0) usleep(1000);
   int status;
   pid_t child = fork();
@@ -142,7 +141,7 @@ int main(void) {
   sockets_at_start = open_sockets();
   RUN(Connection_asks_once_and_moves_only_with_the_right_secret_and_user);
   RUN(Connection_moves_only_after_a_login);
-  RUN(Connection_asks_again_if_the_login_had_ended);
+  RUN(New_connection_of_a_login_moves_before_its_first_call);
   RUN(Calls_succeed_despite_each_fault_during_and_after_the_move);
   RUN(Data_around_each_buffer_size_is_returned_unchanged);
   RUN(Each_thread_gets_its_own_replies_while_connections_move);

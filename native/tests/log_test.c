@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "check.h"
-#include "log.h"
+#include "base/log.h"
 
 enum { WEDNESDAY = 1767781800 };  // 2026-01-07 10:30 UTC
 

@@ -30,7 +30,6 @@ enum mock_local {
   MOCK_LOCAL_WRONG_USER,     // connects like a stranger who relays the secret
   MOCK_LOCAL_MOVE_REFUSED,
   MOCK_LOCAL_MOVES,
-  MOCK_LOCAL_LOGIN_ENDED,
 };
 
 enum {
@@ -69,7 +68,18 @@ struct mock_control {
   _Atomic int wrong_pins;  // number of wrong PINs since the last right one; the fifth locks the user, as in the HSM
   _Atomic int local;       // MOCK_LOCAL_…
 
+  _Atomic int
+      cache_milliseconds;  // how long prefetched attributes are valid; negative: it refuses, like an older release
+  _Atomic int makes_session_keys;
+  _Atomic int work_microseconds;  // of each Perform; it serves one at a time
+  _Atomic uint64_t
+      withheld_function;       // replies to this function are withheld until it changes and another frame arrives
+  _Atomic uint64_t forgotten;  // so many of its first connections get no more replies, as behind a firewall
+
   // Counts.
+  _Atomic uint64_t prefetched;  // objects
+  _Atomic uint64_t notices;     // frames other than pings whose replies the library does not wait for
+  _Atomic uint64_t key_updates;
   _Atomic uint64_t moved;  // connections that have moved to a Unix socket
   _Atomic int64_t open_sessions;
   _Atomic uint64_t

@@ -2,7 +2,7 @@
 #include "application.h"
 #include "check.h"
 #include "generated_iv.h"
-#include "protocol.g.h"
+#include "base/protocol.g.h"
 
 static void C_Sign_follows_the_rules_for_output_lengths(void) {
   initialize();
@@ -72,7 +72,7 @@ static void Parts_of_any_size_give_the_same_digest(void) {
   CK_SESSION_HANDLE h = open_session();
   static CK_BYTE data[3 << 20];
   for (size_t i = 0; i < sizeof data; i++) data[i] = (CK_BYTE)(i * 31 + (i >> 8));
-  static const CK_ULONG sizes[] = {0, 1, 1000, 65536, 65537, 200000, 1 << 20, (1 << 20) + 1, 3 << 20};
+  static const CK_ULONG sizes[] = {0, 1, 1000, 65536, 65537, 200000, 512 << 10, (512 << 10) + 1, 1 << 20, (1 << 20) + 1, 3 << 20};
   static const CK_ULONG steps[] = {1, 777, 65536, 70000, 1 << 20};
   for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
     CK_BYTE whole[32], parts[32];

@@ -5,7 +5,7 @@
 
 #include "application.h"
 #include "check.h"
-#include "protocol.g.h"
+#include "base/protocol.g.h"
 
 // The signature makes the library open the session in the HSM.
 static CK_SESSION_HANDLE log_in_and_sign(void) {

@@ -1,9 +1,9 @@
 // Tests how the library reads the memory of applications: parameters of mechanisms, and templates of attributes.
-#include "params.h"
+#include "session/params.h"
 
-#include "attributes.h"
+#include "session/attributes.h"
 #include "check.h"
-#include "log.h"
+#include "base/log.h"
 
 // Reads the parameter of a mechanism whose parameter has this shape (SR_SHAPE_…).
 static CK_RV read_shape(uint64_t shape, void *parameter, CK_ULONG size, sr_arena *arena, sr_mechanism *out) {

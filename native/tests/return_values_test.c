@@ -1,9 +1,9 @@
 // A function may return only values that the standard lists for it, whatever the HSM returns.
-#include "return_values.h"
+#include "api/return_values.h"
 #include "application.h"
 #include "check.h"
 #include "every_function.h"
-#include "log.h"
+#include "base/log.h"
 
 // The values that functions return if the standard does not list the HSM's return value for them.
 static const struct {

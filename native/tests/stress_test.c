@@ -6,35 +6,34 @@
 
 #include "application.h"
 #include "check.h"
-#include "instance.h"
-#include "protocol.g.h"
+#include "api/instance.h"
+#include "base/protocol.g.h"
 #include "threads.h"
 
 static CK_SESSION_HANDLE sessions[THREADS];
 
 // While there are no calls, the library's counts of waiting calls must be 0. With a wrong count no call would fail, but
-// threads would wait for others that never come. At least two batches must have been sent, because batches alternate
-// between the link's two futexes (combine.h).
+// threads would wait for others that never come.
 static void check_counts(void) {
   struct sr_instance *instance = sr_instance_enter();
   CHECK(instance != NULL);
   if (instance == NULL) return;
-  struct sr_cluster *cluster = &instance->clusters[0];
-  CHECK_EQUAL(atomic_load(&cluster->in_flight), 0);
-  for (unsigned i = 0; i < SR_LINKS; i++) CHECK_EQUAL(atomic_load(&cluster->links[i].queued), 0);
-  CHECK(cluster->links[0].batches > 1);
+  const struct sr_cluster *cluster = &instance->clusters[0];
+  CHECK_EQUAL(cluster->hsms.all[0].in_flight + cluster->sessions_with_state, 0);
+  for (const struct sr_pooled_link *place = cluster->links; place < cluster->links + SR_LINKS; place++)
+    CHECK_EQUAL(place->users + place->link.waking + place->link.has_reader + place->link.has_writer, 0);
   sr_instance_leave();
 }
 
 static void Threads_share_connections_and_send_in_batches(void) {
   initialize();
-  uint64_t connections = atomic_load(&hsm.control->connections);
+  uint64_t connections = atomic_load(&hsm.control->counts[SR_FUNCTION_ATTACH]);
   atomic_store(&hsm.control->largest_batch, 0);
   atomic_store(&hsm.control->delay_microseconds, 200);
   run_threads(THREADS, sign_repeatedly);
   CHECK_EQUAL(atomic_load(&failed), 0);
   CHECK_EQUAL(atomic_load(&done), THREADS * calls);
-  CHECK(atomic_load(&hsm.control->connections) - connections <= 8);
+  CHECK(atomic_load(&hsm.control->counts[SR_FUNCTION_ATTACH]) - connections <= 16);
   CHECK(atomic_load(&hsm.control->largest_batch) > 2);
   check_counts();
   finalize();

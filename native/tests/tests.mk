@@ -25,7 +25,7 @@ $(OUT)/shared_%.o: tests/%.c | $(OUT)
 	$(CC) $(TEST_CFLAGS) -Itests -c -o $@ $<
 
 # Runs the inputs in fuzz/corpus again, without a fuzzer.
-$(OUT)/fuzz/readers.h: pkcs11/protocol.g.h | $(OUT)
+$(OUT)/fuzz/readers.h: pkcs11/base/protocol.g.h | $(OUT)
 	mkdir -p $(OUT)/fuzz
 	sed -n 's/^bool sr_read_\([a-z_0-9]*\)(.*/X(\1, SR_FUNCTION_\U\1)/p' $< > $@
 
@@ -76,9 +76,14 @@ RUN_REPLAYS := $(REPLAYS:$(OUT)/%=run-%)
 $(RUN_REPLAYS): run-replay_%: $(OUT)/replay_%
 	@echo "== $<"; timeout $(GUARD) $< fuzz/corpus/$*
 
+layers:
+	@allowed=; failed=0; for layer in $(LAYERS); do allowed="$$allowed$${allowed:+|}$$layer"; \
+	  grep -n '#include ".*/' pkcs11/$$layer/* | grep -Ev "\"($$allowed)/" && failed=1; done; \
+	echo "$$((1 - failed)) passed, $$failed failed"; exit $$failed
+
 # No hosts under ThreadSanitizer: a forked child initialises its copy of a lock that was held at the fork, which is reported as
 # an error.
-test: $(if $(filter thread,$(SAN)),,hosts) $(RUN_TESTS) $(RUN_REPLAYS)
+test: layers $(if $(filter thread,$(SAN)),,hosts) $(RUN_TESTS) $(RUN_REPLAYS)
 
 # Only memory that is definitely lost is an error. OpenSSL's tables, and what applications have not freed when they exit, are
 # still reachable; the C library's memory of threads that still run is "possibly lost".
@@ -114,4 +119,4 @@ fuzz-keep:
 # Builds what the targets above share and runs nothing. After it they can run beside each other.
 tests: $(LIBRARY) $(ENGINE) $(PROVIDER) $(TEST_PROGRAMS) $(REPLAYS) $(HOST_PROGRAMS) $(OUT)/live
 
-.PHONY: live fuzz fuzz-keep hosts valgrind tests $(RUN_TESTS) $(RUN_REPLAYS)
+.PHONY: layers live fuzz fuzz-keep hosts valgrind tests $(RUN_TESTS) $(RUN_REPLAYS)

@@ -3,9 +3,9 @@
 #include <unistd.h>
 
 #include "check.h"
-#include "failover.h"
-#include "instance.h"
-#include "protocol.g.h"
+#include "cluster/connect.h"
+#include "api/instance.h"
+#include "base/protocol.g.h"
 
 struct mock_hsm hsms[HSMS];
 
@@ -37,13 +37,13 @@ void initialize_cluster(void) {
 
 void let_the_library_ask_for_the_list(void) {
   struct sr_instance *instance = sr_instance_enter();
-  atomic_store(&instance->clusters[0].list_at, 0);
+  instance->clusters[0].list_at = instance->clusters[0].return_at = 0;
   sr_instance_leave();
 }
 
 void let_hellos_take_long(void) {
   struct sr_instance *instance = sr_instance_enter();
-  sr_note_hello(&instance->clusters[0], sr_now() - 1000);
+  sr_note_hello(&instance->clusters[0], 1000);
   sr_instance_leave();
 }
 

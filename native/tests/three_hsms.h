@@ -15,7 +15,7 @@ void stop_hsms(void);
 void initialize_cluster(void);
 // From now on, each HSM's list contains these HSMs.
 void list(const struct mock_hsm *const *listed, int count);
-// The library requests the list every 30 seconds. This makes its next call request it.
+// This makes the next call request the list and try the best HSM, which otherwise happens after some seconds.
 void let_the_library_ask_for_the_list(void);
 // The library waits longer for a Hello if HSMs were slow recently. This makes it wait for seconds, for a busy machine.
 void let_hellos_take_long(void);

@@ -5,7 +5,9 @@
 
 #include "application.h"
 #include "check.h"
-#include "protocol.g.h"
+#include "base/protocol.g.h"
+#include "session/operation.h"
+#include "transport/tls.h"
 
 // The library sends the request again on a new connection, where it logs in with its ticket.
 static void Calls_succeed_despite_each_fault_of_the_connection(void) {
@@ -41,7 +43,7 @@ static void Repeated_creation_makes_one_key(void) {
 static void Multi_part_operation_ends_with_its_connection(void) {
   initialize();
   CK_SESSION_HANDLE h = open_session();
-  static CK_BYTE data[100000];
+  static CK_BYTE data[SR_STREAM_PART + 1];
   CK_ULONG length = 64;
   CK_BYTE out[64];
   CHECK_EQUAL(C_SignInit(h, &ecdsa_sha256, 1), CKR_OK);
@@ -52,6 +54,19 @@ static void Multi_part_operation_ends_with_its_connection(void) {
   CHECK_EQUAL(C_SignInit(h, &ecdsa_sha256, 1), CKR_OK);
   CHECK_EQUAL(C_SignUpdate(h, data, sizeof data), CKR_OK);
   CHECK_EQUAL(C_SignFinal(h, out, &length), CKR_OK);
+  finalize();
+}
+
+static void Both_sides_renew_their_TLS_keys(void) {
+  uint64_t usual = sr_tls_records_per_key, updates = hsm.control->key_updates;
+  initialize();
+  CK_SESSION_HANDLE h = open_session();
+  uint64_t attached = hsm.control->counts[SR_FUNCTION_ATTACH];
+  sr_tls_records_per_key = 10;
+  for (int i = 0; i < 30; i++) CHECK_EQUAL(sign(h, 1), CKR_OK);
+  sr_tls_records_per_key = usual;
+  CHECK(hsm.control->key_updates >= updates + 5);
+  CHECK_EQUAL(hsm.control->counts[SR_FUNCTION_ATTACH], attached);
   finalize();
 }
 
@@ -179,6 +194,7 @@ int main(void) {
   start_hsm();
   RUN(Calls_succeed_despite_each_fault_of_the_connection);
   RUN(Repeated_creation_makes_one_key);
+  RUN(Both_sides_renew_their_TLS_keys);
   RUN(Multi_part_operation_ends_with_its_connection);
   RUN(Token_is_not_present_until_the_HSM_was_reached_once);
 #ifdef CAN_FORK

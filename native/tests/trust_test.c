@@ -3,7 +3,7 @@
 
 #include "application.h"
 #include "check.h"
-#include "connection.h"
+#include "transport/connection.h"
 
 static struct mock_hsm other;  // belongs to another cluster
 static char path[128];         // path of the configuration, which each test writes again

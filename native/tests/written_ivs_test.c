@@ -1,6 +1,6 @@
 // Which IVs the library still knows after it has written many others. live/returning_ivs.c tests the functions that
 // encrypt.
-#include "written_ivs.h"
+#include "session/written_ivs.h"
 
 #include "check.h"
 

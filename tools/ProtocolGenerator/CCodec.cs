@@ -18,7 +18,7 @@ internal sealed class CCodec(Schema schema)
         Line("#ifndef STRONGROOM_PROTOCOL_G_H");
         Line("#define STRONGROOM_PROTOCOL_G_H");
         Line("");
-        Line("#include \"cbor.h\"");
+        Line("#include \"base/cbor.h\"");
         Line("");
         foreach (var (name, value) in schema.Limits)
         {
@@ -72,7 +72,7 @@ internal sealed class CCodec(Schema schema)
     {
         _text.Clear();
         Line("/* Generated from protocol.json by tools/ProtocolGenerator. Do not edit. */");
-        Line("#include \"protocol.g.h\"");
+        Line("#include \"base/protocol.g.h\"");
         var written = Reachable(_functions.SelectMany(f => f.Request));
         var read = Reachable(_functions.SelectMany(f => f.Reply));
         foreach (var item in schema.Structs)

@@ -37,8 +37,8 @@ var numbers = new Pkcs11Numbers(Path.Combine(root, "native/include"));
 var files = new (string Path, string Text)[]
 {
     ("src/shared/Strongroom.Wire/Protocol.g.cs", new CSharpCodec(schema).Generate()),
-    ("native/pkcs11/protocol.g.h", c.Header()),
-    ("native/pkcs11/protocol.g.c", c.Source()),
+    ("native/pkcs11/base/protocol.g.h", c.Header()),
+    ("native/pkcs11/base/protocol.g.c", c.Source()),
     ("src/shared/Strongroom.Pkcs11/Pkcs11Numbers.g.cs", numbers.Constants()),
     ("src/shared/Strongroom.Audit/Exports/Pkcs11Names.g.cs", numbers.Names()),
     ("docs/reference/protocol.md", Document.Generate(schema)),

@@ -1,6 +1,7 @@
 // The mock's network code: one thread for each connection, frames in both directions, and the faults that a test has
 // set.
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <pthread.h>
@@ -19,8 +20,11 @@ _Thread_local uint64_t mock_instance;
 
 static pthread_mutex_t reply_lock = PTHREAD_MUTEX_INITIALIZER;  // requests are answered one at a time
 
+static _Thread_local sr_writer withheld;
+
 struct connection {
   int fd, address;
+  uint64_t number;
   SSL_CTX *server;
 };
 
@@ -80,6 +84,7 @@ static bool serve_frame(sr_writer *w, const uint8_t *frame, size_t size) {
   sr_get_uint(&q.fields, &sequence);
   atomic_fetch_add(&mock_control->frames, 1);
   atomic_fetch_add(&mock_control->counts[q.function & 255], 1);
+  mock_control->notices += q.id == 0 && q.function != SR_FUNCTION_ECHO;
   int fault = due_fault(q.function);
   if (fault == MOCK_CLOSE) return false;
   if (fault == MOCK_WRONG_ID) q.id += 1000000;
@@ -87,8 +92,11 @@ static bool serve_frame(sr_writer *w, const uint8_t *frame, size_t size) {
     usleep(SLOW_MICROSECONDS);
     while (atomic_load(&mock_control->holds_slow)) usleep(1000);
   }
+  if (mock_control->withheld_function == q.function) w = &withheld;
   size_t mark = sr_frame_begin(w);
   pthread_mutex_lock(&reply_lock);
+  if (q.function == SR_FUNCTION_PERFORM && mock_control->work_microseconds > 0)
+    usleep((useconds_t)mock_control->work_microseconds);
   mock_reply(w, &q);
   pthread_mutex_unlock(&reply_lock);
   sr_frame_end(w, mark);
@@ -114,10 +122,22 @@ static bool serve_frames(SSL *ssl, uint8_t *in, size_t *held, uint8_t *out) {
   if (batch > atomic_load(&mock_control->largest_batch)) atomic_store(&mock_control->largest_batch, batch);
   int delay = atomic_load(&mock_control->delay_microseconds);
   if (delay > 0) usleep((useconds_t)delay);
+
+  if (mock_control->withheld_function == 0 && withheld.size > 0) {
+    SSL_write(ssl, withheld.data, (int)withheld.size);
+    withheld.size = 0;
+  }
   if (w.size > 0 && (is_local ? write(mock_local_socket, w.data, w.size) : SSL_write(ssl, w.data, (int)w.size)) <= 0)
     open = false;
   if (w.owned) free(w.data);
   return open && !atomic_load(&mock_control->drop_all);
+}
+
+static void count_key_update(int is_sent, int version, int type, const void *message, size_t size, SSL *ssl,
+                             void *unused) {
+  (void)version, (void)ssl, (void)unused;
+  if (is_sent && type == SSL3_RT_HANDSHAKE && size > 0 && *(const uint8_t *)message == SSL3_MT_KEY_UPDATE)
+    mock_control->key_updates++;
 }
 
 static void *serve_connection(void *argument) {
@@ -125,6 +145,9 @@ static void *serve_connection(void *argument) {
   mock_address = c->address;
   SSL *ssl = SSL_new(c->server);
   SSL_set_fd(ssl, c->fd);
+  SSL_set_msg_callback(ssl, count_key_update);
+  uint8_t room[64];
+  sr_writer_init(&withheld, room, sizeof room);
   uint8_t *in = malloc(IN_SIZE), *out = malloc(OUT_SIZE);
   size_t held = 0;
   bool open = SSL_accept(ssl) == 1;
@@ -132,10 +155,15 @@ static void *serve_connection(void *argument) {
     ssize_t n = mock_has_moved ? read(mock_local_socket, in + held, IN_SIZE - held)
                                : SSL_read(ssl, in + held, IN_SIZE - (int)held);
     if (n <= 0) break;
+    if (c->number <= mock_control->forgotten) continue;
     held += (size_t)n;
-    while (SSL_pending(ssl) > 0 && (n = SSL_read(ssl, in + held, IN_SIZE - (int)held)) > 0) held += (size_t)n;
+    // Like the HSM, it serves all requests that have arrived together.
+    fcntl(c->fd, F_SETFL, O_NONBLOCK);
+    while (!mock_has_moved && (n = SSL_read(ssl, in + held, IN_SIZE - (int)held)) > 0) held += (size_t)n;
+    fcntl(c->fd, F_SETFL, 0);
     open = serve_frames(ssl, in, &held, out);
   }
+  sr_writer_free(&withheld);
   SSL_free(ssl);
   shutdown(c->fd, SHUT_RDWR);
   close(c->fd);
@@ -166,7 +194,7 @@ void mock_serve(SSL_CTX *server, const int listeners[2]) {
     }
     setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     struct connection *c = malloc(sizeof *c);
-    *c = (struct connection){fd, address, server};
+    *c = (struct connection){fd, address, mock_control->connections, server};
     pthread_t thread;
     pthread_create(&thread, NULL, serve_connection, c);
     pthread_detach(thread);

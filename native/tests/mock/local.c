@@ -14,10 +14,7 @@ void mock_connect_local_socket(sr_writer *w, struct request *q) {
     mock_refuse(w, q, CKR_FUNCTION_NOT_SUPPORTED, "this HSM does not serve the function");
     return;
   }
-  if (how == MOCK_LOCAL_LOGIN_ENDED) {
-    mock_refuse(w, q, CKR_USER_NOT_LOGGED_IN, "the login has ended");
-    return;
-  }
+
   uint8_t secret[32] = "the secret of the mock";
   mock_begin_reply(w, q, 2, CKR_OK);
   sr_put_bytes(w, secret, sizeof secret);

@@ -5,10 +5,10 @@
 #include <openssl/ssl.h>
 #include <stdbool.h>
 
-#include "cbor.h"
+#include "base/cbor.h"
+#include "base/protocol.g.h"
 #include "mock_hsm.h"
 #include "pkcs11.h"
-#include "protocol.g.h"
 
 enum { MOCK_DATA_LIMIT = 2 << 20 };  // maximum length of one field, in bytes
 
@@ -52,6 +52,7 @@ void mock_move_to_local_socket(sr_writer *w, struct request *q);
 void mock_generate_key(sr_writer *w, struct request *q);
 void mock_destroy_object(sr_writer *w, struct request *q);
 void mock_get_attributes(sr_writer *w, struct request *q);
+void mock_prefetch_attributes(sr_writer *w, struct request *q);
 void mock_set_attributes(sr_writer *w, struct request *q);
 void mock_find_objects(sr_writer *w, struct request *q);
 

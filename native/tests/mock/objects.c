@@ -18,7 +18,7 @@ void mock_generate_key(sr_writer *w, struct request *q) {
     atomic_fetch_add(&mock_control->sequence, 1);
   }
   mock_begin_reply(w, q, 1, CKR_OK);
-  sr_put_uint(w, handle);
+  sr_put_uint(w, mock_control->makes_session_keys ? 1ull << 62 | (uint64_t)mock_port : handle);
 }
 
 void mock_destroy_object(sr_writer *w, struct request *q) {
@@ -69,6 +69,32 @@ void mock_get_attributes(sr_writer *w, struct request *q) {
     sr_get_uint(&q->fields, &type);
     put_attribute(w, type, q->key);
   }
+}
+
+// Like the HSM, it leaves out a secret value that the caller may read.
+void mock_prefetch_attributes(sr_writer *w, struct request *q) {
+  uint64_t handles[128], types[128];
+  size_t objects = 0, count = 0;
+  if (mock_control->cache_milliseconds < 0) {
+    mock_refuse(w, q, CKR_FUNCTION_NOT_SUPPORTED, "this HSM does not serve the function");
+    return;
+  }
+  sr_get_uint(&q->fields, &q->session);
+  sr_get_array(&q->fields, &objects);
+  for (size_t i = 0; i < objects; i++) sr_get_uint(&q->fields, &handles[i]);
+  size_t all = 0;
+  sr_get_array(&q->fields, &all);
+  for (size_t i = 0; i < all; i++) count += sr_get_uint(&q->fields, &types[count]) && types[count] != CKA_VALUE;
+  mock_control->prefetched += objects;
+  mock_begin_reply(w, q, 2, CKR_OK);
+  sr_put_array(w, objects);
+  for (size_t i = 0; i < objects; i++) {
+    sr_put_array(w, 2);
+    sr_put_uint(w, handles[i]);
+    sr_put_array(w, count);
+    for (size_t k = 0; k < count; k++) put_attribute(w, types[k], handles[i]);
+  }
+  sr_put_uint(w, (uint64_t)mock_control->cache_milliseconds);
 }
 
 void mock_set_attributes(sr_writer *w, struct request *q) {

@@ -202,6 +202,7 @@ static void (*const functions[256])(sr_writer *, struct request *) = {
     [SR_FUNCTION_GET_SESSION_INFO] = get_session_info,
     [SR_FUNCTION_DESTROY_OBJECT] = mock_destroy_object,
     [SR_FUNCTION_GET_ATTRIBUTES] = mock_get_attributes,
+    [SR_FUNCTION_PREFETCH_ATTRIBUTES] = mock_prefetch_attributes,
     [SR_FUNCTION_SET_ATTRIBUTES] = mock_set_attributes,
     [SR_FUNCTION_FIND_OBJECTS] = mock_find_objects,
     [SR_FUNCTION_GENERATE_KEY] = mock_generate_key,

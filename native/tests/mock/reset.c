@@ -11,6 +11,9 @@ void mock_reset(struct mock_hsm *hsm) {
   atomic_store(&c->holds_slow, 0);
   atomic_store(&c->local, MOCK_LOCAL_UNKNOWN);
   atomic_store(&c->moved, 0);
+  atomic_store(&c->cache_milliseconds, 1000);
+  atomic_store(&c->makes_session_keys, 0);
+  atomic_store(&c->withheld_function, 0);
   atomic_store(&c->refuse, 0);
   atomic_store(&c->drop_all, 0);
   atomic_store(&c->forget_ticket, 0);

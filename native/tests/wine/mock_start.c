@@ -2,8 +2,8 @@
 #include <stdio.h>
 #include <windows.h>
 
+#include "base/system.h"
 #include "mock_hsm.h"
-#include "system.h"
 
 int mock_certificate_seconds = 86400, mock_retry_seconds = 4;
 

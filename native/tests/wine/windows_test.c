@@ -1,10 +1,10 @@
 // The parts of the library that only Windows uses.
 #include "application.h"
-#include "attributes.h"
+#include "session/attributes.h"
 #include "check.h"
-#include "instance.h"
-#include "log.h"
-#include "text.h"
+#include "api/instance.h"
+#include "base/log.h"
+#include "base/text.h"
 #include "threads.h"
 
 static void Substitutes_are_stable_and_end_with_their_object_or_session(void) {

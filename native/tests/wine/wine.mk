@@ -7,7 +7,7 @@ $(OUT)/tests/%.o: tests/%.c
 	@mkdir -p $(@D)
 	$(CC) $(ALL_CFLAGS) -O0 -Itests -Itests/wine -include tests/wine/posix.h -c -o $@ $<
 
-$(WINE_TESTS): %.exe: %.o $(WINE_SHARED) $(CORE) $(OUT)/default_config.o
+$(WINE_TESTS): %.exe: %.o $(WINE_SHARED) $(CORE) $(OUT)/pkcs11/base/default_config.o
 	$(CC) -s -Wl,--stack,8388608 -o $@ $^ $(LIBRARIES)
 
 $(OUT)/live.exe: $(patsubst %.c,$(OUT)/%.o,$(wildcard tests/live/*.c) tests/wine/posix.c)

@@ -50,6 +50,7 @@ public sealed partial class Module : IAsyncDisposable
             parts.Operations
         );
         Crypto = new CryptoRequests(parts.Mode, parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.Operations);
+
         Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
         SharedRecords = new SharedRecordRequests(parts.State, parts.Committer, parts.Journal, new Time.Clock(parts.Options.Clock, parts.Options.BootClock));
         Approvals = parts.Requests;
@@ -235,6 +236,9 @@ public sealed partial class Module : IAsyncDisposable
     /// the cluster is not too old.
     /// </summary>
     public bool IsCurrent(Position seen) => Position >= seen && _freshness.IsFresh;
+
+    /// <summary>How long a client may cache what is read after this call, so that no change stays unseen for longer than revocation-within.</summary>
+    public TimeSpan CurrentFor => _freshness.Remaining;
 
     /// <summary>
     /// Whether one of these token objects may exist although this HSM does not know it, because another HSM may have just created it.

@@ -162,6 +162,7 @@ public enum Function : ulong
     SetAttributes = 44,
     FindObjects = 45,
     GetObjectSize = 46,
+    PrefetchAttributes = 47,
     GenerateKey = 50,
     GenerateKeyPair = 51,
     WrapKey = 52,
@@ -2407,6 +2408,56 @@ public readonly record struct GetObjectSizeReply(ulong Size) : IWireFields<GetOb
     public void Write(CborWriter writer)
     {
         Fields.Write(writer, Size);
+    }
+}
+
+/// <summary>Returns attributes of several objects, which the client may cache for a short time. The reply leaves out objects that the caller can't see, objects that don't fit, and secret values that the caller may be able to read.</summary>
+/// <param name="Session">session id</param>
+/// <param name="Types">CK_ATTRIBUTE_TYPE of each attribute</param>
+public readonly record struct PrefetchAttributesRequest(ulong Session, ulong[] Handles, ulong[] Types) : IWireRequest<PrefetchAttributesRequest, PrefetchAttributesReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<PrefetchAttributesRequest>.Count => FieldCount;
+
+    static Function IWireRequest<PrefetchAttributesRequest, PrefetchAttributesReply>.Function => Function.PrefetchAttributes;
+
+    public static PrefetchAttributesRequest Read(CborReader reader)
+    {
+        var @session = Fields.UInt(reader);
+        var @handles = Fields.List(reader, 128, static r => r.ReadUInt64(), "PrefetchAttributesRequest.Handles");
+        var @types = Fields.List(reader, 128, static r => r.ReadUInt64(), "PrefetchAttributesRequest.Types");
+        return new PrefetchAttributesRequest(@session, @handles, @types);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Session);
+        Fields.WriteList(writer, Handles);
+        Fields.WriteList(writer, Types);
+    }
+}
+
+/// <summary>Answers PrefetchAttributes.</summary>
+/// <param name="Objects">in the order of the request</param>
+/// <param name="ValidFor">milliseconds from the sending of the request in which the values may be used. This time ends within revocation-within after the HSM's last reading of the store</param>
+public readonly record struct PrefetchAttributesReply(WireFoundKey[] Objects, ulong ValidFor) : IWireFields<PrefetchAttributesReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<PrefetchAttributesReply>.Count => FieldCount;
+
+    public static PrefetchAttributesReply Read(CborReader reader)
+    {
+        var @objects = Fields.List(reader, 128, WireFoundKey.Read, "PrefetchAttributesReply.Objects");
+        var @validFor = Fields.UInt(reader);
+        return new PrefetchAttributesReply(@objects, @validFor);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.WriteList(writer, Objects, static (w, item) => item.Write(w));
+        Fields.Write(writer, ValidFor);
     }
 }
 

@@ -39,6 +39,10 @@ internal sealed class Freshness(SealedStore store, ClusterView state, BootClock 
         }
     }
 
+    /// <summary>How much longer the present view may be used. An HSM that is alone always has the newest view.</summary>
+    public TimeSpan Remaining =>
+        state.Settings.RevocationWithin - (state.Membership.IsAlone ? TimeSpan.Zero : clock.Now - new TimeSpan(Volatile.Read(ref _readAt)));
+
     /// <summary>Whether one of these token objects is unknown here, but another HSM may have created it.</summary>
     public bool MayMiss(ReadOnlySpan<ulong> handles)
     {

@@ -8,6 +8,9 @@ namespace Strongroom.Hsm.Lookup;
 /// <summary>C_GetAttributeValue. Each attribute has its own result. So if one can't be read, the others are returned anyway.</summary>
 internal sealed class AttributeReader(KeyRing ring, Journal journal)
 {
+    // About 80 keys. The reply is written on the reading loop, so it must be short.
+    private const int MaxPrefetchBytes = 160 << 10;
+
     /// <summary>The attributes that an admin may read of other users' objects. They are sufficient to decide which key to trust.</summary>
     private static readonly AttributeType[] Naming =
     [
@@ -25,21 +28,33 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     public Outcome<AttributeReading[]> Read(CallingInstance caller, ObjectHandle handle, ReadOnlySpan<AttributeType> types)
     {
         Outcome<(HsmObject Object, Standing Standing)> seen = ring.See(handle, caller);
-        if (!seen.IsOk)
+        return seen.IsOk ? Read(caller, seen.Value.Object, seen.Value.Standing, types) : seen.Cause;
+    }
+
+    /// <summary>Reads attributes of several objects. No secret value is read, so the caller may cache the result and nothing is logged.</summary>
+    public List<(ObjectHandle Handle, AttributeReading[] Attributes)> Prefetch(CallingInstance caller, ReadOnlySpan<ulong> handles, AttributeType[] types)
+    {
+        var objects = new List<(ObjectHandle, AttributeReading[])>(handles.Length);
+        int bytes = 0;
+        foreach (ulong number in handles)
         {
-            return seen.Cause;
+            var handle = new ObjectHandle(number);
+            if (ring.See(handle, caller) is not { IsOk: true, Value: var (item, standing) })
+            {
+                continue;
+            }
+
+            AttributeReading[] readings = Read(caller, item, standing, Array.FindAll(types, type => !MayBeRevealed(item, type)));
+            bytes += readings.Sum(reading => reading.Size);
+            if (bytes > MaxPrefetchBytes)
+            {
+                break;
+            }
+
+            objects.Add((handle, readings));
         }
 
-        var readings = new AttributeReading[types.Length];
-        for (int i = 0; i < types.Length; i++)
-        {
-            readings[i] =
-                seen.Value.Standing == Standing.Admin && !Naming.Contains(types[i])
-                    ? Refuse(types[i], Rv.AttributeSensitive)
-                    : ReadOne(caller, seen.Value.Object, types[i]);
-        }
-
-        return readings;
+        return objects;
     }
 
     /// <summary>Returns the size of an object in the store, in bytes.</summary>
@@ -47,6 +62,20 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     {
         Outcome<(HsmObject Object, Standing Standing)> seen = ring.See(handle, caller);
         return seen.IsOk ? (ulong)ObjectRecord.Write(seen.Value.Object).Length : seen.Cause;
+    }
+
+    private static bool MayBeRevealed(HsmObject item, AttributeType type) =>
+        item.IsRevealable && ObjectRules.Of(item.Class, item.KeyType)?.GetValueOrDefault(type) is { Secret: true };
+
+    private AttributeReading[] Read(CallingInstance caller, HsmObject item, Standing standing, ReadOnlySpan<AttributeType> types)
+    {
+        var readings = new AttributeReading[types.Length];
+        for (int i = 0; i < types.Length; i++)
+        {
+            readings[i] = standing == Standing.Admin && !Naming.Contains(types[i]) ? Refuse(types[i], Rv.AttributeSensitive) : ReadOne(caller, item, types[i]);
+        }
+
+        return readings;
     }
 
     private AttributeReading ReadOne(CallingInstance caller, HsmObject item, AttributeType type)

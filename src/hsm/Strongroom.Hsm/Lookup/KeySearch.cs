@@ -42,12 +42,10 @@ internal sealed class KeySearch(Finder finder, AttributeReader reader)
             if (read.IsOk)
             {
                 keys.Add((found[next], read.Value));
-                bytes += read.Value.Sum(SizeOf);
+                bytes += read.Value.Sum(reading => reading.Size);
             }
         }
 
         return new KeySearchPage(count ? found.Count : 0, keys, next < found.Count);
     }
-
-    private static int SizeOf(AttributeReading reading) => 32 + (reading.Value?.Length ?? 0) + (reading.Nested?.Sum(member => 16 + member.Value.Length) ?? 0);
 }

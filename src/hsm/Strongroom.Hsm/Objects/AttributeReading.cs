@@ -8,4 +8,7 @@ public readonly record struct AttributeReading(AttributeType Type, Rv Rv, ReadOn
 {
     /// <summary>Whether the value is part of a key. The receiver must then clear it.</summary>
     public bool IsSecret { get; init; }
+
+    /// <summary>An upper bound of its size in a reply, in bytes.</summary>
+    internal int Size => 32 + (Value?.Length ?? 0) + (Nested?.Sum(member => 16 + member.Value.Length) ?? 0);
 }

@@ -65,6 +65,9 @@ internal sealed record HsmObject
     /// </summary>
     public bool TakesApprovals => ManageQuorum > 0 || UseQuorum > 0;
 
+    /// <summary>Whether its attributes allow its owner to read its secret values.</summary>
+    public bool IsRevealable => !Has(ObjectFlags.Sensitive) && Has(ObjectFlags.Extractable) && !TakesApprovals;
+
     public bool Has(ObjectFlags flag) => (Flags & flag) != 0;
 
     public ulong? Number(AttributeType type) =>

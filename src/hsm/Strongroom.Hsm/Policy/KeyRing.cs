@@ -129,12 +129,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     public Outcome<KeyLease> Reveal(HsmObject item, CallingInstance caller)
     {
         bool readable =
-            logins.Current(caller) is { } login
-            && Standings.Of(login, item) == Standing.Owner
-            && !item.Has(ObjectFlags.Sensitive)
-            && item.Has(ObjectFlags.Extractable)
-            && !item.TakesApprovals
-            && trusted.RefuseCopy(item) is null;
+            logins.Current(caller) is { } login && Standings.Of(login, item) == Standing.Owner && item.IsRevealable && trusted.RefuseCopy(item) is null;
         return readable ? Lease(item, caller, null) : Refusals.Secret;
     }
 

@@ -41,6 +41,25 @@ public sealed class CryptoRequests
         return known.IsOk ? _operations.Prepare(caller, known.Value, use, mechanism, key) : known.Cause;
     }
 
+    /// <summary>
+    /// Whether an operation with this key computes for more than about 0.1 ms. The answer only decides on which thread the operation runs, so
+    /// no permission is checked.
+    /// </summary>
+    public bool IsSlow(CallingInstance caller, ObjectHandle key) =>
+        (key.IsSession ? caller.Objects.TryGet(key, out HsmObject? item) : _state.Objects.TryGet(key, out item))
+        && item.KeyType switch
+        {
+            KeyType.Rsa => item.Class == ObjectClass.PrivateKey,
+            KeyType.Ec => !(item.Attributes.TryGet(AttributeType.EcParams, out ReadOnlyMemory<byte> curve) && curve.Span.SequenceEqual(EcCurve.P256.Oid)),
+            KeyType.EcEdwards => !(item.Attributes.TryGet(AttributeType.EcParams, out ReadOnlyMemory<byte> name) && RawCurve.Ed25519.IsNamedBy(name.Span)),
+            KeyType.MlDsa => true,
+            _ => false,
+        };
+
+    /// <summary>Returns the key of an open operation, or <see cref="ObjectHandle.None"/>.</summary>
+    public static ObjectHandle KeyOfOperation(CallingInstance caller, SessionId session, Use use) =>
+        caller.Sessions.TryGetValue(session, out Session? known) ? known.KeyOf(use) : ObjectHandle.None;
+
     /// <summary>Runs a whole operation.</summary>
     /// <param name="key">None for a digest.</param>
     /// <param name="signature">The signature to verify; else empty.</param>

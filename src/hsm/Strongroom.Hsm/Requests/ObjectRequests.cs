@@ -137,6 +137,18 @@ public sealed class ObjectRequests
         return done;
     }
 
+    /// <summary>Reads attributes of several objects, without secret values. It leaves out objects that the caller can't see or that don't fit.</summary>
+    public Outcome<List<(ObjectHandle Handle, AttributeReading[] Attributes)>> Prefetch(
+        CallingInstance caller,
+        SessionId session,
+        ReadOnlySpan<ulong> handles,
+        AttributeType[] types
+    )
+    {
+        Outcome<Session> known = _sessions.Require(caller, session);
+        return known.IsOk ? _reader.Prefetch(caller, handles, types) : known.Cause;
+    }
+
     /// <returns>The size in bytes.</returns>
     public Outcome<ulong> GetSize(CallingInstance caller, SessionId session, ObjectHandle handle)
     {

@@ -48,6 +48,14 @@ internal sealed class Session(SessionId id, Tally operations) : IDisposable
         }
     }
 
+    public ObjectHandle KeyOf(Use use)
+    {
+        lock (_lock)
+        {
+            return _operations[(int)use]?.Key?.Handle ?? ObjectHandle.None;
+        }
+    }
+
     /// <summary>Continues an open operation. An error ends it (PKCS#11 3.2, 5.1), and so does its last part.</summary>
     public Outcome Work<TState>(Use use, bool last, TState state, Func<OpenOperation, TState, Outcome> work)
         where TState : allows ref struct

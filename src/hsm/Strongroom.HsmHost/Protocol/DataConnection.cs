@@ -275,6 +275,11 @@ internal sealed class DataConnection : IAsyncDisposable
             {
                 return _deferred.TryStart(function, frame.Span, replyBytes);
             }
+
+            if (_exchange.SlowKey is { } key)
+            {
+                return _deferred.TryStart(function, frame.Span, replyBytes, key);
+            }
         }
         catch (Exception e) when (e is not WireFormatException)
         {

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Requests;
 
 namespace Strongroom.HsmHost.Protocol;
 
@@ -29,8 +30,9 @@ internal sealed class DeferredRequests(
     /// <summary>Starts to serve a request.</summary>
     /// <param name="frame">The request. It is copied.</param>
     /// <param name="replyBytes">The maximum length of the reply in bytes.</param>
+    /// <param name="slowKey">The key, if the request only needs the <see cref="ComputePool"/>.</param>
     /// <returns>False if the limit on running requests is reached. Then the frame is served later.</returns>
-    public bool TryStart(ServedFunction function, ReadOnlySpan<byte> frame, int replyBytes)
+    public bool TryStart(ServedFunction function, ReadOnlySpan<byte> frame, int replyBytes, ulong? slowKey = null)
     {
         // Before Attach, every request that comes here is malformed.
         if (peer.Caller is null)
@@ -46,11 +48,13 @@ internal sealed class DeferredRequests(
 
         var copy = GC.AllocateUninitializedArray<byte>(frame.Length, pinned: true);
         frame.CopyTo(copy);
-        _ = Task.Run(() => ServeAsync(function, copy, units, replyBytes), CancellationToken.None);
+        _ = slowKey is null
+            ? Task.Run(() => ServeAsync(function, copy, units, replyBytes, null), CancellationToken.None)
+            : ServeAsync(function, copy, units, replyBytes, slowKey);
         return true;
     }
 
-    private async Task ServeAsync(ServedFunction function, byte[] frame, int units, int replyBytes)
+    private async Task ServeAsync(ServedFunction function, byte[] frame, int units, int replyBytes, ulong? slowKey)
     {
         if (await memory.TakeForReplyAsync(replyBytes) is not { } quota)
         {
@@ -60,17 +64,18 @@ internal sealed class DeferredRequests(
 
         var reply = new FrameBuffer();
         var exchange = new Exchange(peer, reply);
+        var tellsOfEvents = true;
         try
         {
-            exchange.Start(frame);
-            exchange.HasCaughtUp = true;
-            if (!await hsm.Module.CatchUpAsync(new Position(exchange.Head.Epoch, exchange.Head.Sequence), stopping) && !function.IsFromAnyView)
+            if (slowKey is null)
             {
-                exchange.Refuse(Redirection.Behind);
+                await CatchUpAndServeAsync(function, frame, exchange);
             }
-            else
+
+            if ((slowKey ?? exchange.SlowKey) is { } key)
             {
-                await function.ServeAsync(exchange, stopping);
+                await ComputePool.Shared.TurnOf(exchange.Caller, key);
+                tellsOfEvents = await ComputeAsync(function, frame, exchange);
             }
         }
         catch (WireFormatException e)
@@ -96,11 +101,49 @@ internal sealed class DeferredRequests(
             }
         }
 
-        await replies.SendLaterAsync(reply);
+        await replies.SendLaterAsync(reply, tellsOfEvents);
         CryptographicOperations.ZeroMemory(frame);
         exchange.Scratch.Wipe();
         reply.Wipe();
         memory.GiveReply(quota);
         _outstanding.Give(units);
+    }
+
+    private async ValueTask CatchUpAndServeAsync(ServedFunction function, byte[] frame, Exchange exchange)
+    {
+        exchange.Start(frame);
+        exchange.HasCaughtUp = true;
+        if (!await hsm.Module.CatchUpAsync(new Position(exchange.Head.Epoch, exchange.Head.Sequence), stopping) && !function.IsFromAnyView)
+        {
+            exchange.Refuse(Redirection.Behind);
+        }
+        else
+        {
+            await function.ServeAsync(exchange, stopping);
+        }
+    }
+
+    // Runs on a thread of the pool. Returns whether the reply may report events other than uses of keys.
+    private async ValueTask<bool> ComputeAsync(ServedFunction function, byte[] frame, Exchange exchange)
+    {
+        // A client that has given up repeats the request elsewhere. Computing it here too would add to the overload.
+        if (connection.Closed.IsCancellationRequested)
+        {
+            return false;
+        }
+
+        exchange.Start(frame);
+        exchange.MayCompute = exchange.HasCaughtUp = true;
+
+        // The HSM's view of the cluster may have become too old while the request waited.
+        if (!hsm.Module.IsCurrent(new Position(exchange.Head.Epoch, exchange.Head.Sequence)))
+        {
+            await CatchUpAndServeAsync(function, frame, exchange);
+            return true;
+        }
+
+        var mark = AuditRequests.MarkOfThread;
+        await function.ServeAsync(exchange, stopping);
+        return AuditRequests.MarkOfThread != mark;
     }
 }

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -45,6 +46,12 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     /// <summary>Whether the function has not answered, because the HSM must read the store first.</summary>
     public bool MustCatchUp { get; private set; }
 
+    /// <summary>Whether the request already runs where it may compute for long.</summary>
+    public bool MayCompute { get; set; }
+
+    /// <summary>Not null if the function has not answered, because it must run on the <see cref="ComputePool"/>. It identifies the key.</summary>
+    public ulong? SlowKey { get; private set; }
+
     private static FrameWriter Writer => _writerOfThread ??= new();
 
     /// <summary>Starts with a new request.</summary>
@@ -53,6 +60,7 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     {
         Head = Reader.Request(frame);
         MustCatchUp = false;
+        SlowKey = null;
     }
 
     /// <summary>
@@ -64,6 +72,12 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     /// Whether a request must wait until the HSM has read the store, because it names an object that another HSM may have just created.
     /// </summary>
     public bool Awaits(params ReadOnlySpan<ulong> handles) => MustCatchUp = !HasCaughtUp && Module.MayMiss(handles);
+
+    /// <summary>Whether a request must wait for the <see cref="ComputePool"/>, because work with this key is slow.</summary>
+    public bool Computes(ulong key) => (SlowKey = !MayCompute && Module.Crypto.IsSlow(Caller, new ObjectHandle(key)) ? key : null) is not null;
+
+    /// <summary>Whether a request with an asymmetric KMS key must wait for the <see cref="ComputePool"/>.</summary>
+    public bool Computes(string kmsKey) => (SlowKey = MayCompute ? null : (ulong)kmsKey.GetHashCode(StringComparison.Ordinal)) is not null;
 
     /// <summary>Adds parts of the reply that must be cleared after the reply is written.</summary>
     public void ClearAfterwards(IEnumerable<ReadOnlyMemory<byte>> secrets) => _secrets.AddRange(secrets);

@@ -28,6 +28,7 @@ internal static class Functions
         Deferred<CopyObjectRequest, CopyObjectReply>(Objects.CopyAsync),
         Deferred<DestroyObjectRequest, DestroyObjectReply>(Objects.DestroyAsync),
         Immediate<GetAttributesRequest, GetAttributesReply>(Objects.GetAttributes, (exchange, request) => exchange.Awaits(request.Handle)),
+        Immediate<PrefetchAttributesRequest, PrefetchAttributesReply>(Objects.Prefetch),
         Deferred<SetAttributesRequest, SetAttributesReply>(Objects.SetAttributesAsync),
         Immediate<FindObjectsRequest, FindObjectsReply>(Objects.Find, (exchange, _) => exchange.AwaitsAll()),
         Deferred<SearchKeysRequest, SearchKeysReply>(KeySearches.SearchAsync),
@@ -44,11 +45,13 @@ internal static class Functions
         Immediate<GetKeyInfoRequest, GetKeyInfoReply>(Sharing.GetInfo, (exchange, request) => exchange.Awaits(request.Key)),
         Immediate<GetKeyTimesRequest, GetKeyTimesReply>(Sharing.GetTimes, (exchange, request) => exchange.Awaits(request.Key)),
         Immediate<PrepareRequest, PrepareReply>(Operations.Prepare, (exchange, request) => exchange.Awaits(request.Key)),
-        Immediate<PerformRequest, PerformReply>(Operations.Perform, (exchange, request) => exchange.Awaits(request.Key)),
-        Immediate<PerformForRequest, PerformForReply>(Operations.PerformFor, (exchange, request) => exchange.Awaits(request.Key)),
+        Immediate<PerformRequest, PerformReply>(Operations.Perform, (exchange, request) => exchange.Awaits(request.Key) || exchange.Computes(request.Key)),
+        Immediate<PerformForRequest, PerformForReply>(Operations.PerformFor, (exchange, request) =>
+            exchange.Awaits(request.Key) || exchange.Computes(request.Key)
+        ),
         Immediate<BeginRequest, BeginReply>(Operations.Begin, (exchange, request) => exchange.Awaits(request.Key)),
         Immediate<UpdateRequest, UpdateReply>(Operations.Update),
-        Immediate<FinishRequest, FinishReply>(Operations.Finish),
+        Immediate<FinishRequest, FinishReply>(Operations.Finish, (exchange, request) => exchange.Computes(Operations.KeyOf(exchange, request))),
         Immediate<CancelRequest, CancelReply>(Operations.Cancel),
         Roomy<GenerateRandomRequest, GenerateRandomReply>(Operations.GenerateRandom, request => (int)Math.Min(request.Length, Operations.MaxRandomBytes)),
         Immediate<SeedRandomRequest, SeedRandomReply>(Operations.SeedRandom),
@@ -124,7 +127,9 @@ internal static class Functions
         Deferred<SealKeyPairRequest, SealKeyPairReply>(KeyTokens.SealPairAsync),
         Immediate<OpenDataRequest, OpenDataReply>(KeyTokens.Open),
         Immediate<ResealDataRequest, ResealDataReply>(KeyTokens.Reseal),
-        Immediate<UseKeyTokenRequest, UseKeyTokenReply>(KeyTokens.Use),
+        Immediate<UseKeyTokenRequest, UseKeyTokenReply>(KeyTokens.Use, (exchange, request) =>
+            !request.Algorithm.StartsWith("HMAC", StringComparison.Ordinal) && exchange.Computes(request.Key)
+        ),
         Deferred<BeginKeyImportRequest, BeginKeyImportReply>(KeyTokens.BeginImportAsync),
         Deferred<FinishKeyImportRequest, FinishKeyImportReply>(KeyTokens.FinishImportAsync),
         Immediate<RenewKeyTokensRequest, RenewKeyTokensReply>(KeyTokens.Renew),

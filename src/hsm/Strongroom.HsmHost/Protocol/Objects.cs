@@ -57,6 +57,16 @@ internal static class Objects
         return read.IsOk ? new GetAttributesReply(Templates.To(read.Value)) : read.Cause;
     }
 
+    public static Outcome<PrefetchAttributesReply> Prefetch(Exchange exchange, PrefetchAttributesRequest request)
+    {
+        var validFor = (ulong)Math.Max(0, exchange.Module.CurrentFor.TotalMilliseconds);
+        var types = Array.ConvertAll(request.Types, type => (AttributeType)type);
+        var read = exchange.Module.Objects.Prefetch(exchange.Caller, new SessionId(request.Session), request.Handles, types);
+        return read.IsOk
+            ? new PrefetchAttributesReply([.. read.Value.Select(item => new WireFoundKey(item.Handle.Value, Templates.To(item.Attributes)))], validFor)
+            : read.Cause;
+    }
+
     // Clients with version 1 of the protocol start their request ids from the beginning on each connection, so these ids can't identify a
     // repeated request.
     public static async ValueTask<Outcome<SetAttributesReply>> SetAttributesAsync(Exchange exchange, SetAttributesRequest request, CancellationToken cancel) =>

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Requests;
 
 namespace Strongroom.HsmHost.Protocol;
 
@@ -128,6 +129,10 @@ internal static class Operations
         );
         return goesOn.IsOk ? new FinishReply(exchange.Scratch.Written, goesOn.Value) : goesOn.Cause;
     }
+
+    /// <summary>Returns the key of the operation that the request ends, or 0.</summary>
+    public static ulong KeyOf(Exchange exchange, FinishRequest request) =>
+        TryUse(request.Use, out var use) ? CryptoRequests.KeyOfOperation(exchange.Caller, new SessionId(request.Session), use).Value : 0;
 
     public static Outcome<CancelReply> Cancel(Exchange exchange, CancelRequest request) =>
         TryUse(request.Use, out var use)

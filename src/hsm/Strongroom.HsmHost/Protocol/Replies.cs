@@ -47,12 +47,13 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     }
 
     /// <summary>Sends the reply to a request outside the loop, together with other replies that are waiting.</summary>
-    public async Task SendLaterAsync(FrameBuffer reply)
+    /// <param name="tellsOfEvents">Whether the reply may report events other than uses of keys.</param>
+    public async Task SendLaterAsync(FrameBuffer reply, bool tellsOfEvents)
     {
         try
         {
             // Wait for the log before waiting to write. Otherwise this reply would also wait for the events of other requests.
-            await SettleAuditAsync(peer.Caller);
+            await SettleAuditAsync(tellsOfEvents ? peer.Caller : null);
             Interlocked.Increment(ref _waiting);
             await _turn.WaitAsync(CancellationToken.None);
             try

@@ -40,8 +40,8 @@ internal abstract class ServedFunction
         where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler);
 
     /// <summary>
-    /// Creates a function that answers at once, unless the request names an object that this HSM does not know. Then the HSM reads the
-    /// store first.
+    /// Creates a function that answers at once, unless <paramref name="awaits"/> finds that the HSM must read the store first or that the
+    /// work is slow.
     /// </summary>
     public static ServedFunction Immediate<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool> awaits)
         where TRequest : IWireRequest<TRequest, TReply>

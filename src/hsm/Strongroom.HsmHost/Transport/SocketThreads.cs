@@ -19,9 +19,6 @@ internal static class SocketThreads
     [ThreadStatic]
     private static SocketWait? _served;
 
-    /// <summary>Whether there is a core for each busy connection, and another one for its client.</summary>
-    public static bool MayPoll => 2 * (Volatile.Read(ref _threads) - Volatile.Read(ref _free)) <= Environment.ProcessorCount;
-
     /// <summary>Whether the calling thread may stay with this socket. One thread must remain for all others.</summary>
     public static bool MayStayWith(SocketWait socket) => _served == socket && Volatile.Read(ref _free) > 0;
 

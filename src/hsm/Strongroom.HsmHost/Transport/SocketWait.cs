@@ -7,7 +7,6 @@ internal sealed class SocketWait : IDisposable
     private const int BusyMilliseconds = 10;
 
     private readonly long _id;
-    private readonly InputPolling _polling = new();
 
     // Guards the fields below.
     private readonly Lock _gate = new();
@@ -26,7 +25,7 @@ internal sealed class SocketWait : IDisposable
     /// <summary>Blocks if the calling thread serves this socket and the input comes soon. Otherwise the caller continues on such a thread.</summary>
     public Task InputAsync()
     {
-        if (SocketThreads.MayStayWith(this) && GetsInputSoon())
+        if (SocketThreads.MayStayWith(this) && Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds))
         {
             return Task.CompletedTask;
         }
@@ -97,8 +96,6 @@ internal sealed class SocketWait : IDisposable
             _input = _room = null;
         }
     }
-
-    private bool GetsInputSoon() => (SocketThreads.MayPoll && _polling.FindsInput(_socket)) || Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds);
 
     private Task Arm(TaskCompletionSource waiting)
     {

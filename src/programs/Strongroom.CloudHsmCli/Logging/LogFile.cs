@@ -6,7 +6,7 @@ namespace Strongroom.CloudHsmCli.Logging;
 
 /// <summary>
 /// A log file to which several processes write at the same time. Old files are named in the same way as those of the PKCS#11 library
-/// (native/pkcs11/log.h).
+/// (native/pkcs11/base/log.h).
 /// </summary>
 internal static class LogFile
 {

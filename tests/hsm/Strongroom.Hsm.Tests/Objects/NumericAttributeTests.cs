@@ -9,7 +9,7 @@ public sealed class NumericAttributeTests
     [Fact]
     public void DLL_for_Windows_converts_every_attribute_that_has_numbers()
     {
-        var table = Regex.Match(File.ReadAllText(Path.Combine(Repository.Folder, "native/pkcs11/attributes.c")), @"numeric\[\] = \{[^}]+").Value;
+        var table = Regex.Match(File.ReadAllText(Path.Combine(Repository.Folder, "native/pkcs11/session/attributes.c")), @"numeric\[\] = \{[^}]+").Value;
         Assert.Equal(
             Enum.GetValues<AttributeType>()
                 .Where(type => AttributeKinds.Find(type)?.Kind is ValueKind.Number or ValueKind.Mechanisms)

@@ -87,6 +87,9 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.SearchKeys, Ok, Ok, Ok, (hsm, _, _) =>
             AskAsync<SearchKeysRequest, SearchKeysReply>(hsm, new(Session, [new(1, 0x3, "x"u8.ToArray())], 0, 0, 10, false, [0x3]))
         ),
+        (Function.PrefetchAttributes, Ok, Ok, Ok, (hsm, key, _) =>
+            AskAsync<PrefetchAttributesRequest, PrefetchAttributesReply>(hsm, new(Session, [key], [0x3]))
+        ),
         (Function.GetAttributes, Obj, Ok, Obj, (hsm, key, _) => AskAsync<GetAttributesRequest, GetAttributesReply>(hsm, new(Session, key, [0x3]))),
         (Function.GetObjectSize, Obj, Ok, Obj, (hsm, key, _) => AskAsync<GetObjectSizeRequest, GetObjectSizeReply>(hsm, new(Session, key))),
         (Function.AttestKey, Obj, In, Obj, (hsm, key, _) => AskAsync<AttestKeyRequest, AttestKeyReply>(hsm, new(Session, key))),

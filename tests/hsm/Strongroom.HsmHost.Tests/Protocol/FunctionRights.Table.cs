@@ -103,7 +103,7 @@ internal static class FunctionRights
         Alone(null, OwnConnection, OpenSession, CloseSession, CloseAllSessions, GetSessionInfo, Cancel),
         Alone(null, "it needs the one-time code, and the cluster has no admin yet", Activate),
         Alone(null, "it needs the signature of a member", CompareHeads),
-        Alone(Permission.SeeObjects, Reads, FindObjects, SearchKeys, GetAttributes, GetObjectSize),
+        Alone(Permission.SeeObjects, Reads, FindObjects, SearchKeys, GetAttributes, PrefetchAttributes, GetObjectSize),
         Alone(Permission.DrawRandom, Reads, GenerateRandom),
         Alone(Permission.SeedRandom, "a seed only adds to the entropy", SeedRandom),
         Alone(Permission.ListUsers, Reads, ListUsers),

@@ -1,0 +1,4 @@
+#include "base/config.h"
+
+// The file that `configure-pkcs11` writes.
+const char sr_default_config[] = "cloudhsm-pkcs11.cfg";

@@ -1,0 +1,111 @@
+#include "cluster/trust.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/log.h"
+
+// The first keys that were seen. They outlive the instance, and a forked child inherits them.
+static struct {
+  pthread_mutex_t lock;
+  struct pin {
+    uint8_t hash[32];
+    char cluster_id[33];
+    char ca_file[1024];
+    bool used;
+  } of_slot[SR_MAX_CLUSTERS];
+} pins = {.lock = PTHREAD_MUTEX_INITIALIZER};
+
+void sr_trust_after_fork(void) { pthread_mutex_init(&pins.lock, NULL); }
+
+void sr_trust_init(struct sr_trust *trust, const struct sr_config *config, unsigned index) {
+  *trust = (struct sr_trust){.path = config->path, .index = index, .config = &config->clusters[index]};
+  pthread_mutex_init(&trust->lock, NULL);
+}
+
+void sr_trust_destroy(struct sr_trust *trust) {
+  sr_tls_context_free(trust->context);
+  sr_config_free(trust->newer);
+  pthread_mutex_destroy(&trust->lock);
+}
+
+static bool is_same_pem(const struct sr_pem *a, const struct sr_pem *b) {
+  return a->size == b->size && (a->size == 0 || memcmp(a->text, b->text, a->size) == 0);
+}
+
+// A renewed certificate always differs, so the private keys need not be compared.
+static bool is_same(const struct sr_cluster_config *a, const struct sr_cluster_config *b) {
+  return is_same_pem(&a->ca, &b->ca) && is_same_pem(&a->certificate, &b->certificate) &&
+         memcmp(a->key_hash, b->key_hash, 32) == 0 && memcmp(a->next_key_hash, b->next_key_hash, 32) == 0;
+}
+
+// Without an id, only the CA's path shows that the file still describes this cluster. A known key is never forgotten.
+static bool is_same_cluster(const struct sr_cluster_config *old, const struct sr_cluster_config *next) {
+  return next != NULL && (old->cluster_id[0] != '\0' || strcmp(old->ca_file, next->ca_file) == 0) &&
+         (next->has_key_hash || !old->has_key_hash);
+}
+
+static void read_again(struct sr_trust *trust) {
+  char error[512] = "it no longer has this cluster, or its key";
+  struct sr_config *newer = sr_config_read(trust->path, error, sizeof error);
+  const struct sr_cluster_config *next =
+      newer != NULL ? sr_config_cluster(newer, trust->index, trust->config->cluster_id) : NULL;
+  bool is_usable = is_same_cluster(trust->config, next);
+  if (is_usable && is_same(trust->config, next)) {
+    sr_config_free(newer);
+    return;
+  }
+  struct sr_tls_context *context = is_usable ? sr_tls_context_new(next, error, sizeof error) : NULL;
+  if (context == NULL) {
+    sr_log(newer != NULL ? SR_LOG_WARN : SR_LOG_DEBUG, "continuing with the previous certificates of %s: %s",
+           trust->path, error);
+    sr_config_free(newer);
+    return;
+  }
+  sr_log(SR_LOG_INFO, "the certificates of %s have changed", trust->path);
+  sr_tls_context_free(trust->context);
+  sr_config_free(trust->newer);
+  trust->context = context;
+  trust->newer = newer;
+  trust->config = next;
+}
+
+struct sr_tls *sr_trust_new_tls(struct sr_trust *trust, char *error, size_t error_size) {
+  snprintf(error, error_size, "out of memory");
+  pthread_mutex_lock(&trust->lock);
+  read_again(trust);
+  if (trust->context == NULL) trust->context = sr_tls_context_new(trust->config, error, error_size);
+  struct sr_tls *tls = trust->context != NULL ? sr_tls_new(trust->context) : NULL;
+  pthread_mutex_unlock(&trust->lock);
+  return tls;
+}
+
+static bool is_pinned(const struct sr_cluster_config *config, struct pin *pin, const uint8_t hash[32]) {
+  pthread_mutex_lock(&pins.lock);
+  bool is_first =
+      !pin->used || strcmp(pin->cluster_id, config->cluster_id) != 0 || strcmp(pin->ca_file, config->ca_file) != 0;
+  if (is_first) {
+    memcpy(pin->hash, hash, 32);
+    strcpy(pin->cluster_id, config->cluster_id);
+    strcpy(pin->ca_file, config->ca_file);
+    pin->used = true;
+  }
+  bool is_equal = memcmp(pin->hash, hash, 32) == 0;
+  pthread_mutex_unlock(&pins.lock);
+  if (!is_first) return is_equal;
+  char text[65];
+  for (int k = 0; k < 32; k++) snprintf(text + 2 * k, 3, "%02x", hash[k]);
+  sr_log(SR_LOG_WARN, "the configuration has no cluster key. Trusting the first one seen from now on, SHA-256 %s",
+         text);
+  return true;
+}
+
+bool sr_trust_has_key(struct sr_trust *trust, const uint8_t hash[32]) {
+  pthread_mutex_lock(&trust->lock);
+  const struct sr_cluster_config *config = trust->config;
+  bool is_present = config->has_key_hash ? memcmp(hash, config->key_hash, 32) == 0
+                                         : is_pinned(config, &pins.of_slot[trust->index], hash);
+  bool is_next = config->has_next_key_hash && memcmp(hash, config->next_key_hash, 32) == 0;
+  pthread_mutex_unlock(&trust->lock);
+  return is_present || is_next;
+}

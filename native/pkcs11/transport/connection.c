@@ -1,0 +1,312 @@
+#include "transport/connection.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/fork.h"
+#include "base/protocol.g.h"
+
+enum {
+  RECEIVE_SIZE = 64 << 10,
+  RECORD_SIZE = 16 << 10,   // maximum plaintext of one TLS record
+  BUFFER_KEPT = 256 << 10,  // a larger buffer is freed after use
+  MAX_ADDRESSES = 32,       // of one host name
+  MAX_WAIT = 15000,         // milliseconds for all steps of a wait, even if the HSM is never silent for long
+};
+
+uint64_t sr_waited_since(uint64_t begun) {
+  const uint64_t waited = sr_now_ns() - begun, longest = 2 * SR_TICK * SR_MILLISECOND;
+  return waited < longest ? waited : longest;
+}
+
+const char *sr_io_cause(enum sr_io io) {
+  return io == SR_IO_TIMEOUT     ? "the HSM did not reply in time"
+         : io == SR_IO_MALFORMED ? "the HSM sent a malformed frame"
+         : io == SR_IO_MEMORY    ? "out of memory"
+                                 : "the HSM closed the connection";
+}
+
+static void free_buffer(struct sr_buffer *b) {
+  if (b->data != NULL) sr_wipe(b->data, b->end);
+  free(b->data);
+  *b = (struct sr_buffer){0};
+}
+
+// Clears the bytes that were used, and moves the others to the front if that is cheap.
+static void tidy(struct sr_buffer *b) {
+  size_t used = b->end - b->start;
+  if (b->start == 0 || b->start < used) return;
+  memcpy(b->data, b->data + b->start, used);
+  sr_wipe(b->data + used, b->start);
+  b->start = 0;
+  b->end = used;
+  if (used == 0 && b->capacity > BUFFER_KEPT) free_buffer(b);
+}
+
+static bool make_room(struct sr_buffer *b, size_t more) {
+  if (b->capacity - b->end >= more) return true;
+  size_t used = b->end - b->start, capacity = b->capacity == 0 ? 2 * RECORD_SIZE : b->capacity;
+  while (capacity < used + more) capacity *= 2;
+  uint8_t *data = malloc(capacity);
+  if (data == NULL) return false;
+  if (used > 0) memcpy(data, b->data + b->start, used);
+  free_buffer(b);
+  *b = (struct sr_buffer){data, 0, used, capacity};
+  return true;
+}
+
+void sr_connection_init(struct sr_connection *c, const _Atomic bool *interrupted) {
+  *c = (struct sr_connection){.fd = -1, .spare = -1, .interrupted = interrupted};
+  pthread_mutex_init(&c->tls_lock, NULL);
+}
+
+void sr_connection_destroy(struct sr_connection *c) {
+  sr_connection_close(c);
+  pthread_mutex_destroy(&c->tls_lock);
+}
+
+static bool take_tls_output(struct sr_connection *c) {
+  size_t size = sr_tls_output_size(c->tls);
+  if (size == 0) return true;
+  if (!make_room(&c->output, size)) return false;
+  sr_tls_take_output(c->tls, c->output.data + c->output.end, size);
+  c->output.end += size;
+  return true;
+}
+
+static bool add_record(struct sr_connection *c, const uint8_t *data, size_t size) {
+  pthread_mutex_lock(&c->tls_lock);
+  bool good = sr_tls_write(c->tls, data, size) && take_tls_output(c);
+  pthread_mutex_unlock(&c->tls_lock);
+  return good;
+}
+
+static bool add_records(struct sr_connection *c, const struct sr_piece *pieces, unsigned count) {
+  size_t filled = 0, used = 0;
+  bool good = true;
+  for (unsigned i = 0; i < count; i++) {
+    for (size_t at = 0, part; good && at < pieces[i].size; at += part) {
+      part = pieces[i].size - at < RECORD_SIZE - filled ? pieces[i].size - at : RECORD_SIZE - filled;
+      if (part == RECORD_SIZE) {
+        good = add_record(c, pieces[i].data + at, part);
+        continue;
+      }
+      memcpy(c->record + filled, pieces[i].data + at, part);
+      filled += part;
+      if (filled > used) used = filled;
+      if (filled == RECORD_SIZE) good = add_record(c, c->record, filled);
+      filled %= RECORD_SIZE;
+    }
+  }
+  good = good && (filled == 0 || add_record(c, c->record, filled));
+  sr_wipe(c->record, used);
+  return good;
+}
+
+bool sr_connection_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count) {
+  if (c->tls != NULL) return add_records(c, pieces, count);
+  for (unsigned i = 0; i < count; i++) {
+    if (!make_room(&c->output, pieces[i].size)) return false;
+    if (pieces[i].size > 0) memcpy(c->output.data + c->output.end, pieces[i].data, pieces[i].size);
+    c->output.end += pieces[i].size;
+  }
+  return true;
+}
+
+void sr_connection_discard(struct sr_connection *c) { free_buffer(&c->output); }
+
+enum sr_io sr_connection_flush(struct sr_connection *c) {
+  struct sr_buffer *b = &c->output;
+  while (b->start < b->end) {
+    ssize_t n = sr_socket_send(c->fd, b->data + b->start, b->end - b->start);
+    if (n < 0) return n == SR_AGAIN ? SR_IO_AGAIN : SR_IO_CLOSED;
+    b->start += (size_t)n;
+  }
+  if (c->tls != NULL) b->start = b->end = 0;  // encrypted data need not be cleared
+  if (b->capacity > BUFFER_KEPT) free_buffer(b);
+  tidy(b);
+  return SR_IO_OK;
+}
+
+// Waits in poll, because recv would also wake up when the HSM reads the request.
+static enum sr_io receive_locally(struct sr_connection *c, enum sr_receive how) {
+  if (!make_room(&c->inbox, RECEIVE_SIZE)) return SR_IO_MEMORY;
+  if (how == SR_WAIT_A_TICK && sr_socket_wait(c->fd, SR_READABLE, SR_TICK) == 0) return SR_IO_AGAIN;
+  ssize_t n = sr_socket_receive(c->fd, c->inbox.data + c->inbox.end, c->inbox.capacity - c->inbox.end, SR_NO_WAIT);
+  if (n < 0) return n == SR_AGAIN ? SR_IO_AGAIN : SR_IO_CLOSED;
+  c->inbox.end += (size_t)n;
+  return SR_IO_OK;
+}
+
+static enum sr_io decrypt(struct sr_connection *c, size_t size) {
+  for (struct sr_buffer *b = &c->inbox;; size = 0) {
+    if (!make_room(b, RECORD_SIZE)) return SR_IO_MEMORY;
+    ssize_t got = sr_tls_exchange(c->tls, c->received, size, b->data + b->end, b->capacity - b->end);
+    if (got <= 0) return got == 0 ? SR_IO_OK : SR_IO_CLOSED;
+    b->end += (size_t)got;
+    if (!sr_tls_has_more(c->tls)) return SR_IO_OK;
+  }
+}
+
+enum sr_io sr_connection_receive(struct sr_connection *c, enum sr_receive how) {
+  if (c->tls == NULL) return receive_locally(c, how);
+  ssize_t n = sr_socket_receive(c->fd, c->received, RECEIVE_SIZE, how);
+  if (n < 0) return n == SR_AGAIN ? SR_IO_AGAIN : SR_IO_CLOSED;
+  pthread_mutex_lock(&c->tls_lock);
+  enum sr_io io = decrypt(c, (size_t)n);
+  pthread_mutex_unlock(&c->tls_lock);
+  return io;
+}
+
+enum sr_io sr_connection_frame(struct sr_connection *c, const uint8_t **frame, size_t *size) {
+  struct sr_buffer *b = &c->inbox;
+  if (b->end - b->start >= 4) {
+    const uint8_t *p = b->data + b->start;
+    *size = (size_t)p[0] << 24 | (size_t)p[1] << 16 | (size_t)p[2] << 8 | p[3];
+    if (*size > SR_LIMIT_FRAME) return SR_IO_MALFORMED;
+    if (b->end - b->start - 4 >= *size) {
+      *frame = p + 4;
+      b->start += 4 + *size;
+      return SR_IO_OK;
+    }
+  }
+  tidy(b);
+  return SR_IO_AGAIN;
+}
+
+bool sr_connection_has_input(const struct sr_connection *c) { return sr_socket_wait(c->fd, SR_READABLE, 0) != 0; }
+
+// Waits until the socket has one of the events. It checks the socket once more before it gives up.
+static enum sr_io wait_for(struct sr_connection *c, int events, struct sr_wait *wait) {
+  for (wait->silence = 0;;) {
+    uint64_t begun = sr_now_ns();
+    int happened = sr_socket_wait(c->fd, events, SR_TICK);
+    uint64_t waited = sr_waited_since(begun);
+    wait->silence += waited;
+    wait->total += waited;
+    if (*c->interrupted || wait->total >= MAX_WAIT * SR_MILLISECOND) return SR_IO_TIMEOUT;
+    if (happened != 0) return SR_IO_OK;
+    if (wait->silence >= wait->limit * SR_MILLISECOND || (wait->awaited && sr_connection_has_input(wait->awaited)))
+      return sr_socket_wait(c->fd, events, 0) != 0 ? SR_IO_OK : SR_IO_TIMEOUT;
+  }
+}
+
+static enum sr_io send_and_wait(struct sr_connection *c, struct sr_wait *wait) {
+  enum sr_io io;
+  while ((io = sr_connection_flush(c)) == SR_IO_AGAIN)
+    if ((io = wait_for(c, SR_WRITABLE, wait)) != SR_IO_OK) return io;
+  return io == SR_IO_OK ? wait_for(c, SR_READABLE, wait) : io;
+}
+
+enum sr_io sr_connection_await(struct sr_connection *c, struct sr_wait *wait) {
+  enum sr_io io = send_and_wait(c, wait);
+  if (io == SR_IO_OK) io = sr_connection_receive(c, SR_NO_WAIT);
+  return io == SR_IO_AGAIN ? SR_IO_OK : io;
+}
+
+// Descriptors change only under the fork lock, so that a child knows every descriptor that it inherits.
+static void drop_socket(struct sr_connection *c) {
+  sr_openssl_enter();
+  int fd = atomic_exchange(&c->fd, -1);
+  if (fd >= 0) sr_socket_close(fd);
+  sr_openssl_leave();
+}
+
+static enum sr_io connect_to(struct sr_connection *c, const struct sr_address *address, struct sr_wait *wait) {
+  sr_openssl_enter();
+  c->fd = sr_socket_new(address);
+  sr_openssl_leave();
+  if (c->fd < 0) return SR_IO_CLOSED;
+  if (!sr_socket_connect(c->fd, address)) return SR_IO_REFUSED;
+  enum sr_io io = wait_for(c, SR_WRITABLE, wait);
+  return io != SR_IO_OK || sr_socket_finish(c->fd) ? io : SR_IO_REFUSED;
+}
+
+static enum sr_io connect_host(struct sr_connection *c, const struct sr_hsm_address *to, struct sr_wait *wait,
+                               char *error, size_t error_size) {
+  struct sr_address found[MAX_ADDRESSES];
+  char port[8], cause[256] = "";
+  snprintf(port, sizeof port, "%u", to->port);
+  unsigned count = sr_resolve(to->host, port, found, MAX_ADDRESSES, cause, sizeof cause);
+  enum sr_io io = SR_IO_CLOSED;
+  bool was_silent = false;
+  for (unsigned i = 0; i < count; i++) {
+    if ((io = connect_to(c, &found[i], wait)) == SR_IO_OK) return io;
+    was_silent |= io == SR_IO_TIMEOUT;
+    sr_socket_explain(cause, sizeof cause);
+    drop_socket(c);
+  }
+  if (count == 0) snprintf(error, error_size, "%s: %s", to->host, cause);
+  else snprintf(error, error_size, "%s port %s: %s", to->host, port, was_silent ? "Connection timed out" : cause);
+  return was_silent ? SR_IO_TIMEOUT : io;
+}
+
+static enum sr_io shake_hands(struct sr_connection *c, struct sr_wait *wait, char *error, size_t error_size) {
+  enum sr_io io = SR_IO_OK;
+  while (io == SR_IO_OK) {
+    enum sr_tls_step step = sr_tls_handshake(c->tls, error, error_size);
+    bool has_output = take_tls_output(c);
+    if (has_output && step != SR_TLS_WANTS_INPUT) {
+      sr_connection_flush(c);  // the rest goes with the first request
+      return step == SR_TLS_DONE ? SR_IO_OK : step == SR_TLS_UNTRUSTED ? SR_IO_UNTRUSTED : SR_IO_CLOSED;
+    }
+    io = has_output ? send_and_wait(c, wait) : SR_IO_MEMORY;
+    ssize_t n = io == SR_IO_OK ? sr_socket_receive(c->fd, c->received, RECEIVE_SIZE, SR_NO_WAIT) : SR_AGAIN;
+    if (n == SR_FAILED) io = SR_IO_CLOSED;
+    if (n > 0 && !sr_tls_feed(c->tls, c->received, (size_t)n)) io = SR_IO_MEMORY;
+  }
+  snprintf(error, error_size, "TLS handshake: %s",
+           io == SR_IO_TIMEOUT ? "the server did not reply in time" : "the connection was closed");
+  return io;
+}
+
+static void drop_tls(struct sr_connection *c) {
+  sr_tls_free(c->tls);
+  free(c->received);
+  c->tls = NULL;
+  c->received = c->record = NULL;
+}
+
+enum sr_io sr_connection_open(struct sr_connection *c, const struct sr_hsm_address *address, struct sr_tls *tls,
+                              struct sr_wait *wait, uint8_t key_hash[32], char *error, size_t error_size) {
+  c->tls = tls;
+  c->received = malloc(RECEIVE_SIZE + RECORD_SIZE);
+  enum sr_io io = c->received != NULL ? connect_host(c, address, wait, error, error_size) : SR_IO_MEMORY;
+  if (io == SR_IO_OK) {
+    c->record = c->received + RECEIVE_SIZE;
+    io = shake_hands(c, wait, error, error_size);
+  }
+  if (io == SR_IO_OK && !sr_tls_peer_key_hash(c->tls, key_hash)) {
+    snprintf(error, error_size, "the server's public key can't be read");
+    io = SR_IO_UNTRUSTED;
+  }
+  if (io == SR_IO_OK) return io;
+  drop_socket(c);
+  sr_connection_close(c);
+  return io;
+}
+
+void sr_connection_move_to_spare(struct sr_connection *c) {
+  sr_openssl_enter();
+  sr_socket_close(atomic_exchange(&c->fd, atomic_exchange(&c->spare, -1)));
+  sr_openssl_leave();
+  drop_tls(c);
+}
+
+void sr_connection_close(struct sr_connection *c) {
+  if (c->tls != NULL && c->fd >= 0) {
+    sr_tls_close_notify(c->tls);
+    if (take_tls_output(c)) sr_connection_flush(c);
+  }
+  if (c->fd >= 0) drop_socket(c);
+  drop_tls(c);
+  free_buffer(&c->inbox);
+  free_buffer(&c->output);
+}
+
+void sr_connection_abandon(struct sr_connection *c) {
+  int fd = atomic_exchange(&c->fd, -1), spare = atomic_exchange(&c->spare, -1);
+  if (fd >= 0) sr_socket_close(fd);
+  if (spare >= 0) sr_socket_close(spare);
+}

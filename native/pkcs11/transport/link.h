@@ -1,0 +1,67 @@
+// A link is an open connection that many threads share. No request waits for the reply to another one, and replies may
+// come in any order. The library has no threads, so the callers do the work:
+// - One caller at a time is the writer. It sends all queued requests with one system call.
+// - One caller at a time is the reader. It passes each reply to its call, until its own has arrived.
+// - The others sleep.
+// Callers that have just got their replies usually call again at once. So queued requests wait until those callers have
+// woken up, and then share a write with the new ones.
+//
+// Why no caller sleeps forever:
+//  1. All state changes under the link's lock. Each release of the lock wakes the first queued caller if it could
+//     write, and a caller whose request was sent if it could read.
+//  2. The writer never sleeps. It reads while the socket is full, and again after it has written.
+//  3. Woken callers always run, so `waking` returns to 0.
+//  4. The reader breaks the link if a call is overdue. That ends all calls.
+//  5. No thread is cancelled meanwhile, because sr_instance_enter disables cancellation.
+//
+// The link's clock runs only while the reader waits. So a program that was paused reads its replies before it gives up.
+#ifndef STRONGROOM_LINK_H
+#define STRONGROOM_LINK_H
+
+#include <pthread.h>
+
+#include "transport/call.h"
+#include "transport/connection.h"
+
+// A silent link sends a ping. If that gets no answer either, the link asks for advice at each tick.
+enum sr_advice {
+  SR_WAIT_ON,
+  SR_RELEASE_MOVABLE,  // calls that any HSM can answer end with SR_LOST; the others wait on
+  SR_BREAK,
+};
+
+struct sr_link;
+// `silence` is in milliseconds. `is_long`: the link should be replaced if its HSM answers on other connections.
+typedef enum sr_advice sr_adviser(struct sr_link *link, uint64_t silence, bool is_long);
+
+struct sr_calls {
+  struct sr_call *first, **end;
+};
+
+struct sr_link {
+  struct sr_connection connection;
+  sr_adviser *advise;
+  _Atomic uint32_t bell;   // the futex on which callers sleep, each with its own bit
+  _Atomic bool is_broken;  // no call succeeds any more; set under the lock
+
+  pthread_mutex_t lock;  // guards the fields below; never held during a system call
+  struct sr_calls queued, sent;
+  bool has_writer, has_reader;
+  unsigned waking;    // callers that got their reply, and have not run since
+  uint32_t to_wake;   // the bits for the next release of the lock
+  unsigned turn;      // chooses the bit of the next call
+  unsigned released;  // replies that may still come for calls that have left
+  bool is_pinged;
+  // Nanoseconds. `heard_at` is from sr_now_ns, and the others are from the link's clock.
+  uint64_t heard_at, clock, checked_at, silence, ping_after;
+};
+
+void sr_link_init(struct sr_link *link, const _Atomic bool *interrupted);
+void sr_link_destroy(struct sr_link *link);
+// Must be called after the connection was opened, before the first call.
+void sr_link_start(struct sr_link *link, sr_adviser *advise);
+
+// Sends the call's frame, and returns when the call has its outcome.
+void sr_link_exchange(struct sr_link *link, struct sr_call *call);
+
+#endif
