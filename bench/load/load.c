@@ -1,9 +1,10 @@
 // Calls a PKCS#11 module with several threads and prints one line of JSON.
 //   load --module SO --token LABEL --pin PIN --work W --threads N --seconds S [--size BYTES] [--keys N]
-//        [--prefix LABEL] [--makers N] [--hsm PID] [--pause MICROSECONDS]
+//        [--prefix LABEL] [--makers N] [--hsm PID] [--pause MICROSECONDS] [--beside W]
 // Each thread has its own session and makes the next call when the previous one has returned, or after the pause. The
 // measurement starts after a warm-up of a tenth of the time. Times are from CLOCK_MONOTONIC. CPU times are those of
-// this process, from getrusage, and of the HSM's process, from /proc/PID/stat.
+// this process, from getrusage, and of the HSM's process, from /proc/PID/stat. If LOAD_ANNOUNCES is set, the line
+// "started" on standard error says that the keys exist and the calls begin.
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -120,6 +121,7 @@ static void measure(const struct module *m, const struct options *o, const struc
     start_worker(&threads[i], m, o, &material, i);
   }
   atomic_store(&phase, WARM_UP);
+  fprintf(stderr, "%s", getenv("LOAD_ANNOUNCES") != NULL ? "started\n" : "");
   pause_for(o->seconds / 10);
   double cpu = cpu_seconds(), hsm_cpu = hsm_cpu_seconds(o->hsm);
   uint64_t begun = now();
@@ -150,10 +152,27 @@ static void measure(const struct module *m, const struct options *o, const struc
   free(all);
 }
 
+static void measure_beside(const struct module *m, const struct options *o, const struct work *work) {
+  enum { THREADS = 32 };
+  static struct thread threads[THREADS];
+  const struct work *other = work_find(o->beside);
+  struct options without_pause = *o;
+  struct material material = {0};
+  without_pause.pause = 0;
+  if (other->prepare != NULL) other->prepare(m, o, &material);
+  for (unsigned i = 0; i < THREADS; i++) {
+    threads[i].work = other;
+    start_worker(&threads[i], m, &without_pause, &material, i);
+  }
+  measure(m, o, work);
+  for (unsigned i = 0; i < THREADS; i++) pthread_join(threads[i].id, NULL);
+  if (other->clean != NULL) other->clean(m, o, &material);
+}
+
 static int usage(void) {
   fprintf(stderr,
           "usage: load --module SO --token LABEL --pin PIN --work W --threads N --seconds S [--size BYTES] [--keys "
-          "N] [--prefix LABEL] [--makers N] [--hsm PID] [--pause MICROSECONDS]\nwork:");
+          "N] [--prefix LABEL] [--makers N] [--hsm PID] [--pause MICROSECONDS] [--beside W]\nwork:");
   work_list();
   fprintf(stderr,
           "\nexample: load --module \"$STRONGROOM_PKCS11_MODULE\" --token hsm1 --pin user:password --work p256-sign "
@@ -170,6 +189,7 @@ int main(int argc, char **argv) {
     else if (strcmp(name, "--token") == 0) o.label = value;
     else if (strcmp(name, "--pin") == 0) o.pin = value;
     else if (strcmp(name, "--work") == 0) o.work = value;
+    else if (strcmp(name, "--beside") == 0) o.beside = value;
     else if (strcmp(name, "--threads") == 0) o.threads = (unsigned)strtoul(value, NULL, 10);
     else if (strcmp(name, "--seconds") == 0) o.seconds = strtod(value, NULL);
     else if (strcmp(name, "--size") == 0) o.size = strtoul(value, NULL, 10);
@@ -183,11 +203,13 @@ int main(int argc, char **argv) {
   const struct work *work = o.work != NULL ? work_find(o.work) : NULL;
   if (argc % 2 == 0 || o.module == NULL || o.label == NULL || o.pin == NULL || work == NULL || o.threads == 0 ||
       o.threads > 1024 || o.seconds <= 0 || o.size > 1 << 20 || o.keys == 0 || o.makers == 0 ||
-      o.makers > FILL_MAX_MAKERS || o.pause >= 1000000 || strlen(o.prefix) > 32)
+      o.makers > FILL_MAX_MAKERS || (o.beside != NULL && work_find(o.beside) == NULL) || o.pause >= 1000000 ||
+      strlen(o.prefix) > 32)
     return usage();
   struct module m;
   module_open(&m, o.module, o.label, o.pin);
-  measure(&m, &o, work);
+  if (o.beside != NULL) measure_beside(&m, &o, work);
+  else measure(&m, &o, work);
   module_close(&m);
   return 0;
 }

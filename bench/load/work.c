@@ -61,15 +61,23 @@ static void prepare_p256_provider(const struct module *m, const struct options *
   provider_load_key(m, o, material);
 }
 
-static void prepare_rsa2048(const struct module *m, const struct options *o, struct material *material) {
-  (void)o;
-  CK_ULONG bits = 2048;
+static void make_rsa(const struct module *m, CK_ULONG bits, CK_BBOOL *token, struct material *material) {
   CK_BYTE exponent[] = {1, 0, 1};
   CK_ATTRIBUTE t[] = {{CKA_MODULUS_BITS, &bits, sizeof bits},
                       {CKA_PUBLIC_EXPONENT, exponent, 3},
-                      BOOL_ATTRIBUTE(CKA_TOKEN, no),
+                      {CKA_TOKEN, token, 1},
                       BOOL_ATTRIBUTE(CKA_VERIFY, yes)};
-  make_pair(m, (CK_MECHANISM){CKM_RSA_PKCS_KEY_PAIR_GEN, NULL, 0}, t, 4, &no, material);
+  make_pair(m, (CK_MECHANISM){CKM_RSA_PKCS_KEY_PAIR_GEN, NULL, 0}, t, 4, token, material);
+}
+
+static void prepare_rsa2048(const struct module *m, const struct options *o, struct material *material) {
+  (void)o;
+  make_rsa(m, 2048, &no, material);
+}
+
+static void prepare_rsa4096_token(const struct module *m, const struct options *o, struct material *material) {
+  (void)o;
+  make_rsa(m, 4096, &yes, material);
 }
 
 CK_RV work_make_aes(const struct module *m, CK_SESSION_HANDLE session, CK_BBOOL *token, const char *label,
@@ -96,8 +104,14 @@ static CK_RV sign_p256(struct worker *w) {
   return rv != CKR_OK ? rv : w->m->f->C_Sign(w->session, w->in, 32, w->out, &length);
 }
 
+static CK_RV sign_p256_in_new_session(struct worker *w) {
+  CK_RV rv = w->m->f->C_CloseSession(w->session);
+  if (rv == CKR_OK) rv = w->m->f->C_OpenSession(w->m->slot, CKF_SERIAL_SESSION, NULL, NULL, &w->session);
+  return rv != CKR_OK ? rv : sign_p256(w);
+}
+
 // Signs a DigestInfo of SHA-256 with 32 bytes, as in TLS 1.2 and X.509.
-static CK_RV sign_rsa2048(struct worker *w) {
+static CK_RV sign_rsa(struct worker *w) {
   static const CK_BYTE info[19] = {0x30, 0x31, 0x30, 0x0D, 0x06, 0x09, 0x60, 0x86, 0x48, 0x01,
                                    0x65, 0x03, 0x04, 0x02, 0x01, 0x05, 0x00, 0x04, 0x20};
   CK_MECHANISM mechanism = {CKM_RSA_PKCS, NULL, 0};
@@ -159,7 +173,9 @@ static CK_RV create_key(struct worker *w) {
 }
 
 static const struct work works[] = {
-    {"rsa2048-sign", sign_rsa2048, prepare_rsa2048, destroy_material},
+    {"rsa2048-sign", sign_rsa, prepare_rsa2048, destroy_material},
+    {"rsa4096-sign-token", sign_rsa, prepare_rsa4096_token, destroy_material},
+    {"p256-sign-new-session", sign_p256_in_new_session, prepare_p256, destroy_material},
     {"p256-sign", sign_p256, prepare_p256, destroy_material},
     {"p256-sign-token", sign_p256, prepare_p256_token, destroy_material},
     {"p256-sign-provider", provider_sign, prepare_p256_provider, destroy_material},

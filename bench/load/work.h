@@ -9,6 +9,7 @@
 
 struct options {
   const char *module, *label, *pin, *work;
+  const char *beside;  // work of 32 further threads, which is not measured; may be NULL
   unsigned threads;
   double seconds;
   CK_ULONG size;       // bytes of input, if the work has a size
