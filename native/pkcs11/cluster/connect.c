@@ -172,6 +172,7 @@ static enum sr_io attach(struct steps *s, bool shows_ticket) {
   size_t size = shows_ticket ? cluster->ticket_size : 0;
   memcpy(ticket, cluster->ticket, size);
   pthread_mutex_unlock(&cluster->lock);
+  s->attempt->has_shown_ticket |= size > 0;
   sr_attach_request request = {.signature = {s->proof, sizeof s->proof, true}, .ticket = {ticket, size, size > 0}};
   sr_attach_reply reply;
   struct sr_call call;

@@ -16,7 +16,7 @@ struct sr_attempt {
 
   char id[33];
   uint64_t round_trip;  // nanoseconds
-  bool has_asked_to_move;
+  bool has_shown_ticket, has_asked_to_move;
   char error[192];
 };
 

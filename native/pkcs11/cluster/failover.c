@@ -15,7 +15,7 @@ void sr_lose(struct sr_cluster *cluster, struct sr_hsm *hsm) {
 void sr_avoid(struct sr_cluster *cluster, uint64_t number, const char *cause) {
   pthread_mutex_lock(&cluster->lock);
   struct sr_hsm *hsm = sr_hsms_find(&cluster->hsms, number);
-  bool is_news = hsm != NULL && hsm->failures == 0 && hsm->was_reached && cluster->hsms.count > 1;
+  bool is_news = hsm != NULL && hsm->failures == 0 && hsm->was_used && cluster->hsms.count > 1;
   struct sr_hsm_address address = is_news ? hsm->address : (struct sr_hsm_address){0};
   if (hsm != NULL) sr_lose(cluster, hsm);
   pthread_mutex_unlock(&cluster->lock);

@@ -137,7 +137,7 @@ void sr_hsm_answered(struct sr_hsm *hsm, uint64_t now) {
 void sr_hsm_retire(struct sr_hsm *hsm, bool resets) {
   hsm->generation++;
   hsm->links = 0;
-  hsm->needs_reset |= resets && hsm->was_reached;
+  hsm->needs_reset |= resets && hsm->was_used;
   if (resets) hsm->closed_count = 0;
 }
 

@@ -113,7 +113,7 @@ static void open_link(struct sr_cluster *cluster, struct sr_hsm *hsm, struct sr_
                                .resets = hsm->needs_reset,
                                .is_for_home = !is_further && (s->is_for_home || hsm == home)};
   if (home != NULL && home != hsm) strcpy(attempt.home_id, home->id);
-  bool was_reached = hsm->was_reached;
+  
   hsm->is_connecting = true;
   hsm->needs_reset = false;
   place->state = SR_LINK_EXCLUSIVE;
@@ -126,9 +126,9 @@ static void open_link(struct sr_cluster *cluster, struct sr_hsm *hsm, struct sr_
   pthread_cond_broadcast(&cluster->connected);
   if ((hsm = sr_hsms_find(&cluster->hsms, attempt.hsm)) == NULL) return;
   hsm->is_connecting = false;
-  hsm->was_reached = was_reached || attempt.id[0] != '\0';
+  hsm->was_used |= attempt.has_shown_ticket;
   hsm->needs_reset |= (attempt.resets && io != SR_IO_OK) ||
-                      (hsm->was_reached && place->generation != hsm->generation && hsm->number != cluster->hsms.home);
+                      (hsm->was_used && place->generation != hsm->generation && hsm->number != cluster->hsms.home);
   hsm->has_ended = io == SR_IO_REFUSED && !is_further;
   if (io == SR_IO_OK) {
     if (hsm->links == 0 || attempt.round_trip < hsm->round_trip) hsm->round_trip = attempt.round_trip;
@@ -229,6 +229,7 @@ static void lend(struct sr_caller *caller, struct sr_pooled_link *place, const s
   struct sr_hsm *hsm = sr_hsms_find(&cluster->hsms, place->hsm);
   if (s->is_for_home && hsm->number != cluster->hsms.home) move_home(cluster, hsm, true);
   place->users++;
+  hsm->was_used = true;
   lease->place = place;
   lease->hsm = hsm->number;
   lease->is_movable = s->where == SR_ANY_HSM && !s->is_for_home;
