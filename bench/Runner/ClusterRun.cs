@@ -16,7 +16,7 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
     private const int Hsms = 3;
     private const int Threads = 4;
 
-    // Each program works with one HSM, which it chooses at random.
+    // Each program has session keys, so it works only with its home, which it chooses at random.
     private const int Programs = 6;
     private const int Losses = 10;
     private static readonly Plan Speed = Plan.Full with { Rounds = 5 };

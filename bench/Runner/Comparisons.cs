@@ -12,10 +12,14 @@ internal static class Comparisons
         Soft = "SoftHSM2",
         OpenSsl = "openssl speed";
 
+    /// <summary>Like the workers of nginx.</summary>
+    public static readonly Work SeveralPrograms = new("p256-sign", 1, Programs: 4);
+
     private static readonly (Work Work, string Peer)[] All =
     [
         (new("p256-sign", 1), Soft),
         (new("p256-sign", 4), Soft),
+        (SeveralPrograms, Soft),
         (new("p256-sign", 16), OpenSsl),
         (new("p256-sign", 64), OpenSsl),
         (new("aes-gcm", 16, 1024), Soft),
@@ -46,12 +50,15 @@ internal static class Comparisons
             var theirs = peer == Soft ? results.Rounds(Soft, work).Select(round => round.PerSecond) : results.Rounds(Ours, work).Select(round => round.OpenSsl);
             if (Ratios(Ours) is { Length: > 0 } rounds)
             {
-                var name = work.Size > 0 ? $"{work.Name} {work.Size >> 10} KiB" : work.Name;
+                var name =
+                    work.Size > 0 ? $"{work.Name} {work.Size >> 10} KiB"
+                    : work.Programs > 1 ? $"{work.Name}, {work.Programs} programs"
+                    : work.Name;
                 table +=
                     $"| {name} | {work.Threads} | {peer} | {Median(Subject.OverTls)} | {Median(TlsLimit)} | {Median(Ours)} | {Results.Range(rounds)} | {Median(LocalLimit)} |\n";
             }
 
-            string Median(string subject) => $"{Results.Median(Ratios(subject)):F2}";
+            string Median(string subject) => Ratios(subject) is { Length: > 0 } ratios ? $"{Results.Median(ratios):F2}" : "";
 
             double[] Ratios(string subject) => [.. results.Rounds(subject, work).Zip(theirs, (round, speed) => round.PerSecond / speed)];
         }

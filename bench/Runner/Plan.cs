@@ -7,7 +7,8 @@ namespace Strongroom.Bench;
 /// <param name="Keys">Number of objects on the token, if it matters.</param>
 /// <param name="OnSoftHsm">Whether SoftHSM2 is measured too.</param>
 /// <param name="Pause">How long each thread waits after each call.</param>
-internal sealed record Work(string Name, int Threads, int Size = 0, int Keys = 0, bool OnSoftHsm = true, TimeSpan Pause = default)
+/// <param name="Programs">Number of processes, each with <paramref name="Threads"/> threads.</param>
+internal sealed record Work(string Name, int Threads, int Size = 0, int Keys = 0, bool OnSoftHsm = true, TimeSpan Pause = default, int Programs = 1)
 {
     /// <summary>P-256 signatures through OpenSSL's provider.</summary>
     public const string ByProvider = "p256-sign-provider";

@@ -78,6 +78,11 @@ try
                 Comparisons.MeasureLimits(root, work, results);
             }
         }
+
+        foreach (var subject in new[] { ours, softHsm?.Subject, overTls }.OfType<Subject>())
+        {
+            results.Add(load.MeasurePrograms(subject, Comparisons.SeveralPrograms, plan));
+        }
     }
 
     results.AuditCost = AuditCost.Measure(root, Directory.CreateDirectory(Path.Combine(directory, "audit")).FullName, load, plan);

@@ -134,6 +134,8 @@ bool sr_socket_finish(int fd) {
   return fcntl(fd, F_SETFL, fcntl(fd, F_GETFL) & ~O_NONBLOCK) == 0;
 }
 
+bool sr_socket_was_refused(void) { return errno == ECONNREFUSED; }
+
 void sr_socket_explain(char *error, size_t error_size) { snprintf(error, error_size, "%s", strerror(errno)); }
 
 int sr_socket_wait(int fd, int events, int milliseconds) {
@@ -154,6 +156,8 @@ ssize_t sr_socket_send(int fd, const void *data, size_t size) {
 ssize_t sr_socket_receive(int fd, void *room, size_t size, enum sr_receive how) {
   return result_of(recv(fd, room, size, how == SR_WAIT_A_TICK ? 0 : MSG_DONTWAIT));
 }
+
+void sr_socket_abort(int fd) { setsockopt(fd, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0}, sizeof(struct linger)); }
 
 void sr_socket_close(int fd) { close(fd); }
 

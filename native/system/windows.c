@@ -122,6 +122,8 @@ bool sr_socket_finish(int fd) {
   return problem == 0;
 }
 
+bool sr_socket_was_refused(void) { return WSAGetLastError() == WSAECONNREFUSED; }
+
 void sr_socket_explain(char *error, size_t error_size) {
   DWORD code = WSAGetLastError();
   DWORD flags = FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_IGNORE_INSERTS | FORMAT_MESSAGE_MAX_WIDTH_MASK;
@@ -148,6 +150,10 @@ ssize_t sr_socket_send(int fd, const void *data, size_t size) { return result_of
 ssize_t sr_socket_receive(int fd, void *room, size_t size, enum sr_receive how) {
   if (how == SR_WAIT_A_TICK) sr_socket_wait(fd, SR_READABLE, SR_TICK);
   return result_of(recv(fd, room, (int)size, 0));
+}
+
+void sr_socket_abort(int fd) {
+  setsockopt(fd, SOL_SOCKET, SO_LINGER, (const char *)&(struct linger){1, 0}, sizeof(struct linger));
 }
 
 void sr_socket_close(int fd) { closesocket(fd); }

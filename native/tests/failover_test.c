@@ -227,6 +227,39 @@ static void Program_returns_to_its_HSM_when_it_has_no_session_key_elsewhere(void
   finalize();
 }
 
+static void Ended_login_is_reported_after_the_loss_of_the_home(void) {
+  initialize_cluster();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  int home = home_of(h);
+  for (int i = 0; i < HSMS; i++) {
+    hsms[i].control->forget_ticket = 1;
+    hsms[i].control->refuse_with = i != home ? CKR_USER_NOT_LOGGED_IN : CKR_OK;
+  }
+  hsms[home].control->refuse = 1;
+  hsms[home].control->fault_function = SR_FUNCTION_PERFORM;
+  hsms[home].control->fault = MOCK_CLOSE;
+  CHECK_EQUAL(sign(h, 1), CKR_USER_NOT_LOGGED_IN);
+  finalize();
+}
+
+static void *catch_up_late(void *unused) {
+  usleep((SR_HOME_PATIENCE + 1500) * 1000);
+  for (int i = 0; i < HSMS; i++) hsms[i].control->behind_at = 0;
+  return unused;
+}
+
+static void Session_key_survives_an_outage_of_the_store(void) {
+  initialize_cluster();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  CK_OBJECT_HANDLE key = make_session_key(h, home_of(h));
+  for (int i = 0; i < HSMS; i++) hsms[i].control->behind_at = 1;
+  pthread_t thread;
+  pthread_create(&thread, NULL, catch_up_late, NULL);
+  CHECK_EQUAL(sign(h, key), CKR_OK);
+  pthread_join(thread, NULL);
+  finalize();
+}
+
 #ifdef CAN_FORK
 // The HSM replies while the program is stopped, for longer than the library waits for a silent HSM.
 static void Paused_program_reads_the_reply_that_has_arrived(void) {
@@ -294,6 +327,8 @@ int main(void) {
   RUN_IN_REAL_TIME(Session_key_survives_a_short_silence_while_token_keys_work_elsewhere);
   RUN_IN_REAL_TIME(Call_is_repeated_at_the_same_HSM_when_a_firewall_forgets_its_connection);
   RUN_IN_REAL_TIME(Program_returns_to_its_HSM_when_it_has_no_session_key_elsewhere);
+RUN_IN_REAL_TIME(Ended_login_is_reported_after_the_loss_of_the_home);
+  RUN_IN_REAL_TIME(Session_key_survives_an_outage_of_the_store);
 #ifdef CAN_FORK
   RUN_IN_REAL_TIME(Paused_program_reads_the_reply_that_has_arrived);
 #endif

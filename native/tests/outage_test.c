@@ -209,12 +209,12 @@ static void HSM_without_the_newest_changes_is_left_for_another_one(void) {
   replace_in_config(one, both);
   CHECK_EQUAL(C_Initialize(NULL), CKR_OK);
   CK_SESSION_HANDLE h = log_in_and_sign();
-  uint64_t connections = atomic_load(&hsm.control->connections);
+  uint64_t before = hsm.control->counts[SR_FUNCTION_PERFORM];
   for (int behind = 1; behind <= 3; behind++) {
     atomic_store(&hsm.control->behind_at, behind % 2 + 1);
     CHECK_EQUAL(sign(h, 1), CKR_OK);
   }
-  CHECK(atomic_load(&hsm.control->connections) >= connections + 2);
+  CHECK(hsm.control->counts[SR_FUNCTION_PERFORM] >= before + 3 + 2);  // at least two were refused
   finalize();
 }
 

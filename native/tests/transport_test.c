@@ -57,6 +57,27 @@ static void Multi_part_operation_ends_with_its_connection(void) {
   finalize();
 }
 
+static void *log_out(void *session) {
+  CHECK_EQUAL(C_Logout(*(CK_SESSION_HANDLE *)session), CKR_OK);
+  return NULL;
+}
+
+// The pending logout keeps the only link busy, so the other call opens a second one.
+static void No_ticket_is_presented_while_the_logout_is_pending(void) {
+  initialize();
+  CK_SESSION_HANDLE h = open_and_log_in(), other = open_session();
+  uint64_t logouts = hsm.control->counts[SR_FUNCTION_LOGOUT], tickets = hsm.control->attached_with_ticket;
+  hsm.control->withheld_function = SR_FUNCTION_LOGOUT;
+  pthread_t thread;
+  pthread_create(&thread, NULL, log_out, &h);
+  while (hsm.control->counts[SR_FUNCTION_LOGOUT] == logouts) usleep(1000);
+  CHECK_EQUAL(C_GetSessionInfo(other, &(CK_SESSION_INFO){0}), CKR_OK);
+  CHECK_EQUAL(hsm.control->attached_with_ticket, tickets);
+  hsm.control->withheld_function = 0;
+  pthread_join(thread, NULL);
+  finalize();
+}
+
 static void Both_sides_renew_their_TLS_keys(void) {
   uint64_t usual = sr_tls_records_per_key, updates = hsm.control->key_updates;
   initialize();
@@ -194,6 +215,7 @@ int main(void) {
   start_hsm();
   RUN(Calls_succeed_despite_each_fault_of_the_connection);
   RUN(Repeated_creation_makes_one_key);
+  RUN(No_ticket_is_presented_while_the_logout_is_pending);
   RUN(Both_sides_renew_their_TLS_keys);
   RUN(Multi_part_operation_ends_with_its_connection);
   RUN(Token_is_not_present_until_the_HSM_was_reached_once);

@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include "application.h"
+#include "base/protocol.g.h"
 #include "check.h"
 #include "transport/connection.h"
 
@@ -119,6 +120,27 @@ static void Changed_address_is_found_without_a_restart(void) {
   CK_RV rv = open_once();  // this call may only have read the file again
   if (rv != CKR_OK) rv = open_once();
   CHECK_EQUAL(rv, CKR_OK);
+  finalize();
+}
+
+// The file first has a wrong CA, then the right one, and then no certificate at all.
+static void Each_new_connection_reads_the_certificates_and_keeps_the_last_good_ones(void) {
+  char folder[96], command[400];
+  snprintf(folder, sizeof folder, "%s/renewed", hsm.directory);
+  snprintf(command, sizeof command, "mkdir %s && cp %s/ca.crt %s", folder, other.directory, folder);
+  CHECK_EQUAL(system(command), 0);
+  write_config(folder, hsm.port, NULL, "cluster-mock");
+  CHECK_EQUAL(C_Initialize(NULL), CKR_OK);
+  CHECK_EQUAL(open_once(), CKR_TOKEN_NOT_PRESENT);
+  snprintf(command, sizeof command, "cp %s/ca.crt %s", hsm.directory, folder);
+  CHECK_EQUAL(system(command), 0);
+  CK_SESSION_HANDLE h = open_session();
+  snprintf(command, sizeof command, "echo half >%s/ca.crt", folder);
+  CHECK_EQUAL(system(command), 0);
+  hsm.control->fault_function = SR_FUNCTION_PERFORM;
+  hsm.control->fault = MOCK_CLOSE;
+  CHECK_EQUAL(sign(h, 1), CKR_OK);
+  CHECK(is_logged("continuing with the previous certificates", ""));
   finalize();
 }
 
@@ -269,6 +291,7 @@ int main(int argc, char **argv) {
   RUN(HSM_of_another_cluster_is_refused);
   RUN(Only_the_first_key_seen_is_trusted_without_a_configured_key);
   RUN(Changed_address_is_found_without_a_restart);
+  RUN(Each_new_connection_reads_the_certificates_and_keeps_the_last_good_ones);
   RUN(Configuration_of_CloudHSM_is_accepted);
   RUN(Configuration_and_CA_may_be_saved_with_a_byte_order_mark_or_in_UTF16);
   RUN(Each_cluster_has_its_own_slot);

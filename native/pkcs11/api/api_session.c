@@ -9,20 +9,13 @@
 #include "cluster/pool.h"
 #include "cluster/upkeep.h"
 
-// If another HSM becomes home during the call, a link may already have presented the ticket to it. So log out there
-// too.
 static void end_login(struct sr_cluster *cluster) {
-  uint64_t home;
-  CK_RV rv;
-  do {
-    home = sr_cluster_home(cluster);
-    struct sr_call call;
-    sr_close_all_sessions_request request = {0};
-    sr_close_all_sessions_reply reply;
-    rv = sr_exchange_close_all_sessions(SR_NO_SESSION(cluster), &call, &request, &reply);
-    sr_call_end(&call);
-    sr_cluster_drop_ticket(cluster);
-  } while (rv == CKR_OK && home != sr_cluster_home(cluster));
+  struct sr_call call;
+  sr_close_all_sessions_reply reply;
+  sr_cluster_drop_ticket(cluster);
+  sr_exchange_close_all_sessions(SR_NO_SESSION(cluster), &call, &(sr_close_all_sessions_request){0}, &reply);
+  sr_call_end(&call);
+  atomic_fetch_add(&cluster->login_count, 1);
   sr_pool_sweep(cluster);
 }
 
@@ -174,10 +167,8 @@ CK_RV C_GetSessionInfo(CK_SESSION_HANDLE hSession, CK_SESSION_INFO_PTR pInfo) {
 }
 
 static void begin_login(struct sr_cluster *cluster, CK_USER_TYPE type, const sr_bytes *ticket, uint64_t lifetime) {
-  atomic_fetch_add(&cluster->login_count, 1);
-  sr_cluster_reset_others(cluster);
   cluster->is_user = type == CKU_USER;
-  sr_cluster_keep_ticket(cluster, ticket, lifetime);
+  sr_cluster_keep_ticket(cluster, SR_NEW_LOGIN, ticket, lifetime);
 }
 
 // If the reply to a login was lost, the repeated login finds the user logged in. Then only the ticket is missing.
@@ -266,30 +257,26 @@ CK_RV C_LoginUser(CK_SESSION_HANDLE hSession, CK_USER_TYPE userType, CK_UTF8CHAR
   return sr_leave_session(s, rv);
 }
 
+// The HSM finds no login if the reply to an earlier attempt was lost, or if only the ticket had kept the login.
 static CK_RV logout(struct sr_cluster *cluster) {
-  uint64_t home = sr_cluster_home(cluster);
+  uint64_t connections = cluster->connection_count, home = sr_cluster_home(cluster);
+  bool had_login = sr_cluster_drop_ticket(cluster);
   struct sr_call call;
-  sr_logout_request request = {0};
   sr_logout_reply reply;
-  CK_RV rv = sr_exchange_logout(SR_NO_SESSION(cluster), &call, &request, &reply);
-  if (rv == CKR_USER_NOT_LOGGED_IN && call.attempts > 1)
-    rv = CKR_OK;  // the first attempt succeeded, but its reply was lost
+  CK_RV rv = sr_exchange_logout(SR_NO_SESSION(cluster), &call, &(sr_logout_request){0}, &reply);
+  bool has_reconnected = connections != cluster->connection_count || home != sr_cluster_home(cluster);
+  if (rv == CKR_USER_NOT_LOGGED_IN && (call.attempts > 1 || (had_login && has_reconnected))) rv = CKR_OK;
   sr_call_end(&call);
-  if (rv == CKR_OK || rv == CKR_USER_NOT_LOGGED_IN) sr_cluster_drop_ticket(cluster);
-  if (rv != CKR_OK || home == sr_cluster_home(cluster)) return rv;
-  // If another HSM became home during the call, a link may have presented the ticket to it.
-  rv = sr_exchange_logout(SR_NO_SESSION(cluster), &call, &request, &reply);
-  sr_call_end(&call);
-  return rv == CKR_USER_NOT_LOGGED_IN ? CKR_OK : rv;
+  atomic_fetch_add(&cluster->login_count, 1);
+  sr_pool_sweep(cluster);
+  return rv;
 }
 
 CK_RV C_Logout(CK_SESSION_HANDLE hSession) {
   struct sr_session *s;
   CK_RV rv = sr_enter_session(__func__, hSession, &s);
   if (rv != CKR_OK) return rv;
-  rv = logout(s->cluster);
-  sr_pool_sweep(s->cluster);
-  return sr_leave_session(s, rv);
+  return sr_leave_session(s, logout(s->cluster));
 }
 
 CK_RV C_SetPIN(CK_SESSION_HANDLE hSession, CK_UTF8CHAR_PTR pOldPin, CK_ULONG ulOldLen, CK_UTF8CHAR_PTR pNewPin,

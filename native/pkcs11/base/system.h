@@ -67,6 +67,8 @@ int sr_socket_new(const struct sr_address *to);  // -1 after a failure
 // Begins to connect. Wait until the socket is writable or broken, and then call sr_socket_finish.
 bool sr_socket_connect(int socket, const struct sr_address *to);
 bool sr_socket_finish(int socket);
+// Whether the last of these three calls has failed because no process listens at the address.
+bool sr_socket_was_refused(void);
 // Describes why the last of these three calls has failed.
 void sr_socket_explain(char *error, size_t error_size);
 // Returns the events that have happened, or 0.
@@ -74,6 +76,8 @@ int sr_socket_wait(int socket, int events, int milliseconds);
 // These return the number of bytes, SR_AGAIN or SR_FAILED. The end of the connection is a failure. Sending never waits.
 ssize_t sr_socket_send(int socket, const void *data, size_t size);
 ssize_t sr_socket_receive(int socket, void *room, size_t size, enum sr_receive how);
+// Makes sr_socket_close drop the data that the peer has not received yet.
+void sr_socket_abort(int socket);
 void sr_socket_close(int socket);
 
 // Unix sockets to an HSM on this machine. Wait, receive and close with the functions above.

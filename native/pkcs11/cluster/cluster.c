@@ -80,6 +80,9 @@ void sr_cluster_went_down(struct sr_cluster *cluster, const char *cause) {
   pthread_mutex_lock(&cluster->lock);
   bool is_news = cluster->down_since == 0;
   if (is_news) cluster->down_since = sr_now();
+  // The network of this machine may be at fault. So the time in which no HSM answers does not count against the home.
+  struct sr_hsm *home = sr_hsms_find(&cluster->hsms, cluster->hsms.home);
+  if (home != NULL) home->failing_since = sr_now();
   pthread_mutex_unlock(&cluster->lock);
   if (is_news) sr_log(SR_LOG_WARN, "no HSM of the cluster can be reached, trying again: %s", cause);
 }
@@ -101,14 +104,25 @@ void sr_cluster_take_list(struct sr_cluster *cluster, const sr_list_hsms_reply *
   sr_log(SR_LOG_DEBUG, "the cluster's list has %zu HSMs; %u are known", reply->hsms.count, count);
 }
 
-void sr_cluster_keep_ticket(struct sr_cluster *cluster, const sr_bytes *ticket, uint64_t lifetime_seconds) {
-  if (ticket->size > sizeof cluster->ticket) return;
+static void retire_others(struct sr_cluster *cluster) {
+  for (struct sr_hsm *hsm = cluster->hsms.all; hsm < cluster->hsms.all + cluster->hsms.count; hsm++)
+    if (hsm->number != cluster->hsms.home) sr_hsm_retire(hsm, true);
+}
+
+void sr_cluster_keep_ticket(struct sr_cluster *cluster, uint64_t login, const sr_bytes *ticket,
+                            uint64_t lifetime_seconds) {
   pthread_mutex_lock(&cluster->lock);
-  memcpy(cluster->ticket, ticket->data, ticket->size);
-  cluster->ticket_size = ticket->size;
-  cluster->ticket_refused = false;
+  if (ticket->size <= sizeof cluster->ticket && (login == SR_NEW_LOGIN || login == cluster->login_count)) {
+    if (login == SR_NEW_LOGIN) {
+      cluster->login_count++;
+      retire_others(cluster);
+    }
+    memcpy(cluster->ticket, ticket->data, ticket->size);
+    cluster->ticket_size = ticket->size;
+    cluster->ticket_refused = false;
+    atomic_store(&cluster->renew_at, sr_now() + lifetime_seconds * 500);
+  }
   pthread_mutex_unlock(&cluster->lock);
-  atomic_store(&cluster->renew_at, sr_now() + lifetime_seconds * 500);
 }
 
 bool sr_cluster_has_ticket(struct sr_cluster *cluster) {
@@ -118,14 +132,21 @@ bool sr_cluster_has_ticket(struct sr_cluster *cluster) {
   return has;
 }
 
-void sr_cluster_drop_ticket(struct sr_cluster *cluster) {
+bool sr_cluster_drop_ticket(struct sr_cluster *cluster) {
   pthread_mutex_lock(&cluster->lock);
+  bool was_valid = cluster->ticket_size > 0 && !cluster->ticket_refused;
   sr_wipe(cluster->ticket, sizeof cluster->ticket);
   cluster->ticket_size = 0;
-  pthread_mutex_unlock(&cluster->lock);
+  cluster->ticket_refused = false;
   atomic_store(&cluster->renew_at, 0);
   atomic_fetch_add(&cluster->login_count, 1);
-  sr_cluster_reset_others(cluster);
+  retire_others(cluster);
+  const struct sr_hsm *home = sr_hsms_find(&cluster->hsms, cluster->hsms.home);
+  uint64_t number = cluster->hsms.home, attempt = home != NULL ? home->connects : 0;
+  while ((home = sr_hsms_find(&cluster->hsms, number)) != NULL && home->is_connecting && home->connects == attempt)
+    pthread_cond_wait(&cluster->connected, &cluster->lock);
+  pthread_mutex_unlock(&cluster->lock);
+  return was_valid;
 }
 
 void sr_cluster_outdate_ticket(struct sr_cluster *cluster) {
@@ -135,8 +156,7 @@ void sr_cluster_outdate_ticket(struct sr_cluster *cluster) {
 
 void sr_cluster_reset_others(struct sr_cluster *cluster) {
   pthread_mutex_lock(&cluster->lock);
-  for (struct sr_hsm *hsm = cluster->hsms.all; hsm < cluster->hsms.all + cluster->hsms.count; hsm++)
-    if (hsm->number != cluster->hsms.home) sr_hsm_retire(hsm, true);
+  retire_others(cluster);
   pthread_mutex_unlock(&cluster->lock);
 }
 

@@ -45,9 +45,10 @@ struct sr_cluster {
   // The newest position that a reply has reported. It is written under `lock`, but read without it. A reader that sees
   // only half of a change sends an older position, which is harmless.
   _Atomic uint64_t epoch, sequence;
-  _Atomic uint64_t home_count;    // increased when another HSM becomes home
-  _Atomic uint64_t login_count;   // increased at each login and logout; cached answers are valid only for one login
-  _Atomic uint64_t change_count;  // increased after this instance has changed or destroyed an object
+  _Atomic uint64_t home_count;        // increased when another HSM becomes home
+  _Atomic uint64_t connection_count;  // increased with each new link
+  _Atomic uint64_t login_count;       // increased at each login and logout; cached answers are valid only for one login
+  _Atomic uint64_t change_count;      // increased after this instance has changed or destroyed an object
   // sr_now() when each task of upkeep.h is due. A `renew_at` of 0 means never.
   _Atomic uint64_t renew_at, list_at, return_at;
   _Atomic bool is_user;                    // the ticket is not an admin's
@@ -113,12 +114,19 @@ uint64_t sr_cluster_down_since(struct sr_cluster *cluster);
 void sr_cluster_went_down(struct sr_cluster *cluster, const char *cause);
 
 // Functions for the login's ticket.
-void sr_cluster_keep_ticket(struct sr_cluster *cluster, const sr_bytes *ticket, uint64_t lifetime_seconds);
+// `login`: the login count that the ticket belongs to. The ticket of an earlier login is ignored. A new login has
+// SR_NEW_LOGIN.
+#define SR_NEW_LOGIN UINT64_MAX
+void sr_cluster_keep_ticket(struct sr_cluster *cluster, uint64_t login, const sr_bytes *ticket,
+                            uint64_t lifetime_seconds);
 bool sr_cluster_has_ticket(struct sr_cluster *cluster);
-void sr_cluster_drop_ticket(struct sr_cluster *cluster);
+// Call this before the home is told to end the login. When it returns, no new link can restore the login there. Returns
+// whether the ticket was valid.
+bool sr_cluster_drop_ticket(struct sr_cluster *cluster);
 // The user's credentials or the epoch have changed, so the ticket must be renewed before the next connection.
 void sr_cluster_outdate_ticket(struct sr_cluster *cluster);
-// The home has another login now. No call may run elsewhere under the previous one.
+// Resets each other HSM before its next call, so that no call runs there under a previous login. A new login and a
+// dropped ticket do this too.
 void sr_cluster_reset_others(struct sr_cluster *cluster);
 // Makes the home see the ticket before the next call.
 void sr_cluster_show_ticket(struct sr_cluster *cluster);

@@ -139,6 +139,7 @@ static enum sr_io greet(struct steps *s) {
   if (tls == NULL) return SR_IO_UNTRUSTED;
   uint8_t hash[32];
   s->wait.total = 0;
+  s->connection->peer = a->peer;
   enum sr_io io = sr_connection_open(s->connection, &a->address, tls, &s->wait, hash, a->error, sizeof a->error);
   if (io == SR_IO_OK && !sr_trust_has_key(&s->cluster->trust, hash)) {
     snprintf(a->error, sizeof a->error,
@@ -184,7 +185,7 @@ static enum sr_io attach(struct steps *s, bool shows_ticket) {
   s->is_logged_in = io == SR_IO_OK && size > 0 && reply.logged_in;
   if (io == SR_IO_OK && size > 0 && !reply.logged_in) {
     if (s->attempt->is_for_home) ticket_refused(cluster, ticket, size, &reply.cause);
-    else io = fail(s, SR_IO_CLOSED, "Attach", "the HSM does not accept the login's ticket");
+    else io = fail(s, SR_IO_NO_LOGIN, "Attach", "the HSM does not accept the login's ticket");
   }
   sr_call_end(&call);
   sr_wipe(ticket, sizeof ticket);

@@ -41,6 +41,29 @@ bool sr_dispatch_once(struct sr_cluster *cluster, struct sr_call *call, uint64_t
   return call->outcome == SR_ANSWERED && call->rv == CKR_OK;
 }
 
+bool sr_serves(struct sr_cluster *cluster, uint64_t hsm) {
+  struct sr_call call;
+  sr_cluster_new_call(cluster, &call);
+  sr_write_echo(&call.frame, call.id, call.epoch, call.sequence,
+                &(sr_echo_request){.data = {call.body_inline, 0, true}});
+  bool serves = sr_dispatch_once(cluster, &call, hsm);
+  if (!serves && call.outcome == SR_UNSENT) serves = sr_dispatch_once(cluster, &call, hsm);  // its idle link had ended
+  if (!serves && (call.outcome == SR_ANSWERED || call.outcome == SR_LOST)) sr_avoid(cluster, hsm, call.cause);
+  sr_call_end(&call);
+  return serves;
+}
+
+// If the store is away, all HSMs are behind. Leaving the home would then cost the session objects for nothing.
+static bool may_leave_home(struct sr_cluster *cluster) {
+  if (cluster->sessions_with_state == 0) return true;
+  pthread_mutex_lock(&cluster->lock);
+  const struct sr_hsm *home = sr_hsms_find(&cluster->hsms, cluster->hsms.home);
+  const struct sr_hsm *other = sr_hsms_best(&cluster->hsms, home != NULL ? home->bit : 0, sr_now());
+  uint64_t number = other != NULL ? other->number : 0;
+  pthread_mutex_unlock(&cluster->lock);
+  return number != 0 && sr_serves(cluster, number);
+}
+
 // Returns 5, 10, 20 … 250 ms. The call's number varies the time, so that threads do not all try again at the same time.
 static uint64_t pause_before(unsigned failures, uint64_t id) {
   uint64_t pause = failures >= 6 ? 250 : 5u << failures;
@@ -59,8 +82,8 @@ static bool may_try_again(struct sr_cluster *cluster, const struct sr_call *call
   return call->outcome != SR_UNREACHABLE || down_since == 0 || now - down_since < budget;
 }
 
-// An HSM other than the home may lack the login, so only the home can refuse the caller. And what a former home has
-// created or changed for a session would be lost.
+// A call is repeated at the home in two cases. Another HSM refused it, perhaps only because it lacks the login. Or the
+// home moved during the call, so its effect on the session is lost.
 static bool must_ask_home(const struct sr_call *call, const struct sr_lease *lease) {
   if (lease->is_home) return false;
   return lease->is_movable ? call->rv != CKR_OK && !sr_is_about_data(call->rv) : call->is_repeatable;
@@ -100,10 +123,14 @@ CK_RV sr_dispatch(struct sr_caller *caller, struct sr_call *call, enum sr_lane l
     if (call->outcome == SR_LOST && !call->is_repeatable)
       return sr_refuse(CKR_DEVICE_ERROR, "the reply was lost, and the request can't be repeated: %s", call->cause);
     // The HSM did not execute the request, so any request may be sent again. The home gets a second chance.
-    if (call->outcome == SR_ANSWERED && (!lease.is_home || ++behind % 2 == 0))
+    if (call->outcome == SR_ANSWERED && (!lease.is_home || (++behind % 2 == 0 && may_leave_home(cluster))))
       sr_avoid(cluster, lease.hsm, "it does not have the newest changes that this client has seen");
-    if (!may_try_again(cluster, call, failures, failed_at))
-      return sr_refuse(CKR_DEVICE_ERROR, "no HSM answers: %s", call->cause);
+    if (!may_try_again(cluster, call, failures, failed_at)) {
+      // Spreading must not make a call fail that the home would have answered.
+      if (where == SR_HOME || call->outcome == SR_UNREACHABLE || lease.is_home)
+        return sr_refuse(CKR_DEVICE_ERROR, "no HSM answers: %s", call->cause);
+      where = SR_HOME;
+    }
     if (call->outcome == SR_UNREACHABLE || (call->outcome != SR_UNSENT && failures > 1))
       sr_sleep(pause_before(failures, call->id));
   }

@@ -22,6 +22,8 @@ enum sr_retry {
 CK_RV sr_dispatch(struct sr_caller *caller, struct sr_call *call, enum sr_lane lane, enum sr_retry retry);
 // Makes one attempt at one HSM, and logs no refusal. Returns whether the reply is CKR_OK.
 bool sr_dispatch_once(struct sr_cluster *cluster, struct sr_call *call, uint64_t hsm);
+// Whether the HSM answers an echo, which it does only if it has the newest changes. If not, it is avoided for a while.
+bool sr_serves(struct sr_cluster *cluster, uint64_t hsm);
 // Reports that a reply does not have the expected fields.
 CK_RV sr_malformed_reply(void);
 

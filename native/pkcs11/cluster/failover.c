@@ -35,6 +35,7 @@ static bool does_another_answer(struct sr_cluster *cluster, const struct sr_link
       asked |= other->bit;
       attempt.hsm = other->number;
       attempt.address = other->address;
+      if (other->links > 0) attempt.peer = other->peer;
     }
     pthread_mutex_unlock(&cluster->lock);
     if (other == NULL) return false;
@@ -84,7 +85,7 @@ enum sr_advice sr_failover_advise(struct sr_link *link, uint64_t silence, bool i
   struct sr_hsm *hsm = sr_hsms_find(&cluster->hsms, place->hsm);
   bool answers = hsm != NULL && is_alive(hsm, silence, now);
   if (hsm != NULL && !answers && !cluster->is_probing && now - hsm->probed_at >= PROBE_VALID) {
-    struct sr_attempt attempt = {.hsm = hsm->number, .address = hsm->address};
+    struct sr_attempt attempt = {.hsm = hsm->number, .address = hsm->address, .peer = link->connection.peer};
     uint64_t bit = hsm->bit;
     cluster->is_probing = true;
     pthread_mutex_unlock(&cluster->lock);

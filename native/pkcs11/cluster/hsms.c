@@ -27,8 +27,8 @@ static bool is_near(const struct sr_hsms *hsms, const struct sr_hsm *hsm) {
   return hsms->zone[0] == '\0' || strcmp(hsms->zone, hsm->zone) == 0;
 }
 
-// An address in the file that was never tried may be another address of a listed HSM, for example behind NAT. The same
-// holds for the home's address while it fails, because the list then gets its own entry.
+// Whether the entry may belong to a listed HSM. That includes an untried address from the file, as behind NAT, and a
+// failing home whose id is listed under another address.
 static bool is_member(const struct sr_hsms *hsms, const struct sr_hsm *hsm) {
   if (hsms->listed == 0 || hsm->listed) return true;
   if (hsm->id[0] == '\0') return hsms->only_listed > 0 && hsm->failures == 0;
@@ -54,7 +54,8 @@ struct sr_hsm *sr_hsms_best(struct sr_hsms *hsms, uint64_t tried, uint64_t now) 
   return best;
 }
 
-// It is given up only right after a failure, because it may have recovered since an earlier one.
+// The home is given up only if it has failed for SR_HOME_PATIENCE and its last failure is recent. After an older
+// failure, it may have recovered.
 bool sr_hsms_must_keep(const struct sr_hsms *hsms, const struct sr_hsm *hsm, bool has_state, uint64_t now) {
   bool is_given_up = hsm->failures > 0 && hsm->failed_at >= hsm->failing_since + SR_HOME_PATIENCE &&
                      now < hsm->failed_at + SR_HOME_PATIENCE;
@@ -120,8 +121,10 @@ void sr_hsm_measure(struct sr_hsm *hsm, uint64_t took, unsigned ahead, uint64_t 
 }
 
 void sr_hsm_lose(struct sr_hsm *hsm, uint64_t now) {
-  // Nothing is known about a long time without attempts, in which this process was idle or paused.
-  if (hsm->failures++ == 0 || now > hsm->failed_at + 2 * SR_HOME_PATIENCE) hsm->failing_since = now;
+  // The process may have been idle or paused since the last failure. A third failure in a row is no coincidence.
+  if (hsm->failures == 0 || (hsm->failures == 1 && now > hsm->failed_at + 2 * SR_HOME_PATIENCE))
+    hsm->failing_since = now;
+  hsm->failures++;
   hsm->failed_at = now;
   if (is_lost(hsm, now)) return;
   hsm->lost_until = now + (hsm->absences < 6 ? (uint64_t)FIRST_ABSENCE << hsm->absences : MAX_ABSENCE);

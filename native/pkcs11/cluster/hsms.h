@@ -9,6 +9,7 @@
 
 #include "base/config.h"
 #include "base/protocol.g.h"
+#include "base/system.h"
 
 enum {
   SR_HOME_PATIENCE = 5000,  // milliseconds in which a home with state must fail before it is given up
@@ -28,7 +29,7 @@ struct sr_hsm {
   unsigned failures, absences;
   uint64_t lost_until;                // until then it is tried only if no other HSM answers
   uint64_t failing_since, failed_at;  // the first and the last of its recent failures
-  bool has_ended;                     // it has refused a connection, so its process is gone
+  bool has_ended;                     // its process is gone: the address refuses connections, or has another server
   uint64_t answered_at, probed_at;
 
   // Its speed, in nanoseconds.
@@ -42,12 +43,13 @@ struct sr_hsm {
   unsigned links;       // of this generation
   bool is_connecting;
   uint64_t next_link_at;  // no further link is opened before
-  uint64_t failed_connects;
-  int connect_result;  // enum sr_io of the last one that failed
+  uint64_t connects, failed_connects;
+  struct sr_address peer;  // of its newest link
+  int connect_result;      // enum sr_io of the last one that failed
   char connect_error[192];
 
   // What it knows of this instance.
-  bool was_used;  // it has had calls or a ticket
+  bool was_used;                        // it has had calls or a ticket
   bool needs_reset;                     // it may have sessions or a login that have ended
   uint64_t closed[SR_CLOSED_SESSIONS];  // sessions whose end it learns with the next call
   unsigned closed_count;

@@ -20,7 +20,7 @@ struct search {
   uint64_t where;
   bool is_for_home;
   uint64_t tried, timed_out;  // bits of HSMs
-  bool is_patient;
+  bool is_patient, has_no_login;
   enum sr_io io;
   char error[192];
 };
@@ -43,6 +43,8 @@ static void close_if_useless(struct sr_cluster *cluster, struct sr_pooled_link *
   if (is_current(place, hsm)) hsm->links--;
   place->state = SR_LINK_EXCLUSIVE;
   pthread_mutex_unlock(&cluster->lock);
+  // A request that the kernel still sends could otherwise arrive after its repetition.
+  if (place->link.is_broken || place->link.released > 0) sr_socket_abort(place->link.connection.fd);
   sr_connection_close(&place->link.connection);
   pthread_mutex_lock(&cluster->lock);
   place->state = SR_LINK_FREE;
@@ -86,6 +88,7 @@ static void note_failure(struct search *s, const struct sr_hsm *hsm) {
   s->tried |= hsm->bit;
   if (hsm->connect_result == SR_IO_TIMEOUT) s->timed_out |= hsm->bit;
   s->io = (enum sr_io)hsm->connect_result;
+  s->has_no_login |= s->io == SR_IO_NO_LOGIN;
   strcpy(s->error, hsm->connect_error);
 }
 
@@ -112,9 +115,11 @@ static void open_link(struct sr_cluster *cluster, struct sr_hsm *hsm, struct sr_
                                .address = hsm->address,
                                .resets = hsm->needs_reset,
                                .is_for_home = !is_further && (s->is_for_home || hsm == home)};
+  if (is_further) attempt.peer = hsm->peer;
   if (home != NULL && home != hsm) strcpy(attempt.home_id, home->id);
-  
+
   hsm->is_connecting = true;
+  hsm->connects++;
   hsm->needs_reset = false;
   place->state = SR_LINK_EXCLUSIVE;
   place->hsm = hsm->number;
@@ -129,8 +134,11 @@ static void open_link(struct sr_cluster *cluster, struct sr_hsm *hsm, struct sr_
   hsm->was_used |= attempt.has_shown_ticket;
   hsm->needs_reset |= (attempt.resets && io != SR_IO_OK) ||
                       (hsm->was_used && place->generation != hsm->generation && hsm->number != cluster->hsms.home);
-  hsm->has_ended = io == SR_IO_REFUSED && !is_further;
+  hsm->has_ended = (io == SR_IO_REFUSED || io == SR_IO_UNTRUSTED) && !is_further;
   if (io == SR_IO_OK) {
+    hsm->peer = place->link.connection.peer;
+    cluster->connection_count++;
+    if (hsm->links == 0) cluster->lacks_prefetch = false;  // the HSM may have been upgraded
     if (hsm->links == 0 || attempt.round_trip < hsm->round_trip) hsm->round_trip = attempt.round_trip;
     hsm->links += is_current(place, hsm);
     hsm->lost_until = 0;
@@ -172,6 +180,12 @@ static struct sr_pooled_link *find_link(struct sr_cluster *cluster, struct searc
   while (!cluster->client->closing) {
     uint64_t now = sr_now();
     struct sr_hsm *hsm = choose(cluster, s, now);
+    if (hsm == NULL && s->where == SR_ANY_HSM && s->has_no_login) {
+      // Only a new home can report that the login has ended.
+      s->where = SR_HOME;
+      s->tried = 0;
+      continue;
+    }
     if (hsm == NULL) {
       bool may_wait = s->where >= SR_ANY_HSM && cluster->hsms.count > 1;
       if (s->is_patient || s->timed_out == 0 || !may_wait) return NULL;
@@ -186,7 +200,7 @@ static struct sr_pooled_link *find_link(struct sr_cluster *cluster, struct searc
     } else if ((place = take_place(cluster)) != NULL) {
       opened++;
       open_link(cluster, hsm, place, least != NULL, s);
-      // The measurement of the new link must not send its first call elsewhere. It shows whether the HSM serves.
+      // Use the new link without choosing again, because its first call shows whether the HSM serves.
       if (!s->is_for_home && is_usable(place, sr_hsms_find(&cluster->hsms, place->hsm))) return place;
     } else {
       return least;
@@ -259,7 +273,7 @@ bool sr_pool_borrow(struct sr_caller *caller, uint64_t where, struct sr_lease *l
   // one attempt.
   do {
     s.tried = s.timed_out = 0;
-    s.is_patient = false;
+    s.is_patient = s.has_no_login = false;
     s.io = SR_IO_CLOSED;
     strcpy(s.error, "all connections are in use, or C_Finalize was called");
     place = find_link(cluster, &s);
@@ -338,7 +352,7 @@ void sr_pool_move_locally(struct sr_cluster *cluster) {
   pthread_mutex_unlock(&cluster->lock);
 }
 
-// Far below the HSM's limit of sessions, only an admin's login or an outage can make it refuse one.
+// The home refuses a session only near its limit of sessions, during an admin's login, or during an outage.
 bool sr_pool_may_defer_open(struct sr_cluster *cluster) {
   enum { FEW_SESSIONS = 1024 };
   pthread_mutex_lock(&cluster->lock);

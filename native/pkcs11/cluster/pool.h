@@ -1,8 +1,8 @@
 // Lends the cluster's links to calls, and opens and closes them.
 //
-// A program with one call at a time has one link. An HSM gets further links while its links have several calls each,
-// because it serves the quick requests of each link on one thread. Only one link to an HSM is opened at a time. So no
-// ticket can reach an HSM between its reset and the next ticket.
+// A program with one call at a time has one link. The HSM serves each link's quick requests on one thread, so a busy
+// program gets further links. Links to one HSM are opened one at a time. Otherwise a reset could end the login that
+// another new link has just restored.
 #ifndef STRONGROOM_POOL_H
 #define STRONGROOM_POOL_H
 

@@ -3,10 +3,9 @@
 #include "base/system.h"
 #include "cluster/connect.h"
 #include "cluster/exchange.h"
-#include "cluster/failover.h"
 #include "cluster/pool.h"
 
-enum { RETURN_INTERVAL = 5000 };  // milliseconds
+enum { RETURN_INTERVAL = 5000, HOME_INTERVAL = 15000 };  // milliseconds
 
 void sr_cluster_renew_ticket(struct sr_cluster *cluster) {
   uint64_t due = atomic_load_explicit(&cluster->renew_at, memory_order_relaxed);
@@ -18,8 +17,7 @@ void sr_cluster_renew_ticket(struct sr_cluster *cluster) {
   sr_renew_ticket_request request = {0};
   sr_renew_ticket_reply reply;
   CK_RV rv = sr_exchange_renew_ticket(SR_NO_SESSION(cluster), &call, &request, &reply);
-  if (rv == CKR_OK && login == atomic_load(&cluster->login_count))
-    sr_cluster_keep_ticket(cluster, &reply.ticket, reply.lifetime);
+  if (rv == CKR_OK) sr_cluster_keep_ticket(cluster, login, &reply.ticket, reply.lifetime);
   if (rv == CKR_USER_NOT_LOGGED_IN) atomic_store(&cluster->renew_at, 0);
   sr_call_end(&call);
 }
@@ -47,8 +45,19 @@ static void ask_for_list(struct sr_cluster *cluster) {
   sr_call_end(&call);
 }
 
+// An HSM forgets an instance that has had no connection for a minute. Calls with token keys may all go elsewhere.
+static void keep_home_connected(struct sr_cluster *cluster, uint64_t now) {
+  pthread_mutex_lock(&cluster->lock);
+  const struct sr_hsm *home = sr_hsms_find(&cluster->hsms, cluster->hsms.home);
+  bool is_due = home != NULL && cluster->sessions_with_state > 0 && !home->has_ended && home->lost_until <= now &&
+                now >= home->answered_at + HOME_INTERVAL && cluster->down_since == 0;
+  uint64_t number = is_due ? home->number : 0;
+  pthread_mutex_unlock(&cluster->lock);
+  if (number != 0) sr_serves(cluster, number);
+}
+
 // After a restart of HSMs, all programs are at the one that restarted first. So each program tries its best HSM again.
-// An HSM answers the echo only if it has the newest changes.
+
 static void return_to_best(struct sr_cluster *cluster, uint64_t now) {
   pthread_mutex_lock(&cluster->lock);
   const struct sr_hsm *best = sr_hsms_best(&cluster->hsms, 0, now);
@@ -60,14 +69,7 @@ static void return_to_best(struct sr_cluster *cluster, uint64_t now) {
                         ? best->number
                         : 0;
   pthread_mutex_unlock(&cluster->lock);
-  if (number == 0) return;
-  struct sr_call call;
-  sr_cluster_new_call(cluster, &call);
-  sr_write_echo(&call.frame, call.id, call.epoch, call.sequence,
-                &(sr_echo_request){.data = {call.body_inline, 0, true}});
-  if (sr_dispatch_once(cluster, &call, number)) sr_pool_prefer(cluster, number);
-  else if (call.outcome == SR_ANSWERED || call.outcome == SR_LOST) sr_avoid(cluster, number, call.cause);
-  sr_call_end(&call);
+  if (number != 0 && sr_serves(cluster, number)) sr_pool_prefer(cluster, number);
 }
 
 void sr_cluster_keep_up(struct sr_cluster *cluster) {
@@ -75,6 +77,7 @@ void sr_cluster_keep_up(struct sr_cluster *cluster) {
   sr_cluster_renew_ticket(cluster);
   if (sr_is_list_due(cluster, now)) ask_for_list(cluster);
   if (now < due || !atomic_compare_exchange_strong(&cluster->return_at, &due, now + RETURN_INTERVAL)) return;
+  keep_home_connected(cluster, now);
   return_to_best(cluster, now);
   sr_pool_sweep(cluster);
 }

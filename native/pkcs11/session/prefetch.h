@@ -1,9 +1,8 @@
 // Programs read attributes one at a time, twice each, for one found object after the other. So the library requests the
 // usual attributes of several objects at once, and caches them in the session.
 //
-// The cache has no secret values and no session objects. It ends with the time that the HSM allows, which is within
-// revocation-within. It also ends with the session's next search, and when this instance changes an object or its
-// login.
+// The cache serves no secret values and no session objects. It expires after the time that the HSM allows, at most
+// revocation-within. A new search in the session, a changed object, a login and a logout also end it.
 #ifndef STRONGROOM_PREFETCH_H
 #define STRONGROOM_PREFETCH_H
 

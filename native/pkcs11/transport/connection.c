@@ -218,9 +218,12 @@ static enum sr_io connect_to(struct sr_connection *c, const struct sr_address *a
   c->fd = sr_socket_new(address);
   sr_openssl_leave();
   if (c->fd < 0) return SR_IO_CLOSED;
-  if (!sr_socket_connect(c->fd, address)) return SR_IO_REFUSED;
-  enum sr_io io = wait_for(c, SR_WRITABLE, wait);
-  return io != SR_IO_OK || sr_socket_finish(c->fd) ? io : SR_IO_REFUSED;
+  c->peer = *address;
+  if (sr_socket_connect(c->fd, address)) {
+    enum sr_io io = wait_for(c, SR_WRITABLE, wait);
+    if (io != SR_IO_OK || sr_socket_finish(c->fd)) return io;
+  }
+  return sr_socket_was_refused() ? SR_IO_REFUSED : SR_IO_CLOSED;
 }
 
 static enum sr_io connect_host(struct sr_connection *c, const struct sr_hsm_address *to, struct sr_wait *wait,
@@ -228,7 +231,8 @@ static enum sr_io connect_host(struct sr_connection *c, const struct sr_hsm_addr
   struct sr_address found[MAX_ADDRESSES];
   char port[8], cause[256] = "";
   snprintf(port, sizeof port, "%u", to->port);
-  unsigned count = sr_resolve(to->host, port, found, MAX_ADDRESSES, cause, sizeof cause);
+  found[0] = c->peer;
+  unsigned count = c->peer.size > 0 ? 1 : sr_resolve(to->host, port, found, MAX_ADDRESSES, cause, sizeof cause);
   enum sr_io io = SR_IO_CLOSED;
   bool was_silent = false;
   for (unsigned i = 0; i < count; i++) {

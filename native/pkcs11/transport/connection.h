@@ -23,6 +23,7 @@ enum sr_io {
   SR_IO_MALFORMED,
   SR_IO_MEMORY,
   SR_IO_UNTRUSTED,
+  SR_IO_NO_LOGIN,  // the HSM has refused the ticket
 };
 
 // The bytes [start, end) are in use. All others are cleared.
@@ -34,6 +35,7 @@ struct sr_buffer {
 struct sr_connection {
   _Atomic int fd;                   // -1: not open
   _Atomic int spare;                // a Unix socket while the connection moves; otherwise -1
+  struct sr_address peer;           // if it is set before the connection is opened, the name is not resolved
   const _Atomic bool *interrupted;  // set by C_Finalize: stop waiting at the next tick
   pthread_mutex_t tls_lock;         // guards the state in `tls`; never held during a system call
   struct sr_tls *tls;               // NULL on a Unix socket

@@ -141,8 +141,8 @@ static void release_calls(struct sr_link *link, bool movable) {
   }
 }
 
-// An HSM of an earlier release answers a ping only after the work before it. So each repeated call waits twice as long
-// before its link is replaced. A call that can't be repeated waits as long as it can.
+// HSMs of earlier releases answer a ping only after all earlier requests, so a busy link can look dead. The allowed
+// silence therefore doubles with each attempt. A link with a call that can't be repeated is not replaced early.
 static enum sr_io follow_advice(struct sr_link *link) {
   uint64_t silence = link->silence / SR_MILLISECOND, begun = sr_now_ns();
   bool is_long = true;

@@ -31,7 +31,8 @@ enum sr_advice {
 };
 
 struct sr_link;
-// `silence` is in milliseconds. `is_long`: the link should be replaced if its HSM answers on other connections.
+// `silence` is in milliseconds. `is_long`: the link has been silent for so long that it should be replaced, if its HSM
+// answers on another connection.
 typedef enum sr_advice sr_adviser(struct sr_link *link, uint64_t silence, bool is_long);
 
 struct sr_calls {

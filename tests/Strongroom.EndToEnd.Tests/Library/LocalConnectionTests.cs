@@ -13,7 +13,7 @@ public sealed class LocalConnectionTests(QuickstartDeployment deployment)
     [InlineData(1)]
     [InlineData(1, "--enable-local-socket")]
     [InlineData(0, "--disable-local-socket")]
-    public void Busy_connection_moves_unless_the_option_forbids_it(int moves, params string[] options)
+    public void Connection_moves_unless_the_option_forbids_it(int moves, params string[] options)
     {
         using var scratch = new Scratch();
         using var token = Token.Of(

@@ -19,6 +19,24 @@ public sealed class TokenTests(QuickstartDeployment deployment) : IDisposable
         Assert.True(test.Output.Contains("No errors", StringComparison.Ordinal), test.Output + test.Errors);
     }
 
+    // Without the prefetch, each object costs more than 20 requests.
+    [Fact]
+    public void Listing_objects_needs_few_requests()
+    {
+        const string Requests = "strongroom_requests_total";
+        var user = new CryptoUser(deployment, "lister");
+        for (var number = 0; number < 4; number++)
+        {
+            user.Pkcs11("--keypairgen", "--key-type", "EC:prime256v1", "--usage-sign", "--label", $"listed-{number}").MustSucceed();
+        }
+
+        var before = deployment.Metric(Requests);
+        var objects = user.Pkcs11("--list-objects").MustSucceed().Output.Split(" Object;").Length - 1;
+
+        Assert.InRange(objects, 8, int.MaxValue);
+        Assert.InRange(deployment.Metric(Requests) - before, 1, 50 + (2 * objects));
+    }
+
     [Fact]
     public void A_forked_child_can_initialise_the_library()
     {

@@ -49,7 +49,7 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
             "local-socket",
             "disable_local_socket",
             false,
-            "move busy connections from TLS to a Unix socket if the HSM is on this machine (default: enabled)",
+            "move connections from TLS to a Unix socket if the HSM is on this machine (default: enabled)",
             OnlyFor: [Component.Pkcs11, Component.OpenSslEngine, Component.OpenSslProvider, Component.Jce]
         ),
         new(

@@ -8,6 +8,6 @@ public enum OptionalParameters {
     KEY_AVAILABILITY_CHECK,
     /** Lets getEncoded() return extractable private and secret keys. */
     CLEAR_KEY_EXTRACTION_IN_SOFTWARE,
-    /** Only in Strongroom: busy connections to an HSM on this machine move from TLS to a Unix socket. On by default. */
+    /** Only in Strongroom: connections to an HSM on this machine move from TLS to a Unix socket. On by default. */
     LOCAL_SOCKET
 }
