@@ -221,7 +221,7 @@ void mock_reply(sr_writer *w, struct request *q) {
   uint64_t refuse_with = atomic_load(&mock_control->refuse_with);
   if (!connects && atomic_load(&mock_control->behind_at) == mock_address)
     mock_refuse(w, q, SR_STATUS_BEHIND, "the test wants this HSM behind");
-  else if (!connects && refuse_with != 0) mock_refuse(w, q, refuse_with, "the test wants it refused");
+  else if (!connects && refuse_with != 0 && q->function != SR_FUNCTION_CLOSE_ALL_SESSIONS) mock_refuse(w, q, refuse_with, "the test wants it refused");
   else if (functions[q->function & 255] != NULL) functions[q->function & 255](w, q);
   else mock_begin_reply(w, q, 0, CKR_OK);
 }
