@@ -34,7 +34,7 @@ public final class AesWrapCipher extends HsmCipher {
     }
 
     @Override
-    protected int engineGetOutputSize(int length) {
+    int outputSize(int length) {
         return encrypts ? length - length % 8 + 16 : Math.max(length - 8, 0);
     }
 }

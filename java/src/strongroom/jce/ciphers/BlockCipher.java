@@ -81,6 +81,12 @@ public final class BlockCipher extends HsmCipher {
         return usable - usable % block;
     }
 
+    /** Without padding, programs such as SSH libraries need each block at once, and never call doFinal(). */
+    @Override
+    boolean mayCollect() {
+        return isPadded;
+    }
+
     @Override
     byte[] part(byte[] input) {
         byte[] output = transform(mechanism(), input);
@@ -118,7 +124,7 @@ public final class BlockCipher extends HsmCipher {
     }
 
     @Override
-    protected int engineGetOutputSize(int length) {
+    int outputSize(int length) {
         int size = pending.size() + length;
         return isPadded && encrypts ? size - size % block + block : size;
     }

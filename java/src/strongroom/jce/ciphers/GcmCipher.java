@@ -131,7 +131,7 @@ public final class GcmCipher extends HsmCipher {
     }
 
     @Override
-    protected int engineGetOutputSize(int length) {
+    int outputSize(int length) {
         return Math.max(pending.size() + length + (encrypts ? tagBits : -tagBits) / 8, 0);
     }
 

@@ -10,6 +10,7 @@ import com.amazonaws.cloudhsm.jce.provider.CloudHsmSecretKey;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttributesMap;
 import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttributesMapBuilder;
 import com.amazonaws.cloudhsm.jce.provider.spec.UnwrapKeySpec;
+import java.nio.ByteBuffer;
 import java.security.AlgorithmParameters;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
@@ -38,6 +39,9 @@ import strongroom.jce.library.Template;
 
 /** What all ciphers share. Input is collected here, so that the HSM keeps no state between calls. */
 abstract class HsmCipher extends CipherSpi {
+    /** A cipher that may collect parts sends them to the HSM when it has this many bytes. */
+    private static final int COLLECTED = 64 << 10;
+
     final Keys keys;
     final Buffer pending = new Buffer();
     final MessageParts parts = new MessageParts(0);
@@ -48,6 +52,11 @@ abstract class HsmCipher extends CipherSpi {
     private final KeyKind kind;
     private final Class<? extends AlgorithmParameterSpec> parameterType;
     private KeyAttributesMap unwrappedAttributes;
+    // Many programs pass a buffer of a fixed size, in which collected parts would not fit. So parts are collected only if the program
+    // has called getOutputSize() before this update and before the previous one, as Java's cipher streams do.
+    private boolean isSizeAsked;
+    private boolean wasSizeAsked;
+    private boolean isInByteBuffer;
 
     /** The type of the parameters is null if the cipher has none. */
     HsmCipher(Keys keys, KeyKind kind, Class<? extends AlgorithmParameterSpec> parameterType) {
@@ -69,6 +78,14 @@ abstract class HsmCipher extends CipherSpi {
         return 0;
     }
 
+    /** Whether the output of small parts may be delayed, to save round trips. */
+    boolean mayCollect() {
+        return false;
+    }
+
+    /** The most bytes that doFinal() returns for this further input. */
+    abstract int outputSize(int length);
+
     /** Processes bytes that were ready. */
     byte[] part(byte[] input) {
         throw new IllegalStateException("This cipher returns nothing before the end");
@@ -82,6 +99,8 @@ abstract class HsmCipher extends CipherSpi {
     /** Prepares for the next message. */
     void reset() {
         pending.truncate(0);
+        isSizeAsked = false;
+        wasSizeAsked = false;
     }
 
     byte[] wrap(HsmKey payload) {
@@ -109,6 +128,12 @@ abstract class HsmCipher extends CipherSpi {
     @Override
     protected final int engineGetKeySize(Key given) throws InvalidKeyException {
         return keys.usable(given).bits();
+    }
+
+    @Override
+    protected final int engineGetOutputSize(int length) {
+        isSizeAsked = !isInByteBuffer;
+        return outputSize(length);
     }
 
     @Override
@@ -172,30 +197,25 @@ abstract class HsmCipher extends CipherSpi {
 
     @Override
     protected final byte[] engineUpdate(byte[] input, int offset, int length) {
-        pending.add(input, offset, length);
-        parts.add();
-        int size = ready(pending.size());
-        if (size == 0) {
-            return Bytes.EMPTY;
-        }
-        byte[] taken = pending.first(size);
-        try {
-            byte[] output = part(taken);
-            pending.drop(size);
-            return output;
-        } catch (CloudHsmException e) {
-            // The caller can repeat the call.
-            pending.truncate(pending.size() - length);
-            throw e;
-        } finally {
-            Bytes.erase(taken);
-        }
+        return update(input, offset, length, due(length, true));
     }
 
     @Override
     protected final int engineUpdate(byte[] input, int offset, int length, byte[] output, int outputOffset) throws ShortBufferException {
-        requireRoom(ready(pending.size() + length), output, outputOffset);
-        return move(engineUpdate(input, offset, length), output, outputOffset);
+        int size = due(length, isSizeAsked && wasSizeAsked);
+        requireRoom(size, output, outputOffset);
+        return move(update(input, offset, length, size), output, outputOffset);
+    }
+
+    /** CipherSpi asks for the output's size itself, which says nothing about the program's buffers. */
+    @Override
+    protected final int engineUpdate(ByteBuffer input, ByteBuffer output) throws ShortBufferException {
+        isInByteBuffer = true;
+        try {
+            return super.engineUpdate(input, output);
+        } finally {
+            isInByteBuffer = false;
+        }
     }
 
     @Override
@@ -240,6 +260,34 @@ abstract class HsmCipher extends CipherSpi {
             return payload.isSecret() ? new CloudHsmSecretKey(unwrapped, algorithm) : JavaKey.of(unwrapped);
         } catch (AttributeException | InternalException | KeyUsageException e) {
             throw new InvalidKeyException("Cannot unwrap the key: " + e.getMessage(), e);
+        }
+    }
+
+    /** How many bytes an update with this input processes. */
+    private int due(int length, boolean acceptsAnySize) {
+        int size = pending.size() + length;
+        return acceptsAnySize && mayCollect() && size < COLLECTED ? 0 : ready(size);
+    }
+
+    private byte[] update(byte[] input, int offset, int length, int size) {
+        pending.add(input, offset, length);
+        parts.add();
+        wasSizeAsked = isSizeAsked;
+        isSizeAsked = false;
+        if (size == 0) {
+            return Bytes.EMPTY;
+        }
+        byte[] taken = pending.first(size);
+        try {
+            byte[] output = part(taken);
+            pending.drop(size);
+            return output;
+        } catch (CloudHsmException e) {
+            // The caller can repeat the call.
+            pending.truncate(pending.size() - length);
+            throw e;
+        } finally {
+            Bytes.erase(taken);
         }
     }
 

@@ -91,7 +91,7 @@ public final class RsaCipher extends HsmCipher {
     }
 
     @Override
-    protected int engineGetOutputSize(int length) {
+    int outputSize(int length) {
         return (key.bits() + 7) / 8 + (padding == Padding.OAEP_AND_AES ? length + 16 : 0);
     }
 

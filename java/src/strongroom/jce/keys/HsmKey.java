@@ -23,6 +23,12 @@ public final class HsmKey {
         T run(long library, long session, long handle);
     }
 
+    /** The attributes that are read for each key. */
+    static final long[] ATTRIBUTES = {
+        CKA_CLASS, CKA_KEY_TYPE, CKA_LABEL, CKA_ID, CKA_TOKEN, CKA_PRIVATE, CKA_EXTRACTABLE, CKA_WRAP_WITH_TRUSTED, CKA_VALUE_LEN, CKA_CHECK_VALUE,
+        CKA_PUBLIC_KEY_INFO,
+    };
+
     public final KeyKind kind;
     /** One of CKO_…_KEY. */
     public final long objectClass;
@@ -48,10 +54,7 @@ public final class HsmKey {
     }
 
     /** Returns null if the object is not a key that this provider can use. */
-    static HsmKey read(Keys keys, long handle) {
-        Template attributes = Template.read(
-                keys.connection, handle, CKA_CLASS, CKA_KEY_TYPE, CKA_LABEL, CKA_ID, CKA_TOKEN, CKA_EXTRACTABLE, CKA_WRAP_WITH_TRUSTED, CKA_VALUE_LEN,
-                CKA_CHECK_VALUE, CKA_PUBLIC_KEY_INFO);
+    static HsmKey of(Keys keys, long handle, Template attributes) {
         KeyKind kind = KeyKind.of(attributes.number(CKA_CLASS), attributes.number(CKA_KEY_TYPE));
         return kind == null ? null : new HsmKey(keys, handle, kind, attributes);
     }

@@ -52,12 +52,12 @@ public final class Keys {
 
     public List<HsmKey> find(Template template) {
         List<HsmKey> found = new ArrayList<>();
-        for (long handle : connection.find(template)) {
-            HsmKey key = byHandle(handle);
+        connection.find(template, HsmKey.ATTRIBUTES).forEach((handle, attributes) -> {
+            HsmKey key = keyOf(handle, attributes);
             if (key != null) {
                 found.add(key);
             }
-        }
+        });
         return found;
     }
 
@@ -124,7 +124,11 @@ public final class Keys {
     }
 
     private HsmKey read(long handle) {
-        HsmKey key = HsmKey.read(this, handle);
+        return keyOf(handle, connection.call((library, session) -> Template.read(library, session, handle, HsmKey.ATTRIBUTES)));
+    }
+
+    private HsmKey keyOf(long handle, Template attributes) {
+        HsmKey key = HsmKey.of(this, handle, attributes);
         return key == null ? null : sessionKeys.add(key);
     }
 }

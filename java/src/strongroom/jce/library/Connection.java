@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -94,11 +96,27 @@ public final class Connection {
         }
     }
 
-    public long[] find(Template template) {
+    /**
+     * Returns the attributes of all objects that match, by their handles. They are read in the session that searched, because the library
+     * fetches them for that session in a few requests. The types must include CKA_PRIVATE.
+     */
+    public Map<Long, Template> find(Template template, long... types) {
         return call((unused, session) -> {
-            long[] found = Bridge.find(library, session, template.types(), template.values());
+            Map<Long, Template> found = new LinkedHashMap<>();
+            boolean isComplete = true;
+            for (long handle : Bridge.find(library, session, template.types(), template.values())) {
+                try {
+                    found.put(handle, Template.read(library, session, handle, types));
+                } catch (Refusal e) {
+                    if (!e.is(Pkcs11.CKR_OBJECT_HANDLE_INVALID)) {
+                        throw e;
+                    }
+                    isComplete = false;
+                }
+            }
             // Without a login, a search succeeds and leaves out all private objects.
-            if (!Bridge.isLoggedIn(library, session)) {
+            boolean provesLogin = isComplete && found.values().stream().anyMatch(attributes -> attributes.flag(Pkcs11.CKA_PRIVATE));
+            if (!provesLogin && !Bridge.isLoggedIn(library, session)) {
                 throw Login.missing();
             }
             return found;

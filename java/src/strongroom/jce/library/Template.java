@@ -11,12 +11,9 @@ public final class Template {
     private final Map<Long, byte[]> attributes = new LinkedHashMap<>();
 
     /** Reads attributes of an object in one request. */
-    public static Template read(Connection connection, long handle, long... types) {
+    public static Template read(long library, long session, long handle, long... types) {
         byte[][] values = new byte[types.length][];
-        connection.call((library, session) -> {
-            Bridge.read(library, session, handle, types, values);
-            return null;
-        });
+        Bridge.read(library, session, handle, types, values);
         Template template = new Template();
         for (int i = 0; i < types.length; i++) {
             if (values[i] != null) {

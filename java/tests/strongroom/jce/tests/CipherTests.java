@@ -5,6 +5,9 @@ import static strongroom.jce.tests.Checks.check;
 import static strongroom.jce.tests.Checks.refused;
 import static strongroom.jce.tests.Checks.same;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
@@ -21,6 +24,7 @@ import java.util.logging.Logger;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.BadPaddingException;
 import javax.crypto.Cipher;
+import javax.crypto.CipherInputStream;
 import javax.crypto.IllegalBlockSizeException;
 import javax.crypto.SecretKey;
 import javax.crypto.ShortBufferException;
@@ -83,6 +87,44 @@ final class CipherTests {
                 refused(IllegalBlockSizeException.class, "multiple", () -> encryption.doFinal(bytes(5)));
             }
         }
+    }
+
+    public static void A_stream_with_padding_needs_a_request_for_each_64_KiB() throws Exception {
+        SecretKey key = Hsm.imported("AES", bytes(16));
+        IvParameterSpec iv = new IvParameterSpec(bytes(16));
+        byte[] plaintext = bytes(1 << 20);
+        byte[] ciphertext = cipher("AES/CBC/PKCS5Padding", "SunJCE", Cipher.ENCRYPT_MODE, new SecretKeySpec(bytes(16), "AES"), iv).doFinal(plaintext);
+        long before = Hsm.FIRST.requests();
+        same(ciphertext, streamed(cipher("AES/CBC/PKCS5Padding", Hsm.NAME, Cipher.ENCRYPT_MODE, key, iv), plaintext));
+        same(plaintext, streamed(cipher("AES/CBC/PKCS5Padding", Hsm.NAME, Cipher.DECRYPT_MODE, key, iv), ciphertext));
+        // The streams need about 40. The deployment's own servers add some.
+        long requests = Hsm.FIRST.requests() - before;
+        check(requests < 200, "fewer than 200 requests, not " + requests);
+    }
+
+    public static void Output_is_not_delayed_without_padding_or_for_buffers_of_a_fixed_size() throws Exception {
+        SecretKey key = Hsm.secret("AES");
+        IvParameterSpec iv = new IvParameterSpec(bytes(16));
+        for (String name : new String[] {"AES/CBC/NoPadding", "AES/CTR/NoPadding"}) {
+            same(32, cipher(name, Hsm.NAME, Cipher.ENCRYPT_MODE, key, iv).update(bytes(32)).length);
+        }
+        Cipher padded = cipher("AES/CBC/PKCS5Padding", Hsm.NAME, Cipher.ENCRYPT_MODE, key, iv);
+        byte[] output = new byte[padded.getOutputSize(32)];
+        for (int i = 0; i < 6; i++) {
+            same(32, i < 3 ? padded.update(bytes(32), 0, 32, output) : padded.update(ByteBuffer.wrap(bytes(32)), ByteBuffer.wrap(output)));
+        }
+        same(16, padded.doFinal(output, 0));
+    }
+
+    public static void Collected_parts_count_in_the_output_size_and_survive_a_short_buffer() throws Exception {
+        IvParameterSpec iv = new IvParameterSpec(bytes(16));
+        Cipher cipher = cipher("AES/CBC/PKCS5Padding", Hsm.NAME, Cipher.ENCRYPT_MODE, Hsm.secret("AES"), iv);
+        byte[] expected = cipher.doFinal(bytes(100));
+        cipher.update(bytes(100), 0, 64);
+        refused(ShortBufferException.class, "96 bytes", () -> cipher.update(bytes(100), 64, 36, new byte[48]));
+        same(expected.length, cipher.getOutputSize(36));
+        refused(ShortBufferException.class, "112 bytes", () -> cipher.doFinal(bytes(100), 64, 36, new byte[48]));
+        same(expected, cipher.doFinal(bytes(100), 64, 36));
     }
 
     public static void Wrong_padding_is_refused_and_a_short_buffer_can_be_retried() throws Exception {
@@ -165,6 +207,17 @@ final class CipherTests {
         Cipher cipher = Cipher.getInstance(name, provider);
         cipher.init(mode, key, parameters);
         return cipher;
+    }
+
+    private static byte[] streamed(Cipher cipher, byte[] input) throws Exception {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        try (InputStream stream = new CipherInputStream(new ByteArrayInputStream(input), cipher)) {
+            byte[] part = new byte[8192];
+            for (int size = stream.read(part); size >= 0; size = stream.read(part)) {
+                output.write(part, 0, size);
+            }
+        }
+        return output.toByteArray();
     }
 
     private static byte[] inParts(Cipher cipher, byte[] input, int part) throws Exception {

@@ -53,6 +53,11 @@ final class Deployment {
         return shell("exec 3<>/dev/tcp/$1/9223; printf 'GET /metrics HTTP/1.0\\n\\n' >&3; grep ^$2 <&3", address(), name);
     }
 
+    /** The number of requests that the HSM has read from all clients. */
+    long requests() throws Exception {
+        return Long.parseLong(metric("strongroom_requests_total").split(" ")[1]);
+    }
+
     String caFile() throws Exception {
         return setting("ca_file");
     }
