@@ -76,7 +76,7 @@ internal static class ClusterConfigurationFile
         {
             try
             {
-                found.Add(new IPEndPoint(IPAddress.TryParse(host, out var address) ? address : Dns.GetHostAddresses(host)[0], port));
+                found.Add(NamedEndPoint.Resolve(host, port));
             }
             catch (SocketException error)
             {

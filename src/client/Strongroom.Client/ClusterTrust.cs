@@ -1,5 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Files;
+using Strongroom.Client.Connections;
 
 namespace Strongroom.Client;
 
@@ -15,6 +15,9 @@ public sealed class ClusterTrust
     private readonly string? _keySha256;
     private readonly string? _nextKeySha256;
     private bool _ignoresDates;
+
+    // Null if the CA's certificates did not come from a file.
+    private RenewableFiles<X509Certificate2Collection>? _file;
 
     /// <summary>Accepts one cluster key.</summary>
     /// <param name="anchors">The certificates of the customer's CA: the issuing CA first, the root last.</param>
@@ -39,12 +42,15 @@ public sealed class ClusterTrust
     public ClusterTrust(X509Certificate2Collection anchors, string clusterKeySha256, string? nextClusterKeySha256)
         : this(anchors, clusterKeySha256) => _nextKeySha256 = nextClusterKeySha256;
 
-    /// <summary>Reads the certificates of the customer's CA from a PEM file.</summary>
-    public static ClusterTrust FromFile(string caFile, string? clusterKeySha256) => new(ReadAnchors(caFile), clusterKeySha256);
+    /// <summary>Reads the certificates of the customer's CA from a PEM file. The client reads the file again for each new connection.</summary>
+    public static ClusterTrust FromFile(string caFile, string? clusterKeySha256) => FromFile(caFile, clusterKeySha256!, null);
 
     /// <summary>Like <see cref="FromFile(string, string?)"/>, but also accepts the cluster's next key.</summary>
-    public static ClusterTrust FromFile(string caFile, string clusterKeySha256, string? nextClusterKeySha256) =>
-        new(ReadAnchors(caFile), clusterKeySha256, nextClusterKeySha256);
+    public static ClusterTrust FromFile(string caFile, string clusterKeySha256, string? nextClusterKeySha256)
+    {
+        var file = new RenewableFiles<X509Certificate2Collection>([caFile], texts => ParseAnchors(texts[0]));
+        return new(file.Last, clusterKeySha256, nextClusterKeySha256) { _file = file };
+    }
 
     /// <summary>SHA-256 of the SubjectPublicKeyInfo of a certificate, in lower-case hex, as in configuration files.</summary>
     public static string KeySha256(X509Certificate2 certificate)
@@ -57,7 +63,10 @@ public sealed class ClusterTrust
     /// Returns a copy that also accepts the cluster after its certificate has expired, so that an admin can renew it. This has no effect if the
     /// cluster's key is not configured, because then only the certificate identifies the cluster.
     /// </summary>
-    public ClusterTrust IgnoringDates() => _keySha256 is null ? this : new(_anchors, _keySha256, _nextKeySha256) { _ignoresDates = true };
+    public ClusterTrust IgnoringDates() => _keySha256 is null ? this : new(_anchors, _keySha256, _nextKeySha256) { _ignoresDates = true, _file = _file };
+
+    /// <summary>Returns a copy with the CA's certificates as its file has them now.</summary>
+    internal ClusterTrust ReadAgain() => _file is null ? this : new(_file.ReadAgain(), _keySha256!, _nextKeySha256) { _ignoresDates = _ignoresDates };
 
     /// <summary>Trusts only the customer's CA.</summary>
     internal X509ChainPolicy ChainPolicy()
@@ -107,10 +116,10 @@ public sealed class ClusterTrust
             : $"its certificate is valid under the customer CA, but belongs to another server or cluster: key SHA-256 {key}, configured {configuredKeys}";
     }
 
-    private static X509Certificate2Collection ReadAnchors(string caFile)
+    private static X509Certificate2Collection ParseAnchors(string pem)
     {
         var anchors = new X509Certificate2Collection();
-        anchors.ImportFromPem(SavedText.ReadPemFile(caFile));
-        return anchors;
+        anchors.ImportFromPem(pem);
+        return anchors.Count > 0 ? anchors : throw new ArgumentException("the list of CA certificates is empty");
     }
 }

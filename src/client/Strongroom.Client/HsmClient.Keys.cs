@@ -9,7 +9,7 @@ public sealed partial class HsmClient
     /// <summary>Opens a session of this instance. Its session objects exist until it is closed.</summary>
     public async Task<HsmSession> OpenSessionAsync(bool readWrite, CancellationToken cancel = default)
     {
-        var id = (_pool.NextId() * 2) + (readWrite ? 1UL : 0UL);
+        var id = (_pool.Connector.NextId() * 2) + (readWrite ? 1UL : 0UL);
         await CallAsync<OpenSessionRequest, OpenSessionReply>(new(id), cancel).ConfigureAwait(false);
         return new HsmSession(this, id);
     }
@@ -23,5 +23,5 @@ public sealed partial class HsmClient
     public async Task<ReadOnlyMemory<byte>> EchoAsync(ReadOnlyMemory<byte> data, CancellationToken cancel = default) =>
         (await CallAsync<EchoRequest, EchoReply>(new(data), cancel).ConfigureAwait(false)).Data;
 
-    internal ulong NextCreation() => _pool.NextId();
+    internal ulong NextCreation() => _pool.Connector.NextId();
 }

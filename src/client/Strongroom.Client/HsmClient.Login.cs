@@ -8,6 +8,8 @@ public sealed partial class HsmClient
     // 1 while a renewal is running. Other callers do not wait for it, because the old ticket is still valid.
     private int _renewing;
 
+    private InstanceLogin Login => _pool.Connector.Login;
+
     /// <summary>Logs the instance in, for all its sessions.</summary>
     /// <param name="role">So for an admin, User for a crypto user.</param>
     /// <param name="user">The user's name.</param>
@@ -17,9 +19,7 @@ public sealed partial class HsmClient
         var pin = PinOf(user, password);
         try
         {
-            var moves = _pool.Moves;
-            var reply = await CallAsync<LoginRequest, LoginReply>(new((ulong)role, pin), cancel).ConfigureAwait(false);
-            Keep(_pool.TicketOf(reply.Ticket, reply.Lifetime), moves);
+            await CallAsync<LoginRequest, LoginReply>(new((ulong)role, pin), cancel).ConfigureAwait(false);
         }
         finally
         {
@@ -49,9 +49,7 @@ public sealed partial class HsmClient
         var pin = PinOf(user, password);
         try
         {
-            var moves = _pool.Moves;
-            var reply = await CallAsync<LoginWithMfaRequest, LoginWithMfaReply>(new((ulong)role, pin, challenge, signature), cancel).ConfigureAwait(false);
-            Keep(_pool.TicketOf(reply.Ticket, reply.Lifetime), moves);
+            await CallAsync<LoginWithMfaRequest, LoginWithMfaReply>(new((ulong)role, pin, challenge, signature), cancel).ConfigureAwait(false);
         }
         finally
         {
@@ -59,14 +57,12 @@ public sealed partial class HsmClient
         }
     }
 
-    // If another HSM became home during the login, it does not know of the login yet. New connections present the ticket to it.
-    private void Keep(LoginTicket ticket, int movesBefore)
+    // The first of two attempts has logged in, but its reply with the ticket was lost.
+    private async Task<LoginReply> FetchLostTicketAsync(CancellationToken cancel)
     {
-        _pool.Ticket = ticket;
-        if (movesBefore != _pool.Moves)
-        {
-            _pool.Renew();
-        }
+        var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).ConfigureAwait(false);
+        _pool.AdoptLogin(_pool.Connector.TicketOf(reply.Ticket, reply.Lifetime));
+        return new(reply.Ticket, reply.Lifetime);
     }
 
     // Returns "user:password". The caller must clear it.
@@ -83,32 +79,16 @@ public sealed partial class HsmClient
     /// <summary>Ends the instance's login.</summary>
     public async Task LogoutAsync(CancellationToken cancel = default)
     {
-        var moves = _pool.Moves;
+        var login = Login.Number;
         try
         {
             await CallAsync<LogoutRequest, LogoutReply>(new(), cancel).ConfigureAwait(false);
         }
-        finally
+        catch when (Login.Number == login)
         {
-            _pool.Ticket = null;
-        }
-
-        if (moves != _pool.Moves)
-        {
-            await LogoutAgainAsync(cancel).ConfigureAwait(false);
-        }
-    }
-
-    // If another HSM became home during the logout, the ticket may have started a login there.
-    private async Task LogoutAgainAsync(CancellationToken cancel)
-    {
-        try
-        {
-            await SendAsync<LogoutRequest, LogoutReply>(new(), cancel).ConfigureAwait(false);
-        }
-        catch (HsmRefusedException)
-        {
-            // There was no login at that HSM.
+            // No HSM has confirmed the logout. So each one must end the login before it gets another call.
+            Login.Change(null, at: null);
+            throw;
         }
     }
 
@@ -123,7 +103,7 @@ public sealed partial class HsmClient
     // Requests a ticket that contains the user's newest credentials.
     private async Task RenewAsync(CancellationToken cancel)
     {
-        if (_pool.Ticket is not { } ticket || Interlocked.Exchange(ref _renewing, 1) == 1)
+        if (Login.Ticket is not { } ticket || Interlocked.Exchange(ref _renewing, 1) == 1)
         {
             return;
         }
@@ -131,12 +111,12 @@ public sealed partial class HsmClient
         try
         {
             var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).ConfigureAwait(false);
-            _pool.Replace(ticket, _pool.TicketOf(reply.Ticket, reply.Lifetime));
+            Login.Renew(ticket, _pool.Connector.TicketOf(reply.Ticket, reply.Lifetime));
         }
         catch (HsmRefusedException)
         {
             // The login has ended. The HSM refuses the next call and reports the cause.
-            _pool.Replace(ticket, null);
+            _pool.EndLogin(ticket);
         }
         finally
         {

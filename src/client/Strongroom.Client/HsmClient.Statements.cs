@@ -3,12 +3,12 @@ namespace Strongroom.Client;
 public sealed partial class HsmClient
 {
     /// <summary>The Ed25519 public key of this instance. The HSMs' audit logs record it together with the user who is logged in.</summary>
-    public ReadOnlyMemory<byte> InstancePublicKey => _pool.InstanceKey.PublicKey;
+    public ReadOnlyMemory<byte> InstancePublicKey => _pool.Connector.InstanceKey.PublicKey;
 
     /// <summary>
     /// Signs a document with the key of this instance. With the audit log, a reader can then prove which login has written the document.
     /// The signature covers the text <c>strongroom instance statement v1</c>, a line feed and the document. Because of this prefix, it can't
     /// answer a challenge of an HSM.
     /// </summary>
-    public byte[] SignStatement(ReadOnlySpan<byte> document) => _pool.InstanceKey.Sign([.. "strongroom instance statement v1\n"u8, .. document]);
+    public byte[] SignStatement(ReadOnlySpan<byte> document) => _pool.Connector.InstanceKey.Sign([.. "strongroom instance statement v1\n"u8, .. document]);
 }

@@ -1,13 +1,14 @@
 using System.ComponentModel;
 using System.Net;
 using Strongroom.Client.Connections;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Client;
 
 /// <summary>
 /// One instance of a .NET application at a cluster. It has its own Ed25519 key, a few shared connections, and one login.
-/// It works with one HSM, its home. If the home no longer answers, another HSM takes over within a second, and the ticket keeps the login.
-/// Session objects and multi-part operations are lost with their HSM. Other HSMs refuse their handles.
+/// Single calls with token keys are spread over the HSMs. All other calls go to one HSM, its home. If the home fails, another HSM takes
+/// over, and the ticket keeps the login. Session objects and multi-part operations are lost with their HSM. Other HSMs refuse their handles.
 /// Thread-safe. Calls fail with <see cref="HsmRefusedException"/> (the HSM refuses), <see cref="HsmUnreachableException"/> (no answer) or
 /// <see cref="HsmNotTrustedException"/> (the server is not part of this cluster).
 /// </summary>
@@ -34,6 +35,9 @@ public sealed partial class HsmClient : IAsyncDisposable
     /// <summary>Id of the home HSM. Empty if no HSM was reached yet.</summary>
     internal string Home => _pool.Home;
 
+    /// <summary>The open connections to all HSMs.</summary>
+    internal IEnumerable<Connection> Connections => _pool.Connections;
+
     /// <summary>
     /// Returns a client that uses only one HSM of the cluster. It shares this client's instance key and login, so it needs no password.
     /// Dispose it before this client.
@@ -49,7 +53,7 @@ public sealed partial class HsmClient : IAsyncDisposable
     public Task<TReply> CallAsync<TRequest, TReply>(TRequest request, CancellationToken cancel = default)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> =>
-        _pool.Ticket is { IsAging: true } ? RenewAndSendAsync<TRequest, TReply>(request, cancel) : SendAsync<TRequest, TReply>(request, cancel);
+        Login.Ticket is { IsAging: true } ? RenewAndSendAsync<TRequest, TReply>(request, cancel) : SendAsync<TRequest, TReply>(request, cancel);
 
     /// <summary>Makes another HSM home, as if this one had failed.</summary>
     internal void LeaveHome() => _pool.LeaveHome(_pool.Moves);
@@ -61,8 +65,8 @@ public sealed partial class HsmClient : IAsyncDisposable
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        var giveUp = _pool.Deadline();
-        var id = _pool.NextId();
+        var giveUp = new Deadline(_options.ReachWithin);
+        var id = _pool.Connector.NextId();
         var isRepeated = false;
         var behind = 0;
         Deadline? catchUp = null;
@@ -73,16 +77,11 @@ public sealed partial class HsmClient : IAsyncDisposable
             {
                 return await _pool.CallAsync<TRequest, TReply>(id, request, giveUp, cancel).ConfigureAwait(false);
             }
-            catch (HsmUnreachableException e)
-                when (e is { MayHaveTakenEffect: true, InnerException: not TimeoutException }
-                    && !isRepeated
-                    && _options.TriesAgain
-                    && ProtocolRepeats.MayRepeat(TRequest.Function)
-                )
+            catch (HsmUnreachableException e) when (e.MayHaveTakenEffect && !isRepeated && _options.TriesAgain && ProtocolRepeats.MayRepeat(TRequest.Function))
             {
-                // The connection was lost, perhaps long after the request was sent. So start the time for finding an HSM again, but only
+                // The answer was lost, perhaps long after the request was sent. So start the time for finding an HSM again, but only
                 // once. A creation has a number, so repeating it creates no second key.
-                giveUp = _pool.Deadline();
+                giveUp = new Deadline(_options.ReachWithin);
                 isRepeated = true;
             }
             catch (HsmUnreachableException e)
@@ -93,6 +92,14 @@ public sealed partial class HsmClient : IAsyncDisposable
                 )
             {
                 // The next round looks for an HSM that answers.
+            }
+            catch (HsmUnreachableException e) when (isRepeated && !e.MayHaveTakenEffect)
+            {
+                throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: true, e) { IsCertificateRefused = e.IsCertificateRefused };
+            }
+            catch (HsmRefusedException refusal) when (isRepeated && request is LoginRequest && refusal.Rv == Ckr.UserAlreadyLoggedIn && Login.Ticket is null)
+            {
+                return (TReply)(object)await FetchLostTicketAsync(cancel).ConfigureAwait(false);
             }
             catch (HsmBehindException e)
             {
@@ -108,7 +115,7 @@ public sealed partial class HsmClient : IAsyncDisposable
                     _pool.LeaveHome(moves);
                 }
 
-                await ConnectionPool.PauseAsync(cancel).ConfigureAwait(false);
+                await Task.Delay(HomeSearch.FirstPause.Length, cancel).ConfigureAwait(false);
             }
         }
     }

@@ -20,18 +20,24 @@ public sealed record HsmClientOptions
 
     /// <summary>
     /// Addresses of the cluster's HSMs, usually with port 2223. One is enough, because the client asks it for the others. See
-    /// <see cref="FollowCluster"/>.
+    /// <see cref="FollowCluster"/>. For an HSM with a DNS name, use a <see cref="NamedEndPoint"/>.
     /// </summary>
     public required IReadOnlyList<IPEndPoint> Hsms { get; init; }
 
     /// <summary>
-    /// Whether the client uses all HSMs that the cluster currently has. It then chooses one at random, and another one if that fails. If
-    /// false, it uses only the addresses in <see cref="Hsms"/>, in their order. So a client with one address always uses that HSM.
+    /// Whether the client uses all HSMs that the cluster currently has. It then spreads its work on token keys over them. If false, all
+    /// calls go to one of the addresses in <see cref="Hsms"/>, which are tried in their order. So a client with one address always uses that HSM.
     /// </summary>
     public bool FollowCluster { get; init; } = true;
 
     /// <summary>Whether each connection has a dedicated thread. For programs whose threads block while they wait for replies.</summary>
     internal bool HasOwnThreads { get; init; }
+
+    /// <summary>How long silence lasts before the client gives up a forgotten connection, or a home that has session state.</summary>
+    internal TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>How often a client that makes calls asks the cluster for its list of HSMs.</summary>
+    internal TimeSpan ListInterval { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The availability zone of this machine. HSMs in the same zone are preferred. Null: no preference.</summary>
     public string? Zone { get; init; }
@@ -58,14 +64,14 @@ public sealed record HsmClientOptions
     public string Application { get; init; } = "strongroom-dotnet";
 
     /// <summary>
-    /// Maximum number of connections. The HSM serves each connection on its own core, so several connections make a program with many
-    /// simultaneous calls faster. A program that makes one call at a time uses only one.
+    /// Maximum number of connections to each HSM. An HSM serves the quick calls of a connection on one core, so several connections make a
+    /// program with many simultaneous calls faster. A program that makes one call at a time uses only one.
     /// </summary>
     public int Connections { get; init; } = 4;
 
     /// <summary>
-    /// Maximum number of additional connections for calls with asymmetric KMS keys. These calls can take milliseconds, and the HSM serves the
-    /// calls of a connection in order. With 0, they share the other connections.
+    /// Maximum number of additional connections to each HSM for calls with asymmetric KMS keys. These calls take longer, and would delay the
+    /// others. With 0, they share the other connections.
     /// </summary>
     public int AsymmetricKmsConnections { get; init; }
 
@@ -81,7 +87,7 @@ public sealed record HsmClientOptions
     /// </summary>
     public bool StopsWhenCertificateIsRefused { get; init; }
 
-    /// <summary>How long a call looks for an HSM that answers, including all attempts.</summary>
+    /// <summary>How long a call looks for an HSM that answers, including all attempts. The time starts again at its first failure.</summary>
     public TimeSpan ReachWithin { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>

@@ -18,4 +18,6 @@ public sealed class HsmUnreachableException : Exception
     /// <see cref="HsmClientOptions.StopsWhenCertificateIsRefused"/>.
     /// </summary>
     public bool IsCertificateRefused { get; init; }
+
+    internal bool IsCertificateExpired { get; init; }
 }

@@ -19,7 +19,7 @@ public static class SingleCall
     {
         ArgumentNullException.ThrowIfNull(options);
         using var connector = new Connector(options);
-        var (connection, _) = await connector.OpenAsync(new KnownHsm(options.Hsms[0]), options.ReachWithin, cancel).ConfigureAwait(false);
+        var connection = await connector.OpenAsync(new KnownHsm(options.Hsms[0]), options.ReachWithin, cancel).ConfigureAwait(false);
         await using (connection.ConfigureAwait(false))
         {
             try

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -9,6 +10,8 @@ namespace Strongroom.Deployment;
 /// <summary>strongroom-pkcs11.json: the settings with which applications on a machine connect to their clusters and recognize them.</summary>
 public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters, ClientConfiguration.Logging Log)
 {
+    private static readonly ConcurrentDictionary<(string File, string Cluster), SslStreamCertificateContext?> LastCertificates = new();
+
     /// <summary>A cluster. Applications see it as one slot with a token.</summary>
     /// <param name="ClusterId">The cluster's id, cluster-….</param>
     /// <param name="CaFile">The path of the customer's CA certificate, in PEM.</param>
@@ -35,17 +38,20 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
 
     /// <summary>
     /// The client certificate that a configure tool has set for the cluster's clients on this machine. The deployment's own services present it too. Null if
-    /// there is none.
+    /// there is none. While the files are not usable, this is the certificate that this process has read last.
     /// </summary>
     public static SslStreamCertificateContext? CertificateFor(Layout layout, string cluster)
     {
         try
         {
-            return File.Exists(PathIn(layout)) ? HsmClientOptions.FromFile(PathIn(layout), cluster).ClientCertificate : null;
+            return LastCertificates[(PathIn(layout), cluster)] = File.Exists(PathIn(layout))
+                ? HsmClientOptions.FromFile(PathIn(layout), cluster).ClientCertificate
+                : null;
         }
         catch (Exception error) when (error is InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            return null; // the file lists other clusters, or is being changed right now
+            // The file lists other clusters, or the files are being changed right now.
+            return LastCertificates.GetValueOrDefault((PathIn(layout), cluster));
         }
     }
 

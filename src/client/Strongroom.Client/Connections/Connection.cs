@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Runtime.InteropServices;
 using Strongroom.Pkcs11;
@@ -13,6 +14,9 @@ internal sealed class Connection : IAsyncDisposable
 {
     // If the peer accepts no bytes for so long, the connection is lost. Each call has its own shorter limit.
     private static readonly TimeSpan WriteWithin = TimeSpan.FromSeconds(60);
+
+    // When a paused program continues, its timers fire before it has read the replies that arrived meanwhile.
+    private static readonly TimeSpan LastRead = TimeSpan.FromMilliseconds(250);
 
     private readonly Stream _stream;
     private readonly string _peer;
@@ -31,9 +35,13 @@ internal sealed class Connection : IAsyncDisposable
     private bool _isSending;
 
     private int _calls;
+    private int _load;
+    private int _reads;
+    private long _silenceTicks;
+    private long _unansweredBytes;
 
-    // When the last data arrived, or when the first pending call began if that was later. From Environment.TickCount64.
-    private long _heardAt;
+    // When the last data arrived. From Environment.TickCount64.
+    private long _heardAt = Environment.TickCount64;
     private volatile bool _isRetired;
     private volatile Exception? _broken;
 
@@ -62,14 +70,42 @@ internal sealed class Connection : IAsyncDisposable
 
     public bool IsOpen => _broken is null;
 
+    /// <summary>Whether the connection may get further calls.</summary>
+    public bool IsUsable => IsOpen && !_isRetired && Visit is { IsCurrent: true };
+
+    /// <summary>Cancelled when the connection ends.</summary>
+    public CancellationToken Closed => _closed.Token;
+
     /// <summary>The HSM at the other end.</summary>
     public KnownHsm? Hsm { get; init; }
+
+    // These four properties are set before the connection gets calls of the program.
+    public HsmVisit? Visit { get; set; }
+
+    public Lane Lane { get; set; }
+
+    /// <summary>The ticket that the HSM refused when this connection was attached, or null.</summary>
+    public LoginTicket? RefusedTicket { get; set; }
+
+    /// <summary>Called when a call begins while no other one is pending.</summary>
+    public Action? Calling { get; set; }
 
     /// <summary>Number of calls that wait for their reply.</summary>
     public int Calls => Volatile.Read(ref _calls);
 
-    /// <summary>How long calls have been waiting while no data arrived.</summary>
-    public TimeSpan Silence => Calls == 0 ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Environment.TickCount64 - Volatile.Read(ref _heardAt));
+    /// <summary>Like <see cref="Calls"/>, without the client's own calls.</summary>
+    public int Load => Volatile.Read(ref _load);
+
+    /// <summary>Changes whenever data arrives.</summary>
+    public int Reads => Volatile.Read(ref _reads);
+
+    public TimeSpan SinceHeard => TimeSpan.FromMilliseconds(Environment.TickCount64 - Volatile.Read(ref _heardAt));
+
+    /// <summary>How long calls have been waiting while no data arrived, as counted by <see cref="SilenceWatch"/>.</summary>
+    public TimeSpan Silence => TimeSpan.FromTicks(Volatile.Read(ref _silenceTicks));
+
+    /// <summary>How many bytes were sent since data last arrived.</summary>
+    public long UnansweredBytes => Volatile.Read(ref _unansweredBytes);
 
     /// <summary>Sends a request and waits for its reply.</summary>
     /// <param name="id">Not used by any other pending call of this connection. A repeated request keeps its id, so that the HSM recognises
@@ -79,18 +115,27 @@ internal sealed class Connection : IAsyncDisposable
     /// <exception cref="HsmRefusedException">The HSM refused the request, or it is too long to be sent.</exception>
     /// <exception cref="HsmBehindException">The HSM must first read newer changes of the cluster.</exception>
     /// <exception cref="HsmUnreachableException">No reply arrived in time, or the connection broke.</exception>
-    public async Task<TReply> CallAsync<TRequest, TReply>(ulong id, TRequest request, TimeSpan within, CancellationToken cancel)
+    public async Task<TReply> CallAsync<TRequest, TReply>(
+        ulong id,
+        TRequest request,
+        TimeSpan within,
+        CancellationToken cancel,
+        CallKind kind = CallKind.Upkeep
+    )
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
         cancel.ThrowIfCancellationRequested();
-        var call = new PendingCall<TReply>(TRequest.Function);
+        var call = new PendingCall<TReply>(TRequest.Function) { Kind = kind };
         _pending[id] = call;
         if (Interlocked.Increment(ref _calls) == 1)
         {
-            Volatile.Write(ref _heardAt, Environment.TickCount64);
+            Volatile.Write(ref _silenceTicks, 0);
+            Calling?.Invoke();
         }
 
+        var load = kind == CallKind.Upkeep ? 0 : 1;
+        Interlocked.Add(ref _load, load);
         try
         {
             if (_broken is { } broken)
@@ -98,8 +143,30 @@ internal sealed class Connection : IAsyncDisposable
                 throw new HsmUnreachableException($"{_peer}: {broken.Message}", mayHaveTakenEffect: false, broken);
             }
 
+            // Retire may be closing the connection right now.
+            if (_isRetired && kind != CallKind.Upkeep)
+            {
+                throw new HsmUnreachableException($"{_peer}: the connection was replaced", mayHaveTakenEffect: false);
+            }
+
+            var (sentAt, inFlight) = kind == CallKind.Anywhere ? (Stopwatch.GetTimestamp(), Hsm!.Connections.Load) : default;
             Send<TRequest, TReply>(id, request);
-            return await call.Task.WaitAsync(within, cancel).ConfigureAwait(false);
+            TReply reply;
+            try
+            {
+                reply = await call.Task.WaitAsync(within, cancel).ConfigureAwait(false);
+            }
+            catch (TimeoutException)
+            {
+                reply = await call.Task.WaitAsync(LastRead, cancel).ConfigureAwait(false);
+            }
+
+            if (inFlight > 0)
+            {
+                Hsm!.Pace.Note(Stopwatch.GetElapsedTime(sentAt), inFlight);
+            }
+
+            return reply;
         }
         catch (TimeoutException e)
         {
@@ -108,6 +175,7 @@ internal sealed class Connection : IAsyncDisposable
         finally
         {
             _pending.TryRemove(id, out _);
+            Interlocked.Add(ref _load, -load);
             if (Interlocked.Decrement(ref _calls) == 0 && _isRetired)
             {
                 Close();
@@ -118,10 +186,17 @@ internal sealed class Connection : IAsyncDisposable
     /// <summary>Fails the pending calls as unreachable, because the HSM no longer answers.</summary>
     public void GiveUp(string cause) => Break(new IOException(cause));
 
+    /// <summary>Fails only the calls that another HSM can serve.</summary>
+    public void GiveUpStatelessCalls(string cause) => Fail(call => call.Kind == CallKind.Anywhere, new IOException(cause));
+
+    /// <summary>Adds time to <see cref="Silence"/> if calls are waiting, and returns the sum.</summary>
+    public TimeSpan AddSilence(TimeSpan passed) => Calls == 0 ? TimeSpan.Zero : TimeSpan.FromTicks(Interlocked.Add(ref _silenceTicks, passed.Ticks));
+
     /// <summary>Closes the connection when all pending calls have ended.</summary>
     public void Retire()
     {
         _isRetired = true;
+        Interlocked.MemoryBarrier();
         if (Calls == 0)
         {
             Close();
@@ -201,6 +276,7 @@ internal sealed class Connection : IAsyncDisposable
                 }
 
                 (_next, _underWay) = (_underWay, _next);
+                Interlocked.Add(ref _unansweredBytes, _underWay.Written.Length);
             }
 
             try
@@ -233,6 +309,9 @@ internal sealed class Connection : IAsyncDisposable
                 var result = await _input.ReadAsync(_closed.Token).ConfigureAwait(false);
                 var received = result.Buffer;
                 Volatile.Write(ref _heardAt, Environment.TickCount64);
+                Volatile.Write(ref _silenceTicks, 0);
+                Volatile.Write(ref _unansweredBytes, 0);
+                Interlocked.Increment(ref _reads);
                 while (Frames.TryTake(ref received, out var frame))
                 {
                     // The byte strings of a reply are slices of this array, so each frame needs its own array.
@@ -289,11 +368,16 @@ internal sealed class Connection : IAsyncDisposable
         }
 
         _closed.Cancel();
-        foreach (var id in _pending.Keys)
+        Fail(_ => true, cause);
+    }
+
+    private void Fail(Func<PendingCall, bool> isFailed, Exception cause)
+    {
+        foreach (var entry in _pending.ToArray())
         {
-            if (_pending.TryRemove(id, out var call))
+            if (isFailed(entry.Value) && _pending.TryRemove(entry))
             {
-                call.Fail(new HsmUnreachableException($"{_peer}: {cause.Message}", mayHaveTakenEffect: true, cause));
+                entry.Value.Fail(new HsmUnreachableException($"{_peer}: {cause.Message}", mayHaveTakenEffect: true, cause));
             }
         }
     }

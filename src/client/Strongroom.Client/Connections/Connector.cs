@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
 using System.Text;
 
 namespace Strongroom.Client.Connections;
@@ -13,7 +15,6 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     private readonly InstanceKeyPair _key = new(options.InstanceKey);
     private readonly SeenPosition _seen = new();
-    private volatile LoginTicket? _ticket;
 
     // If an instance key is used again after a restart, its numbers must be new, because the HSM treats a known number as a repeated
     // request.
@@ -23,114 +24,178 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     public HelloTimes Hellos { get; } = new(TimeProvider.System);
 
-    public LoginTicket? Ticket
-    {
-        get => _ticket;
-        set => _ticket = value;
-    }
+    public InstanceLogin Login { get; } = new();
 
     public LoginTicket TicketOf(ReadOnlyMemory<byte> bytes, ulong seconds) => new(bytes.ToArray(), TimeSpan.FromSeconds(seconds), _seen);
 
-    /// <summary>Replaces a ticket, unless the program has logged in or out meanwhile.</summary>
-    /// <param name="old">The ticket whose login was renewed or has ended.</param>
-    /// <param name="next">The new ticket. Null if the login has ended.</param>
-    public void Replace(LoginTicket? old, LoginTicket? next) => Interlocked.CompareExchange(ref _ticket, next, old);
-
-    /// <summary>Returns the id for a new request.</summary>
+    /// <summary>
+    /// Returns a number that this instance has not used yet, for a request, a creation or a session. A repeated request keeps its number.
+    /// </summary>
     public ulong NextId() => Interlocked.Increment(ref _lastId);
 
-    /// <summary>Returns an attached connection and the HSM's id.</summary>
+    /// <summary>Whether the HSM's machine has refused the TCP connection. Then the HSM's process has ended, and is not just busy.</summary>
+    public static bool IsPortClosed(Exception failure) => failure.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
+
+    /// <summary>Returns an attached connection that has presented the ticket.</summary>
     /// <param name="hsm">The HSM.</param>
-    /// <param name="within">Time limit for TCP and TLS together, and the same again for each of the two replies.</param>
-    public async Task<(Connection Connection, string Id)> OpenAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
+    /// <param name="within">Time limit for TCP and TLS together, and the same again for each reply.</param>
+    public async Task<Connection> OpenAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
     {
-        var begun = Stopwatch.GetTimestamp();
-        var mayBeRefused = false;
-        var connection = await ConnectAsync(hsm, within, options.StopsWhenCertificateIsRefused ? () => mayBeRefused = true : null, cancel)
-            .ConfigureAwait(false);
+        while (true)
+        {
+            var (connection, hello) = await GreetAsync(hsm, within, cancel).ConfigureAwait(false);
+            var isReady = false;
+            try
+            {
+                isReady = await PresentLoginAsync(connection, hello, within, cancel).ConfigureAwait(false);
+                if (isReady)
+                {
+                    return connection;
+                }
+            }
+            finally
+            {
+                if (!isReady)
+                {
+                    connection.Retire();
+                }
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns a further connection to an HSM that has the login. It presents no ticket, because the ticket could arrive after a logout on
+    /// another connection, and would undo it.
+    /// </summary>
+    public async Task<Connection> OpenBesideAsync(KnownHsm hsm, HsmVisit visit, TimeSpan within, CancellationToken cancel)
+    {
+        var (connection, hello) = await GreetAsync(hsm, within, cancel).ConfigureAwait(false);
         try
         {
-            var hello = await HelloAsync(connection, hsm.EndPoint, within, cancel).ConfigureAwait(false);
-            mayBeRefused = false;
-            Hellos.Note(Stopwatch.GetElapsedTime(begun));
-            return (connection, await AttachAsync(connection, hello, within, cancel).ConfigureAwait(false));
-        }
-        catch (HsmUnreachableException closed) when (mayBeRefused && closed.InnerException is not TimeoutException)
-        {
-            // In TLS 1.3 the client's handshake ends before the server checks the certificate. So a refusal shows only here.
-            await connection.DisposeAsync().ConfigureAwait(false);
-            throw new HsmUnreachableException(
-                $"{hsm.EndPoint} accepts only clients with a certificate under one of the cluster's trust anchors (mTLS)",
-                mayHaveTakenEffect: false,
-                closed
-            )
-            {
-                IsCertificateRefused = true,
-            };
+            return connection.Visit == visit && (await AttachAsync(connection, hello, null, within, cancel).ConfigureAwait(false) || Login.Ticket is null)
+                ? connection
+                : throw new HsmUnreachableException($"{hsm.Location.Last} no longer has the login", mayHaveTakenEffect: false);
         }
         catch
         {
-            await connection.DisposeAsync().ConfigureAwait(false);
+            connection.Retire();
             throw;
         }
     }
 
-    /// <summary>Whether the HSM answers a Hello on a new connection.</summary>
-    public async Task<bool> AnswersAsync(KnownHsm hsm, TimeSpan within)
+    /// <summary>Sends a Hello on a new connection. Returns null if the HSM answers it, and else the failure.</summary>
+    public async Task<Exception?> ProbeAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
     {
         try
         {
-            var begun = Stopwatch.GetTimestamp();
-            var connection = await ConnectAsync(hsm, within, null, CancellationToken.None).ConfigureAwait(false);
-            await using (connection.ConfigureAwait(false))
-            {
-                _ = await HelloAsync(connection, hsm.EndPoint, within, CancellationToken.None).ConfigureAwait(false);
-                Hellos.Note(Stopwatch.GetElapsedTime(begun));
-                return true;
-            }
+            (await GreetAsync(hsm, within, cancel).ConfigureAwait(false)).Connection.Retire();
+            return null;
         }
         catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
         {
-            return false;
+            return e;
         }
     }
+
+    public Task PingAsync(Connection connection, TimeSpan within, CancellationToken cancel) =>
+        connection.CallAsync<EchoRequest, EchoReply>(NextId(), new(default), within, cancel);
 
     public void Dispose() => _key.Dispose();
 
-    private async Task<Connection> ConnectAsync(KnownHsm hsm, TimeSpan within, Action? askedForCertificate, CancellationToken cancel)
+    // Resolves the name, reads the certificates, connects, and sends Hello.
+    private async Task<(Connection Connection, HelloReply Hello)> GreetAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
     {
+        var at = await hsm.Location.ResolveAsync(hsm.IsDown, cancel).ConfigureAwait(false);
+        var certificate = options.ReadClientCertificate is { } read ? read() : ClientCertificateFile.ReadAgain(options.ClientCertificate);
+        var trust = options.Trust.ReadAgain();
+        var (begun, wasAsked) = (Stopwatch.GetTimestamp(), false);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(within);
-        var certificate = options.ReadClientCertificate is { } read ? read() : options.ClientCertificate;
+        var isNoted = options.StopsWhenCertificateIsRefused || certificate is not null;
         var stream = await SecureStream
-            .OpenAsync(hsm.EndPoint, options.ClusterId, options.Trust, certificate, cancel, deadline.Token, askedForCertificate)
+            .OpenAsync(at, options.ClusterId, trust, certificate, cancel, deadline.Token, isNoted ? () => wasAsked = true : null)
             .ConfigureAwait(false);
-        return new Connection(stream, hsm.EndPoint.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm };
+        var connection = new Connection(stream, at.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm };
+        try
+        {
+            var hello = await connection
+                .CallAsync<HelloRequest, HelloReply>(NextId(), new(ProtocolLimits.Versions.ToArray(), _key.PublicKey, options.Application), within, cancel)
+                .ConfigureAwait(false);
+            if (options.ClusterId is { } wanted && hello.Cluster != wanted)
+            {
+                throw new HsmNotTrustedException($"{at} belongs to {hello.Cluster}, not to {wanted}");
+            }
+
+            Hellos.Note(Stopwatch.GetElapsedTime(begun));
+            connection.Visit = Login.VisitOf(hello.Hsm);
+            return (connection, hello);
+        }
+        catch (Exception e)
+        {
+            connection.Retire();
+
+            // In TLS 1.3 the client's handshake ends before the server checks the certificate. So a refusal shows only here.
+            if (wasAsked && e is HsmUnreachableException { InnerException: not TimeoutException } && ExplainRefusal(at, certificate, e) is { } refusal)
+            {
+                throw refusal;
+            }
+
+            throw;
+        }
     }
 
-    private async Task<HelloReply> HelloAsync(Connection connection, IPEndPoint hsm, TimeSpan within, CancellationToken cancel)
+    private HsmUnreachableException? ExplainRefusal(IPEndPoint hsm, SslStreamCertificateContext? client, Exception closed)
     {
-        var hello = await connection
-            .CallAsync<HelloRequest, HelloReply>(NextId(), new(ProtocolLimits.Versions.ToArray(), _key.PublicKey, options.Application), within, cancel)
-            .ConfigureAwait(false);
-        return options.ClusterId is not { } wanted || hello.Cluster == wanted
-            ? hello
-            : throw new HsmNotTrustedException($"{hsm} belongs to {hello.Cluster}, not to {wanted}");
+        var expired = client?.IntermediateCertificates.Prepend(client.TargetCertificate).FirstOrDefault(one => one.NotAfter < DateTime.Now);
+        var message = expired is null
+            ? $"{hsm} accepts only clients with a certificate under one of the cluster's trust anchors (mTLS)"
+            : $"{hsm} refuses the client's certificate (mTLS), because {expired.Subject} expired on {expired.NotAfter.ToUniversalTime():u}. Renew it";
+        return expired is null && !options.StopsWhenCertificateIsRefused
+            ? null
+            : new(message, mayHaveTakenEffect: false, closed)
+            {
+                IsCertificateRefused = options.StopsWhenCertificateIsRefused,
+                IsCertificateExpired = expired is not null,
+            };
     }
 
-    private async Task<string> AttachAsync(Connection connection, HelloReply hello, TimeSpan within, CancellationToken cancel)
+    // Returns false if the HSM had old sessions or an old login. They are closed now, but a connection can present a ticket only once.
+    private async Task<bool> PresentLoginAsync(Connection connection, HelloReply hello, TimeSpan within, CancellationToken cancel)
+    {
+        var visit = connection.Visit!;
+        await visit.Attaching.WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            var login = Login.Present(visit);
+            var isLoggedIn = await AttachAsync(connection, hello, login?.Ticket, within, cancel).ConfigureAwait(false);
+            if (login is var (ticket, number))
+            {
+                connection.RefusedTicket = isLoggedIn ? null : ticket;
+                Login.Confirm(visit, number);
+                return true;
+            }
+
+            await connection.CallAsync<CloseAllSessionsRequest, CloseAllSessionsReply>(NextId(), new(), within, cancel).ConfigureAwait(false);
+            Login.Cleared(visit);
+            return false;
+        }
+        catch (HsmBehindException behind)
+        {
+            throw new HsmUnreachableException(behind.Message, mayHaveTakenEffect: false, behind);
+        }
+        finally
+        {
+            visit.Attaching.Release();
+        }
+    }
+
+    // Returns whether the instance is logged in at the HSM.
+    private async Task<bool> AttachAsync(Connection connection, HelloReply hello, LoginTicket? ticket, TimeSpan within, CancellationToken cancel)
     {
         byte[] message = [.. AttachLabel, .. hello.Challenge.Span, .. Encoding.UTF8.GetBytes(hello.Cluster), 0, .. Encoding.UTF8.GetBytes(hello.Hsm)];
-        var ticket = _ticket;
         var attached = await connection
             .CallAsync<AttachRequest, AttachReply>(NextId(), new(_key.Sign(message), ticket?.Bytes), within, cancel)
             .ConfigureAwait(false);
-        if (ticket is not null && !attached.LoggedIn)
-        {
-            Debug.Assert(attached.Cause is not null, "the protocol requires a cause");
-            Replace(ticket, null);
-        }
-
-        return hello.Hsm;
+        return attached.LoggedIn;
     }
 }

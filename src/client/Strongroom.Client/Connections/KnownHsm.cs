@@ -2,31 +2,38 @@ using System.Net;
 
 namespace Strongroom.Client.Connections;
 
-/// <summary>What this client knows about one HSM. All changes are made under the lock of <see cref="KnownHsms"/>.</summary>
+/// <summary>What this client knows about one HSM. Only <see cref="KnownHsms"/> sets the properties, under its lock.</summary>
 internal sealed class KnownHsm(IPEndPoint endPoint)
 {
-    public IPEndPoint EndPoint { get; internal set; } = endPoint;
+    public HsmLocation Location { get; set; } = new(endPoint);
+
+    public HsmConnections Connections { get; } = new();
+
+    public HsmPace Pace { get; } = new();
 
     /// <summary>Its id. Empty until this HSM or the cluster's list has reported it.</summary>
-    public string Id { get; internal set; } = "";
+    public string Id { get; set; } = "";
 
-    public string Zone { get; internal set; } = "";
+    public string Zone { get; set; } = "";
+
+    /// <summary>Decides between equally good HSMs. The lowest rank wins.</summary>
+    public int Rank { get; init; }
 
     /// <summary>Whether the client's options contain it.</summary>
-    public bool IsConfigured { get; internal set; }
+    public bool IsConfigured { get; init; }
 
     /// <summary>Whether the cluster's list contains it.</summary>
-    public bool IsListed { get; internal set; }
+    public bool IsListed { get; set; }
 
-    /// <summary>Whether it was home when the last connection was opened.</summary>
-    public bool IsUsed { get; internal set; }
+    /// <summary>Whether it was lost and has not answered since.</summary>
+    public bool IsDown { get; set; }
 
-    /// <summary>Whether it is a former home. It may still have this instance's sessions and login.</summary>
-    public bool WasUsed { get; internal set; }
+    /// <summary>When it was last lost.</summary>
+    public TimeSpan LostAt { get; set; }
 
     /// <summary>Until this time it is tried only if no other HSM answers.</summary>
-    public TimeSpan LostUntil { get; internal set; }
+    public TimeSpan LostUntil { get; set; }
 
-    /// <summary>How many times in a row it was lost.</summary>
-    public int Losses { get; internal set; }
+    /// <summary>How many times it was lost in quick succession.</summary>
+    public int Losses { get; set; }
 }

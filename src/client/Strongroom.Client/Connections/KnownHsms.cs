@@ -3,31 +3,28 @@ using System.Net;
 namespace Strongroom.Client.Connections;
 
 /// <summary>
-/// The HSMs of the cluster: those in the client's options and those in the cluster's list. One of them is home. It has this instance's
-/// session objects and multi-part operations, and all connections go there until it fails. The PKCS#11 library uses the same rules
-/// (native/pkcs11/hsms.h).
+/// The HSMs of the cluster: those in the client's options and those in the cluster's list. One of them is home. It gets all calls that can't
+/// be spread. The PKCS#11 library ranks HSMs by the same rules.
 /// </summary>
 internal sealed class KnownHsms
 {
     private static readonly TimeSpan FirstAbsence = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan MaxAbsence = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxAbsence = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider _clock;
     private readonly long _start;
     private readonly string _zone;
     private readonly bool _isSpread;
 
-    // Guards the list and its entries. Held only for short work on the list.
+    // Guards all writes to the list, its entries and the home. Calls read them without the lock, so the array is replaced, never changed.
     private readonly Lock _lock = new();
-    private readonly List<KnownHsm> _all;
-    private KnownHsm? _home;
+    private volatile KnownHsm[] _all;
+    private volatile KnownHsm? _home;
     private volatile int _moves;
-    private volatile int _count;
-    private bool _isSettled;
 
     /// <param name="configured">The HSMs in the client's options.</param>
     /// <param name="zone">HSMs in this zone are preferred. Empty: no preference.</param>
-    /// <param name="isSpread">Whether the home is chosen at random. If false, the HSMs are tried in their order.</param>
+    /// <param name="isSpread">Whether the ranks are random. If false, the HSMs are tried in their order.</param>
     /// <param name="clock">Measures how long lost HSMs are avoided.</param>
     public KnownHsms(IEnumerable<IPEndPoint> configured, string zone, bool isSpread, TimeProvider clock)
     {
@@ -35,20 +32,18 @@ internal sealed class KnownHsms
         _start = clock.GetTimestamp();
         _zone = zone;
         _isSpread = isSpread;
-        _all = [.. configured.Distinct().Select(at => new KnownHsm(at) { IsConfigured = true })];
-        _count = _all.Count;
-        _home = Choose([]);
+        _all = [.. configured.Distinct().Select(at => new KnownHsm(at) { IsConfigured = true, Rank = NewRank() })];
     }
 
-    /// <summary>Increased when another HSM becomes home. Connections that were opened before are then replaced.</summary>
+    public ReadOnlySpan<KnownHsm> All => _all;
+
+    /// <summary>Null until an HSM was reached. A lost home stays home until another HSM is reached.</summary>
+    public KnownHsm? Home => _home;
+
+    /// <summary>Increased when another HSM becomes home.</summary>
     public int Moves => _moves;
 
-    public int Count => _count;
-
-    /// <summary>Replaces every connection before its next call, so that the new one presents the ticket.</summary>
-    public void Renew() => Interlocked.Increment(ref _moves);
-
-    /// <summary>Applies the cluster's list. If it does not contain the home, another HSM becomes home.</summary>
+    /// <summary>Applies the cluster's list. HSMs that it no longer contains get no further calls.</summary>
     public void List(IReadOnlyList<WireHsmPlace> places)
     {
         var usable = places.Where(place => place.Port is > 0 and <= IPEndPoint.MaxPort && IPAddress.TryParse(place.Address, out _)).ToList();
@@ -59,151 +54,122 @@ internal sealed class KnownHsms
 
         lock (_lock)
         {
-            _all.ForEach(hsm => hsm.IsListed = false);
-            usable.ForEach(Take);
-            _all.RemoveAll(hsm => !hsm.IsConfigured && !hsm.IsListed);
-            _count = _all.Count;
-
-            // The options may contain only some HSMs of the cluster, or only HSMs of another zone. Then the first choice did not distribute
-            // clients evenly, so choose again.
-            var isUnfair = !_isSettled && (usable.Count > _all.Count(hsm => hsm.IsConfigured) || _home is not { } home || !IsNear(home));
-            _isSettled = true;
-            if (_home is not { IsListed: true } || !_all.Contains(_home) || isUnfair)
+            var listed = usable.ConvertAll(Take);
+            foreach (var gone in _all.Except(listed))
             {
-                MoveTo(Choose([]));
+                gone.IsListed = false;
+                gone.Connections.Retire();
+            }
+
+            _all = [.. _all.Where(hsm => hsm.IsConfigured || hsm.IsListed)];
+            if (_home is { IsListed: false } home)
+            {
+                Lose(home);
             }
         }
     }
 
-    /// <summary>Returns the HSM to connect to next: the home, or else the best one that was not tried. Null if all were tried.</summary>
+    /// <summary>Returns the HSM to connect to next: the home unless it is lost, or else the best one. Null if all were tried.</summary>
     public KnownHsm? Next(IReadOnlyCollection<KnownHsm> tried)
     {
         lock (_lock)
         {
-            return _home is { } home && !tried.Contains(home) ? home : Choose(tried);
+            return _home is { IsDown: false } home && !tried.Contains(home)
+                ? home
+                : _all.Except(tried).MinBy(hsm => (IsLost(hsm), hsm.IsDown, IsLost(hsm) ? hsm.LostAt : TimeSpan.Zero, OrderOf(hsm)));
+        }
+    }
+
+    /// <summary>Returns the best HSM that is not being avoided, if it is better than the home.</summary>
+    public KnownHsm? Better()
+    {
+        lock (_lock)
+        {
+            return _home is { } home && _all.Where(hsm => !IsLost(hsm)).MinBy(OrderOf) is { } best && OrderOf(best).CompareTo(OrderOf(home)) < 0 ? best : null;
         }
     }
 
     /// <summary>Whether the HSM is tried only if no other one answers.</summary>
-    public bool IsLost(KnownHsm hsm)
-    {
-        lock (_lock)
-        {
-            return hsm.LostUntil > Now;
-        }
-    }
+    public bool IsLost(KnownHsm hsm) => hsm.IsDown && hsm.LostUntil > Now;
 
-    /// <summary>Marks an HSM as lost. It is avoided for a while, longer each time. If it was home, another HSM becomes home.</summary>
-    /// <returns>Whether it was home.</returns>
-    public bool Lose(KnownHsm lost)
+    public bool IsNear(KnownHsm hsm) => _zone.Length == 0 || hsm.Zone == _zone;
+
+    /// <summary>Sends no further calls to an HSM, and avoids it for a while, longer each time.</summary>
+    public void Lose(KnownHsm lost)
     {
         lock (_lock)
         {
             if (!IsLost(lost))
             {
-                var absence = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses, 6));
-                lost.LostUntil = Now + (absence < MaxAbsence ? absence : MaxAbsence);
-                lost.Losses++;
+                // An answer does not reset the count, because an HSM can accept connections and still fail each call.
+                lost.Losses = Now - lost.LostAt > 2 * MaxAbsence ? 1 : lost.Losses + 1;
+                var absence = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses - 1, 5));
+                (lost.LostAt, lost.LostUntil, lost.IsDown) = (Now, Now + (absence < MaxAbsence ? absence : MaxAbsence), true);
             }
 
-            if (_home != lost)
-            {
-                return false;
-            }
-
-            MoveTo(Choose([]));
-            return true;
+            lost.Connections.Retire();
         }
     }
 
-    /// <summary>Allows an HSM to be chosen again at once, because it has answered.</summary>
-    public void Forgive(KnownHsm found)
+    /// <summary>Like <see cref="Lose"/>, for failures that must not cost the session objects at home.</summary>
+    public void LoseUnlessHome(KnownHsm lost)
     {
         lock (_lock)
         {
-            found.LostUntil = TimeSpan.Zero;
+            if (lost != _home)
+            {
+                Lose(lost);
+            }
         }
     }
 
-    /// <summary>Records that a connection to this HSM was opened.</summary>
-    /// <returns>False if the HSM is not home, because the home was not tried and is not lost.</returns>
-    public bool Reached(KnownHsm reached, string id, IReadOnlyCollection<KnownHsm> tried)
+    /// <summary>Records that an HSM has answered with this id.</summary>
+    public void Reached(KnownHsm reached, string id)
     {
         lock (_lock)
         {
-            reached.Id = id;
-            reached.LostUntil = TimeSpan.Zero;
-            reached.Losses = 0;
-            if (_home is not { } home || tried.Contains(home) || IsLost(home))
-            {
-                MoveTo(reached);
-            }
-
-            if (_home != reached)
-            {
-                return false;
-            }
-
-            foreach (var hsm in _all)
-            {
-                hsm.WasUsed |= hsm.IsUsed && hsm != reached;
-                hsm.IsUsed = hsm == reached;
-            }
-
-            return true;
+            (reached.Id, reached.IsDown) = (id, false);
         }
     }
 
-    /// <summary>Records that all sessions of this instance at the HSM were closed.</summary>
-    public void Cleared(KnownHsm hsm)
+    /// <summary>Makes an HSM home. The connections to the former home close when their calls have ended.</summary>
+    public void MoveTo(KnownHsm home)
     {
         lock (_lock)
         {
-            hsm.WasUsed = false;
+            var former = _home;
+            _home = home;
+            if (former is not null && former != home)
+            {
+                Interlocked.Increment(ref _moves);
+                former.Connections.Retire();
+            }
         }
     }
 
     private TimeSpan Now => _clock.GetElapsedTime(_start);
 
-    private bool IsNear(KnownHsm hsm) => _zone.Length == 0 || hsm.Zone == _zone;
+    private int NewRank() => _isSpread ? RandomNumberGenerator.GetInt32(int.MaxValue) : 0;
 
-    private void MoveTo(KnownHsm? home)
-    {
-        if (_home != home)
-        {
-            _home = home;
-            Interlocked.Increment(ref _moves);
-        }
-    }
+    private (bool, bool, int) OrderOf(KnownHsm hsm) => (!hsm.IsListed, !IsNear(hsm), hsm.Rank);
 
-    // Prefers HSMs that answer, then those in the cluster's list, then those in the preferred zone. If all are lost, returns the one that
-    // may be tried again first.
-    private KnownHsm? Choose(IReadOnlyCollection<KnownHsm> excluded)
-    {
-        var best = _all.Where(hsm => !excluded.Contains(hsm))
-            .GroupBy(hsm => (IsLost(hsm) ? hsm.LostUntil : TimeSpan.Zero, !hsm.IsListed, !IsNear(hsm)))
-            .MinBy(group => group.Key)
-            ?.ToList();
-        return best is null ? null
-            : _isSpread ? best[RandomNumberGenerator.GetInt32(best.Count)]
-            : best[0];
-    }
-
-    private void Take(WireHsmPlace place)
+    private KnownHsm Take(WireHsmPlace place)
     {
         var at = new IPEndPoint(IPAddress.Parse(place.Address), (int)place.Port);
 
         // If an HSM was reached at an address in the options, keep this address while the HSM answers there. The address that the HSM
         // reports may not be reachable from here.
-        var hsm = _all.Find(known => known.EndPoint.Equals(at)) ?? _all.Find(known => known.Id == place.Hsm && (!known.IsConfigured || known.Losses == 0));
+        var hsm = (_home is { IsDown: false } home && home.Id == place.Hsm && _all.Contains(home) ? home : null)
+            ?? Array.Find(_all, known => at.Equals(known.Location.Last))
+            ?? Array.Find(_all, known => known.Id == place.Hsm && !(known.IsConfigured && known.IsDown));
         if (hsm is null)
         {
-            _all.Add(hsm = new KnownHsm(at));
+            hsm = new KnownHsm(at) { Rank = Array.Find(_all, known => known.Id == place.Hsm)?.Rank ?? NewRank() };
+            _all = [.. _all, hsm];
         }
 
-        hsm.EndPoint = hsm.IsConfigured ? hsm.EndPoint : at;
-        hsm.Id = place.Hsm;
-        hsm.Zone = place.Zone;
-        hsm.IsListed = true;
+        hsm.Location = hsm.IsConfigured ? hsm.Location : new HsmLocation(at);
+        (hsm.Id, hsm.Zone, hsm.IsListed) = (place.Hsm, place.Zone, true);
+        return hsm;
     }
 }

@@ -3,6 +3,8 @@ namespace Strongroom.Client.Connections;
 /// <summary>A request that waits for its reply.</summary>
 internal abstract class PendingCall
 {
+    public CallKind Kind { get; init; }
+
     /// <summary>Completes the call with its reply. Called by the connection's reading loop.</summary>
     public abstract void Complete(FrameReader reader, in ReplyHead head);
 

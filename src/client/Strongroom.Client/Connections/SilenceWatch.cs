@@ -1,126 +1,100 @@
+using System.Collections.Concurrent;
+
 namespace Strongroom.Client.Connections;
 
 /// <summary>
-/// Detects a failed HSM while calls wait for it. If no data arrives for <see cref="Silence"/>, this class sends a Hello to the HSM on a new
-/// connection. If the HSM does not answer it but another HSM does, all connections to the silent HSM are given up, and another HSM becomes
-/// home. An HSM that is only slow answers the Hello. The only HSM of a cluster is never given up.
+/// Owns all open connections of a pool, and notices when calls wait on one of them while no data arrives. It counts only the time in which
+/// this process runs. So a program that was paused reads what has arrived before it suspects the HSM.
 /// </summary>
-internal sealed class SilenceWatch : IDisposable
+internal sealed class SilenceWatch : IAsyncDisposable
 {
-    private static readonly TimeSpan Silence = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Suspicious = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
-    // Time limit for TCP and TLS together, and the same again for the Hello. Longer if HSMs were slow recently.
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMilliseconds(300);
-
-    // Pause after a Hello was answered. The HSM is then working on a long request.
-    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(500);
-
-    private readonly Func<IEnumerable<Connection>> _connections;
-    private readonly KnownHsms _hsms;
-    private readonly Action<KnownHsm> _lose;
-    private readonly Connector _connector;
+    // True for a connection that is being examined.
+    private readonly ConcurrentDictionary<Connection, bool> _connections = new();
+    private readonly Func<Connection, Task> _examine;
     private readonly Timer _timer;
 
     // 1 while the timer runs. It runs only while there are calls.
     private int _isRunning;
 
-    // 1 while a Hello is pending.
-    private int _isAsking;
+    // From Environment.TickCount64.
+    private long _lookedAt;
+    private volatile bool _isDisposed;
 
-    /// <param name="connections">Returns the connections that are open now.</param>
-    /// <param name="hsms">The HSMs to choose from when one is lost.</param>
-    /// <param name="lose">Called when an HSM is lost.</param>
-    /// <param name="connector">Opens the connections for the Hello.</param>
-    public SilenceWatch(Func<IEnumerable<Connection>> connections, KnownHsms hsms, Action<KnownHsm> lose, Connector connector)
+    /// <param name="examine">Called for a silent connection. It is not called again for this connection before it has completed.</param>
+    public SilenceWatch(Func<Connection, Task> examine)
     {
-        _connections = connections;
-        _hsms = hsms;
-        _lose = lose;
-        _connector = connector;
+        _examine = examine;
         _timer = new Timer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Must be called with each call that is sent.</summary>
-    public void Begin()
+    /// <summary>The open connections, including retired ones that still have calls.</summary>
+    public IEnumerable<Connection> Connections => _connections.Select(entry => entry.Key).Where(connection => connection.IsOpen);
+
+    public void Add(Connection connection)
     {
-        if (_hsms.Count > 1 && Volatile.Read(ref _isRunning) == 0 && Interlocked.Exchange(ref _isRunning, 1) == 0)
+        connection.Calling = Begin;
+        _connections[connection] = false;
+        connection.Closed.Register(() => _connections.TryRemove(connection, out _));
+
+        // DisposeAsync may have missed this connection.
+        Interlocked.MemoryBarrier();
+        if (_isDisposed)
         {
+            connection.Retire();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _isDisposed = true;
+        await _timer.DisposeAsync().ConfigureAwait(false);
+        foreach (var connection in _connections.Keys)
+        {
+            await connection.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private void Begin()
+    {
+        if (Volatile.Read(ref _isRunning) == 0 && Interlocked.Exchange(ref _isRunning, 1) == 0)
+        {
+            Volatile.Write(ref _lookedAt, Environment.TickCount64);
             _timer.Change(Interval, Interval);
         }
     }
 
-    public void Dispose() => _timer.Dispose();
-
     private void Look()
     {
-        var calls = 0;
-        foreach (var connection in _connections())
+        var now = Environment.TickCount64;
+        var passed = TimeSpan.FromMilliseconds(Math.Clamp(now - Interlocked.Exchange(ref _lookedAt, now), 0, 2 * Interval.TotalMilliseconds));
+        foreach (var connection in Connections)
         {
-            calls += connection.Calls;
-            if (connection.Silence >= Silence && connection.Hsm is { } hsm && Interlocked.Exchange(ref _isAsking, 1) == 0)
+            if (connection.AddSilence(passed) >= Suspicious && _connections.TryUpdate(connection, true, false))
             {
-                _ = AskAsync(connection, hsm);
+                _ = ExamineAsync(connection);
             }
         }
 
-        if (calls == 0)
+        if (!HasCalls())
         {
             // A call that begins now either finds the timer stopped and starts it, or is found below.
             _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-            Volatile.Write(ref _isRunning, 0);
-            if (_connections().Any(connection => connection.Calls > 0))
+            Interlocked.Exchange(ref _isRunning, 0);
+            if (HasCalls())
             {
                 Begin();
             }
         }
     }
 
-    private async Task AskAsync(Connection silent, KnownHsm hsm)
+    private bool HasCalls() => Connections.Any(connection => connection.Calls > 0);
+
+    private async Task ExamineAsync(Connection connection)
     {
-        var (silence, timeout) = (silent.Silence, _connector.Hellos.Timeout(AnswerWithin));
-        try
-        {
-            if (await _connector.AnswersAsync(hsm, timeout).ConfigureAwait(false))
-            {
-                await Task.Delay(Rest).ConfigureAwait(false);
-            }
-            else if (
-                await DoesAnotherAnswerAsync(hsm, timeout).ConfigureAwait(false)
-                && _connector.Hellos.Timeout(AnswerWithin) < 2 * timeout
-                && silent.Silence > silence
-            )
-            {
-                // Give it up only if the other HSM answered quickly and no data has arrived here meanwhile. If the other one was slow too,
-                // the machine is busy. Then this HSM is asked again and gets more time.
-                _lose(hsm);
-                foreach (var connection in _connections().Where(connection => connection.Hsm == hsm))
-                {
-                    connection.GiveUp("the HSM no longer answers");
-                }
-            }
-        }
-        finally
-        {
-            Volatile.Write(ref _isAsking, 0);
-        }
-    }
-
-    // Asks the other HSMs, the best one first, until one answers.
-    private async Task<bool> DoesAnotherAnswerAsync(KnownHsm silent, TimeSpan timeout)
-    {
-        var asked = new List<KnownHsm> { silent };
-        while (_hsms.Next(asked) is { } other)
-        {
-            if (await _connector.AnswersAsync(other, timeout).ConfigureAwait(false))
-            {
-                _hsms.Forgive(other);
-                return true;
-            }
-
-            asked.Add(other);
-        }
-
-        return false;
+        await _examine(connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _connections.TryUpdate(connection, false, true);
     }
 }

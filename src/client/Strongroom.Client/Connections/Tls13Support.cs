@@ -42,6 +42,7 @@ internal static class Tls13Support
                 mayHaveTakenEffect: false,
                 failure
             ),
+            _ when failure is OperationCanceledException => new HsmUnreachableException($"{hsm}: no answer in time", mayHaveTakenEffect: false, failure),
             _ => new HsmUnreachableException($"{hsm}: {failure.Message}", mayHaveTakenEffect: false, failure),
         };
 }

@@ -21,13 +21,14 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
     {
         var anchors = new X509Certificate2Collection();
         anchors.ImportFromPem(TrustAnchor);
+        var certificate = AskForCertificate(control, last: null);
         return new HsmClientOptions
         {
             ClusterId = Cluster,
             Hsms = [.. Hsms.Select(IPEndPoint.Parse)],
             Trust = new ClusterTrust(anchors, KeySha256),
-            ClientCertificate = AskForCertificate(control),
-            ReadClientCertificate = () => AskForCertificate(control),
+            ClientCertificate = certificate,
+            ReadClientCertificate = () => certificate = AskForCertificate(control, certificate),
             Application = "strongroom",
         };
     }
@@ -54,7 +55,7 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
         );
     }
 
-    private SslStreamCertificateContext? AskForCertificate(ControlPlaneClient control)
+    private SslStreamCertificateContext? AskForCertificate(ControlPlaneClient control, SslStreamCertificateContext? last)
     {
         try
         {
@@ -69,7 +70,7 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
         }
         catch (DeploymentException)
         {
-            return null; // The client asks again for its next connection.
+            return last; // The client asks again for its next connection.
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed record HostAndPort(string Host, int Port)
     {
         try
         {
-            return IPAddress.TryParse(Host, out var address) ? new IPEndPoint(address, Port) : new IPEndPoint(Dns.GetHostAddresses(Host)[0], Port);
+            return NamedEndPoint.Resolve(Host, Port);
         }
         catch (SocketException e)
         {

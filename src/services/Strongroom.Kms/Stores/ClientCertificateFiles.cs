@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Strongroom.Kms.Stores;
 
-/// <summary>Reads a client certificate with which the KMS identifies itself to a proxy or to a customer's cluster.</summary>
+/// <summary>Reads a client certificate with which the KMS identifies itself to a proxy.</summary>
 public static class ClientCertificateFiles
 {
     /// <param name="certificate">The PEM file of the certificate, followed by its intermediate certificates.</param>

@@ -1,3 +1,4 @@
+using Strongroom.Client;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Kms;
 using Strongroom.Kms.Stores;
@@ -19,7 +20,7 @@ internal sealed class DeployedClusters(Layout layout, ControlPlaneClient control
         var hsms = access.ToOptions(control);
         if (new KmsFiles(layout).Read()?.WithFiles(new LentFiles(layout).Find) is { ClusterClientCertificate: { } own, ClusterClientKey: var key })
         {
-            hsms = hsms with { ClientCertificate = ClientCertificateFiles.Read(own, key), ReadClientCertificate = null };
+            hsms = hsms with { ClientCertificate = ClientCertificateFile.Read(own, key), ReadClientCertificate = null };
         }
 
         return new CustomerCluster(IsActive: true, described.Zones, access.TrustAnchor, access.KeySha256, hsms);

@@ -23,7 +23,7 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
         var place = await control.AskAsync(ControlRequests.PlaceKms, cancel);
         made = made.WithFiles(new LentFiles(layout).Find);
 
-        // Short calls are fastest on few connections, because more of them are sent together. Long calls need a connection for each core.
+        // Short calls are fastest on few connections, because more of them are sent together. Asymmetric keys need a connection for each core.
         var client = hsms with
         {
             InstanceKey = files.InstanceKey(),

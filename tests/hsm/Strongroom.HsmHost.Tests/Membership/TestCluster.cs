@@ -166,18 +166,19 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
     }
 
     /// <summary>A client that uses only these HSMs.</summary>
-    public HsmClient Client(params Node[] nodes) =>
-        new(
-            new HsmClientOptions
-            {
-                ClusterId = Id,
-                Hsms = [.. nodes.Select(node => node.EndPoint)],
-                FollowCluster = false,
-                ClientCertificate = ClientCertificate,
-                Trust = TestHsm.Trust(Customer, ClusterTrust.KeySha256(X509Certificate2.CreateFromPem(_certificate))),
-                ReachWithin = TimeSpan.FromSeconds(60),
-            }
-        );
+    public HsmClient Client(params Node[] nodes) => new(Options(nodes));
+
+    /// <summary>The options of a client that uses only these HSMs.</summary>
+    public HsmClientOptions Options(params Node[] nodes) =>
+        new HsmClientOptions
+        {
+            ClusterId = Id,
+            Hsms = [.. nodes.Select(node => node.EndPoint)],
+            FollowCluster = false,
+            ClientCertificate = ClientCertificate,
+            Trust = TestHsm.Trust(Customer, ClusterTrust.KeySha256(X509Certificate2.CreateFromPem(_certificate))),
+            ReachWithin = TimeSpan.FromSeconds(60),
+        };
 
     /// <summary>The same, logged in as the crypto-user.</summary>
     public async Task<HsmClient> UserAsync(params Node[] nodes)

@@ -1,5 +1,7 @@
+using System.Net;
 using Strongroom.Client;
 using Strongroom.Wire;
+using static Strongroom.HsmHost.Protocol.FakeCluster;
 
 namespace Strongroom.HsmHost.Protocol;
 
@@ -10,27 +12,12 @@ public sealed class FailoverTests : IDisposable
     // A limit for steps that normally take a second, but take five minutes (AnswerWithin) if the client does not notice the loss.
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);
 
-    private readonly TestAuthority _customer = new("customer");
+    private readonly FakeCluster _cluster = new();
     private readonly FakeHsm[] _hsms;
 
-    public FailoverTests()
-    {
-        _hsms = [new(_customer), new(_customer), new(_customer)];
-        foreach (var hsm in _hsms)
-        {
-            hsm.Listed = _hsms;
-        }
-    }
+    public FailoverTests() => _hsms = _cluster.Hsms;
 
-    public void Dispose()
-    {
-        foreach (var hsm in _hsms)
-        {
-            hsm.Dispose();
-        }
-
-        _customer.Dispose();
-    }
+    public void Dispose() => _cluster.Dispose();
 
     [Fact]
     public async Task Clients_that_know_one_HSM_spread_over_all_of_them()
@@ -92,9 +79,9 @@ public sealed class FailoverTests : IDisposable
         home.IsSilent = true;
         await EchoAsync(client).WaitAsync(Soon, Cancel);
         var next = _hsms.Single(hsm => hsm != home && hsm.Count(Function.Echo) > 0);
-        home.IsSilent = false;
         await EchoAsync(client);
         Assert.Equal(2, next.Count(Function.Echo));
+        home.IsSilent = false;
 
         // The request was sent to the silent HSM first, which reads it now.
         await Waiting.UntilAsync(() => home.EchoIds.Count == 2);
@@ -102,26 +89,122 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
-    public async Task A_slow_HSM_that_answers_a_Hello_is_kept()
+    public async Task Busy_HSM_is_pinged_on_the_same_connection_and_kept()
     {
         await using var client = Client();
-
-        // A client that has met slow HSMs waits longer for a Hello, so the Hello arrives in time even on a busy machine.
-        Array.ForEach(_hsms, hsm => hsm.Delay = TimeSpan.FromMilliseconds(300));
+        var home = await _cluster.CreateSessionKeyAsync(client);
+        var pings = home.Pings;
+        home.Work = () => Waiting.UntilAsync(() => home.Pings >= pings + 3);
         await EchoAsync(client);
-        Array.ForEach(_hsms, hsm => hsm.Delay = default);
-        var home = Home();
-        var greetings = home.Count(Function.Hello);
-        home.Slowness = TimeSpan.FromSeconds(2);
-        var echoes = 1;
-        do
-        {
-            await EchoAsync(client);
-        } while (++echoes < 10 && home.Count(Function.Hello) == greetings);
+        Assert.Equal(1, _hsms.Sum(hsm => hsm.Count(Function.Echo)));
+        Assert.Same(home, _cluster.HomeOf(client));
+    }
 
-        Assert.Equal(echoes, home.Count(Function.Echo));
-        Assert.True(home.Count(Function.Hello) > greetings);
-        Assert.Equal(echoes, _hsms.Sum(hsm => hsm.Count(Function.Echo)));
+    [Fact]
+    public async Task Forgotten_connection_is_replaced_and_the_call_is_repeated_at_the_same_HSM()
+    {
+        _hsms[0].Listed = [_hsms[0]];
+        await using var client = Client(options => options with { Patience = TimeSpan.FromMilliseconds(500) });
+        await EchoAsync(client);
+        _hsms[0].ForgetConnections();
+        await EchoAsync(client);
+        Assert.Equal((2, 0), (_hsms[0].Count(Function.Echo), _hsms[0].Count(Function.CloseAllSessions)));
+    }
+
+    [Fact]
+    public async Task Silent_home_with_a_session_key_is_kept_while_stateless_calls_move()
+    {
+        await using var client = Client();
+        var home = await _cluster.CreateSessionKeyAsync(client);
+        home.IsSilent = true;
+        var waiting = _cluster.SignAsync(client, FakeHsm.SessionKey);
+        Assert.NotSame(home, await _cluster.SignAsync(client).WaitAsync(Soon, Cancel));
+        home.IsSilent = false;
+        Assert.Same(home, await waiting);
+        Assert.Equal(0, home.Count(Function.CloseAllSessions));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Home_with_a_session_key_is_given_up_when_it_stays_silent_or_refuses_connections(bool isSilent)
+    {
+        await using var client = Client(options => isSilent ? options with { Patience = TimeSpan.FromMilliseconds(500) } : options);
+        var home = await _cluster.CreateSessionKeyAsync(client);
+        home.IsSilent = true;
+        if (!isSilent)
+        {
+            home.Dispose();
+            home.ForgetConnections();
+        }
+
+        await EchoAsync(client);
+        Assert.NotEqual(home.Id, client.Home);
+    }
+
+    [Fact]
+    public async Task Home_with_a_session_key_is_kept_when_it_is_slow_to_accept_a_new_connection()
+    {
+        await using var client = Client();
+        var home = await _cluster.CreateSessionKeyAsync(client);
+        home.IsSilent = true;
+        home.CloseConnections();
+        var waiting = _cluster.SignAsync(client, FakeHsm.SessionKey);
+        await RealTime.PassAsync(1000); // longer than a home without state gets
+        home.IsSilent = false;
+        Assert.Same(home, await waiting);
+    }
+
+    [Fact]
+    public async Task Call_is_repeated_after_its_time_limit()
+    {
+        await using var client = Client(options => options with { FollowCluster = false, AnswerWithin = TimeSpan.FromMilliseconds(200) });
+        _hsms[0].Work = () => Waiting.UntilAsync(() => _hsms[0].EchoIds.Count > 1);
+        await EchoAsync(client);
+        Assert.Single(_hsms[0].EchoIds.Distinct());
+    }
+
+    [Fact]
+    public async Task Closing_an_idle_connection_does_not_fail_a_call_that_cannot_be_repeated()
+    {
+        await using var client = Client(options => options with { FollowCluster = false });
+        await EchoAsync(client);
+        await Waiting.UntilAsync(() => client.Connections.Single().SinceHeard > TimeSpan.FromSeconds(1));
+        _hsms[0].ClosesAtNextRequest = true;
+        await client.CallAsync<UpdateRequest, UpdateReply>(new(3, (ulong)Use.Sign, default), Cancel);
+        Assert.Equal(1, _hsms[0].Count(Function.Update));
+    }
+
+    [Fact]
+    public async Task Name_is_resolved_again_when_the_HSM_has_another_address()
+    {
+        var moved = new NamedEndPoint("localhost", IPAddress.Parse("127.0.0.9"), _hsms[0].EndPoint.Port);
+        await using var client = Client(options => options with { Hsms = [moved], FollowCluster = false });
+        await EchoAsync(client);
+    }
+
+    [Theory]
+    [InlineData("restarted")]
+    [InlineData("added")]
+    public async Task Client_moves_to_its_best_HSM_when_it_no_longer_has_a_session_key(string best)
+    {
+        _hsms[2].Zone = "own";
+        _hsms[2].IsStopped = true;
+        Array.ForEach(_hsms, hsm => hsm.Listed = best == "added" ? _hsms[..2] : _hsms);
+        await using var client = Client(options => options with { Zone = "own", ListInterval = TimeSpan.Zero });
+        await client.LoginAsync(UserType.User, "app", default, Cancel);
+        var first = await _cluster.CreateSessionKeyAsync(client);
+        _hsms[2].IsStopped = false;
+        Array.ForEach(_hsms, hsm => hsm.Listed = _hsms);
+
+        // Each review asks for the list, and the third one begins after the second one has ended.
+        var lists = first.Count(Function.ListHsms);
+        await Waiting.UntilAsync(async () => await _cluster.SignAsync(client, FakeHsm.SessionKey) != first || first.Count(Function.ListHsms) >= lists + 3);
+        Assert.Same(first, _cluster.HomeOf(client));
+
+        await client.CallAsync<CloseSessionRequest, CloseSessionReply>(new(3), Cancel);
+        await Waiting.UntilAsync(async () => await _cluster.SignAsync(client) == _hsms[2] && client.Home == _hsms[2].Id);
+        await Waiting.UntilAsync(() => client.Connections.Count() == 1);
     }
 
     [Fact]
@@ -166,8 +249,7 @@ public sealed class FailoverTests : IDisposable
     [Fact]
     public async Task Former_home_HSM_has_no_open_sessions_when_the_client_returns_to_it()
     {
-        _hsms[0].Listed = _hsms[1].Listed = _hsms[..2];
-        await using var client = Client();
+        await using var client = Client(options => options with { Hsms = [_hsms[0].EndPoint, _hsms[1].EndPoint], FollowCluster = false });
         await EchoAsync(client);
         var first = Home();
         var second = _hsms[..2].Single(hsm => hsm != first);
@@ -230,22 +312,7 @@ public sealed class FailoverTests : IDisposable
         }
     }
 
-    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
-
-    private static async Task EchoAsync(HsmClient client) => Assert.Equal(new byte[] { 7 }, (await client.EchoAsync(new byte[] { 7 }, Cancel)).ToArray());
-
     private FakeHsm Home() => _hsms.Single(hsm => hsm.Count(Function.Echo) > 0);
 
-    private HsmClient Client(Func<HsmClientOptions, HsmClientOptions>? change = null)
-    {
-        var options = new HsmClientOptions
-        {
-            ClusterId = TestHsm.Cluster,
-            Hsms = [_hsms[0].EndPoint],
-            Trust = TestHsm.Trust(_customer, null),
-            ReachWithin = TimeSpan.FromMinutes(5),
-            AnswerWithin = TimeSpan.FromMinutes(5),
-        };
-        return new HsmClient(change?.Invoke(options) ?? options);
-    }
+    private HsmClient Client(Func<HsmClientOptions, HsmClientOptions>? change = null) => _cluster.Client(change);
 }

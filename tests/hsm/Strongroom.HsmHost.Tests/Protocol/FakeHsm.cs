@@ -5,21 +5,30 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>
 /// A fake HSM that does what a real one does not do on demand: it falls silent, refuses connections, takes long, is behind, or lists other HSMs. It answers
-/// every Echo and counts what it is asked.
+/// every Echo and counts what it is asked. It has one login for all clients, and replies out of order.
 /// </summary>
 internal sealed class FakeHsm : IDisposable
 {
+    /// <summary>The handle of every object that it creates.</summary>
+    public const ulong SessionKey = (1UL << 62) + 1;
+
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly X509Certificate2 _certificate;
     private readonly ConcurrentDictionary<Function, int> _counts = new();
     private readonly ConcurrentQueue<ulong> _ids = new();
+    private readonly ConcurrentQueue<ulong> _sessions = new();
+    private readonly ConcurrentDictionary<TcpClient, bool> _isForgotten = new();
     private volatile TaskCompletionSource? _silence;
+    private volatile bool _isLoggedIn;
+    private int _pings;
 
     public FakeHsm(TestAuthority customer)
     {
@@ -35,8 +44,27 @@ internal sealed class FakeHsm : IDisposable
     /// <summary>What it answers to ListHsms; null: it refuses, as an HSM of an older release does.</summary>
     public IReadOnlyList<FakeHsm>? Listed { get; set; }
 
-    /// <summary>How long an Echo takes.</summary>
-    public TimeSpan Slowness { get; set; }
+    public string Zone { get; set; } = "zone-1";
+
+    /// <summary>Runs before the reply to each Echo with data, Perform and UseKeyToken. Other requests are answered meanwhile.</summary>
+    public Func<Task> Work { get; set; } = () => Task.CompletedTask;
+
+    /// <summary>Its answer to Perform. 0: success.</summary>
+    public ulong Refusal { get; set; }
+
+    public bool RefusesTickets { get; set; }
+
+    /// <summary>Whether it closes each new connection at once.</summary>
+    public bool IsStopped { get; set; }
+
+    /// <summary>Whether it closes the connection when the next request arrives, as an HSM that has found the connection idle.</summary>
+    public bool ClosesAtNextRequest { get; set; }
+
+    /// <summary>The number of Echo requests without data. <see cref="Count"/> leaves them out.</summary>
+    public int Pings => _pings;
+
+    /// <summary>The session of each Perform.</summary>
+    public IReadOnlyCollection<ulong> Sessions => _sessions;
 
     /// <summary>How long every answer takes, as on a busy machine.</summary>
     public TimeSpan Delay { get; set; }
@@ -46,9 +74,6 @@ internal sealed class FakeHsm : IDisposable
 
     /// <summary>Whether it answers that its data is older than what the client has seen. A real HSM does so only when the store is slow.</summary>
     public bool IsBehind { get; set; }
-
-    /// <summary>What happens before it answers that a connection's ticket is refused.</summary>
-    public Action? Attaching { get; set; }
 
     /// <summary>The ids of the Echo requests.</summary>
     public IReadOnlyCollection<ulong> EchoIds => _ids;
@@ -67,7 +92,12 @@ internal sealed class FakeHsm : IDisposable
 
     public int Count(Function function) => _counts.GetValueOrDefault(function);
 
-    public WireHsmPlace Place => new(Id, EndPoint.Address.ToString(), (ulong)EndPoint.Port, "zone-1");
+    public WireHsmPlace Place => new(Id, EndPoint.Address.ToString(), (ulong)EndPoint.Port, Zone);
+
+    /// <summary>Answers nothing more on the open connections, as if a firewall had forgotten them.</summary>
+    public void ForgetConnections() => _isForgotten.Keys.ToList().ForEach(socket => _isForgotten[socket] = true);
+
+    public void CloseConnections() => _isForgotten.Keys.ToList().ForEach(socket => socket.Dispose());
 
     public void Dispose()
     {
@@ -95,14 +125,20 @@ internal sealed class FakeHsm : IDisposable
     {
         using (socket)
         {
+            if (IsStopped)
+            {
+                return;
+            }
+
             await using var stream = new SslStream(socket.GetStream());
+            _isForgotten[socket] = false;
             try
             {
                 await WaitWhileSilentAsync();
                 await stream.AuthenticateAsServerAsync(
                     new SslServerAuthenticationOptions { ServerCertificate = _certificate, ApplicationProtocols = [new(ProtocolLimits.Alpn)] }
                 );
-                await AnswerAsync(stream);
+                await AnswerAsync(stream, socket);
             }
             catch (Exception e) when (e is IOException or System.Security.Authentication.AuthenticationException or ObjectDisposedException)
             {
@@ -115,56 +151,114 @@ internal sealed class FakeHsm : IDisposable
 
     private Task WaitWhileSilentAsync() => _silence?.Task ?? Task.CompletedTask;
 
-    private async Task AnswerAsync(SslStream stream)
+    private async Task AnswerAsync(SslStream stream, TcpClient socket)
     {
         var reader = new FrameReader();
-        var writer = new FrameWriter();
         var length = new byte[Frames.PrefixSize];
+        var writing = new SemaphoreSlim(1, 1);
         while (true)
         {
             await stream.ReadExactlyAsync(length);
             var frame = new byte[BinaryPrimitives.ReadInt32BigEndian(length)];
             await stream.ReadExactlyAsync(frame);
             await WaitWhileSilentAsync();
-            var head = reader.Request(frame);
-            _counts.AddOrUpdate(head.Function, 1, (_, count) => count + 1);
-            var reply = new ArrayBufferWriter<byte>();
-            switch (head.Function)
+            if (_isForgotten[socket])
             {
-                case Function.Hello:
-                    writer.Reply(reply, head.Id, 1, 1, new HelloReply(ProtocolLimits.Versions[^1], new byte[32], TestHsm.Cluster, Id, ProtocolLimits.Frame));
-                    break;
-                case Function.Attach:
-                    Attaching?.Invoke();
-                    writer.Reply(reply, head.Id, 1, 1, new AttachReply(false, "the fake knows no ticket"));
-                    break;
-                case var _ when IsBehind:
-                    writer.Refusal(reply, head.Id, (ulong)Status.Behind, 1, 1, "behind");
-                    break;
-                case Function.CloseAllSessions:
-                    writer.Reply(reply, head.Id, 1, 1, new CloseAllSessionsReply());
-                    break;
-                case Function.ListHsms when Listed is { } listed:
-                    writer.Reply(reply, head.Id, 1, 1, new ListHsmsReply([.. listed.Select(hsm => hsm.Place)]));
-                    break;
-                case Function.Echo:
-                    _ids.Enqueue(head.Id);
-                    if (LosesNextEcho)
-                    {
-                        LosesNextEcho = false;
-                        return;
-                    }
-
-                    await TakeAsync(Slowness);
-                    writer.Reply(reply, head.Id, 1, 1, new EchoReply(reader.Fields<EchoRequest>().Data));
-                    break;
-                default:
-                    writer.Refusal(reply, head.Id, 0x54, 1, 1, "not served");
-                    break;
+                continue;
             }
 
+            if (ClosesAtNextRequest)
+            {
+                ClosesAtNextRequest = false;
+                return;
+            }
+
+            var head = reader.Request(frame);
+            var echo = head.Function == Function.Echo ? reader.Fields<EchoRequest>().Data : default;
+            if (head.Function == Function.Echo && echo.IsEmpty)
+            {
+                Interlocked.Increment(ref _pings);
+            }
+            else
+            {
+                _counts.AddOrUpdate(head.Function, 1, (_, count) => count + 1);
+            }
+
+            if (!echo.IsEmpty)
+            {
+                _ids.Enqueue(head.Id);
+                if (LosesNextEcho)
+                {
+                    LosesNextEcho = false;
+                    return;
+                }
+            }
+
+            _ = SendAsync(Answer(head, reader, echo), isWork: !echo.IsEmpty || head.Function is Function.Perform or Function.UseKeyToken);
+        }
+
+        async Task SendAsync(ReadOnlyMemory<byte> reply, bool isWork)
+        {
+            await (isWork ? Work() : Task.CompletedTask);
             await TakeAsync(Delay);
-            await stream.WriteAsync(reply.WrittenMemory);
+            await writing.WaitAsync();
+            await stream.WriteAsync(reply);
+            writing.Release();
+        }
+    }
+
+    private ReadOnlyMemory<byte> Answer(RequestHead head, FrameReader reader, ReadOnlyMemory<byte> echo)
+    {
+        var (writer, reply) = (new FrameWriter(), new ArrayBufferWriter<byte>());
+        switch (head.Function)
+        {
+            case Function.Hello:
+                return Reply(new HelloReply(ProtocolLimits.Versions[^1], new byte[32], TestHsm.Cluster, Id, ProtocolLimits.Frame));
+            case Function.Attach:
+                _isLoggedIn |= reader.Fields<AttachRequest>().Ticket is { IsEmpty: false } && !RefusesTickets;
+                return Reply(new AttachReply(_isLoggedIn, _isLoggedIn ? null : "no valid ticket"));
+            case var _ when IsBehind:
+                return Refuse((ulong)Status.Behind);
+            case Function.Login when _isLoggedIn:
+                return Refuse(Ckr.UserAlreadyLoggedIn);
+            case Function.Login:
+                _isLoggedIn = true;
+                return Reply(new LoginReply(new byte[1], 3600));
+            case Function.CloseAllSessions:
+                _isLoggedIn = false;
+                return Reply(new CloseAllSessionsReply());
+            case Function.ListHsms when Listed is { } listed:
+                return Reply(new ListHsmsReply([.. listed.Select(hsm => hsm.Place)]));
+            case Function.Echo:
+                return Reply(new EchoReply(echo));
+            case Function.Perform:
+                _sessions.Enqueue(reader.Fields<PerformRequest>().Session);
+                return Refusal == 0 ? Reply(new PerformReply(Encoding.ASCII.GetBytes(Id))) : Refuse(Refusal);
+            case Function.UseKeyToken:
+                return Reply(new UseKeyTokenReply(default));
+            case Function.CreateObject:
+                return Reply(new CreateObjectReply(SessionKey));
+            case Function.CloseSession:
+                return Reply(new CloseSessionReply());
+            case Function.Update:
+                return Reply(new UpdateReply(default));
+            case Function.GenerateQuorumToken:
+                return Reply(new GenerateQuorumTokenReply(default));
+            default:
+                return Refuse(Ckr.FunctionNotSupported);
+        }
+
+        ReadOnlyMemory<byte> Reply<TReply>(TReply fields)
+            where TReply : IWireFields<TReply>
+        {
+            writer.Reply(reply, head.Id, 1, 1, fields);
+            return reply.WrittenMemory;
+        }
+
+        ReadOnlyMemory<byte> Refuse(ulong rv)
+        {
+            writer.Refusal(reply, head.Id, rv, 1, 1, "refused by the fake");
+            return reply.WrittenMemory;
         }
     }
 }

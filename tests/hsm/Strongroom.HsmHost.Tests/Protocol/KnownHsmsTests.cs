@@ -14,25 +14,25 @@ public sealed class KnownHsmsTests
     {
         var hsms = Known([At(1)]);
         hsms.List([Place("a", 1), Place("b", 2)]);
-        Assert.Equal(2, hsms.Count);
+        Assert.Equal(2, hsms.All.Length);
         hsms.List([Place("c", 3)]);
-        Assert.Equal(At(3), Home(hsms).EndPoint);
-        Assert.Equal(2, hsms.Count); // the options still name the first
+        Assert.Equal(At(3), Home(hsms).Location.Last);
+        Assert.Equal(2, hsms.All.Length); // the options still name the first
         hsms.List([]);
-        Assert.Equal(2, hsms.Count); // no cluster is without HSMs
+        Assert.Equal(2, hsms.All.Length); // no cluster is without HSMs
     }
 
     [Fact]
     public void Address_at_which_an_HSM_answers_is_kept()
     {
         var hsms = Known([At(1)]);
-        Assert.True(hsms.Reached(Home(hsms), "a", []));
+        hsms.Reached(Home(hsms), "a");
         hsms.List([Place("a", 77)]); // behind NAT it does not know by which address it is reached
-        Assert.Equal(1, hsms.Count);
-        Assert.Equal(At(1), Home(hsms).EndPoint);
+        Assert.Equal(1, hsms.All.Length);
+        Assert.Equal(At(1), Home(hsms).Location.Last);
         hsms.Lose(Home(hsms));
         hsms.List([Place("a", 77)]); // it may have moved: now both are tried
-        Assert.Equal(2, hsms.Count);
+        Assert.Equal(2, hsms.All.Length);
     }
 
     [Fact]
@@ -64,13 +64,38 @@ public sealed class KnownHsmsTests
         Assert.True(hsms.IsLost(lost));
         for (var i = 0; i < 20; i++)
         {
-            _clock.Advance(TimeSpan.FromMinutes(1));
+            _clock.Advance(TimeSpan.FromSeconds(30));
             Assert.False(hsms.IsLost(lost));
             hsms.Lose(lost);
         }
 
-        Assert.False(hsms.Reached(lost, "a", [])); // it answers again, but the home does too
+        hsms.Reached(lost, "a");
         Assert.False(hsms.IsLost(lost));
+    }
+
+    [Fact]
+    public void Best_HSM_is_offered_again_when_it_is_no_longer_avoided()
+    {
+        var hsms = Known([At(1), At(2), At(3)]);
+        var best = Home(hsms);
+        hsms.Lose(best);
+        hsms.MoveTo(Home(hsms));
+        Assert.Null(hsms.Better());
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.Same(best, hsms.Better());
+    }
+
+    [Theory]
+    [InlineData(0.05, 16, null)]
+    [InlineData(10, 0, null)]
+    [InlineData(10, 16, "b")]
+    public void Only_slow_work_leaves_the_zone(double milliseconds, int inFlight, string? scouted)
+    {
+        var hsms = Known([At(1)], zone: "y");
+        hsms.List([Place("a", 1, "y"), Place("b", 2, "x")]);
+        var home = Home(hsms);
+        home.Pace.Note(TimeSpan.FromMilliseconds(milliseconds), 1);
+        Assert.Equal(scouted, Spreading.Choose(hsms, home, isHomeAway: false, hsm => hsm == home ? inFlight : 0).Unconnected?.Id);
     }
 
     [Fact]
@@ -83,7 +108,7 @@ public sealed class KnownHsmsTests
             tried.Add(next);
         }
 
-        Assert.Equal([At(5), At(6), At(7)], tried.Select(hsm => hsm.EndPoint));
+        Assert.Equal([At(5), At(6), At(7)], tried.Select(hsm => hsm.Location.Last));
     }
 
     private static IPEndPoint At(byte last) => new(new IPAddress([10, 0, 0, last]), 2223);

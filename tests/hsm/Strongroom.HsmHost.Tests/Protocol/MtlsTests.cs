@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Wire;
 
@@ -97,6 +98,52 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
         }
 
         await admin.DeregisterTrustAnchorAsync(anchor, Cancel);
+    }
+
+    [Fact]
+    public async Task New_connections_read_renewed_certificate_files_and_keep_the_last_usable_ones()
+    {
+        using var folder = new TestFolder();
+        using var customers = new ClientAuthority("customer");
+        using var former = new TestAuthority("former CA");
+        var (ca, certificate, key) = (folder.File("ca.crt"), folder.File("client.crt"), folder.File("client.key"));
+        await using var admin = Client(customers.Issue());
+        await LoginAsync(admin);
+        var anchor = await admin.RegisterTrustAnchorAsync(customers.Pem, Cancel);
+        await admin.SetMtlsEnforcementAsync(true, Cancel);
+
+        File.WriteAllText(ca, former.Pem);
+        Save(customers.Issue(valid: false).TargetCertificate);
+        await using var client = new HsmClient(
+            hsm.Options with
+            {
+                Trust = ClusterTrust.FromFile(ca, null),
+                ClientCertificate = ClientCertificateFile.Read(certificate, key),
+                TriesAgain = false,
+            }
+        );
+        await Assert.ThrowsAsync<HsmNotTrustedException>(() => client.GetClusterInfoAsync(Cancel));
+        File.WriteAllText(ca, hsm.Customer.Pem);
+        var expired = await Assert.ThrowsAsync<HsmUnreachableException>(() => client.GetClusterInfoAsync(Cancel));
+        Assert.Contains("CN=client expired on", expired.Message, StringComparison.Ordinal);
+        Save(customers.Issue().TargetCertificate);
+        await client.GetClusterInfoAsync(Cancel);
+
+        // In the middle of the next renewal, the CA's file is empty and the certificate does not match the key.
+        File.WriteAllText(ca, "");
+        File.WriteAllText(certificate, customers.Issue().TargetCertificate.ExportCertificatePem());
+        client.Connections.Single().GiveUp("the test needs a new connection");
+        await client.GetClusterInfoAsync(Cancel);
+
+        await admin.SetMtlsEnforcementAsync(false, Cancel);
+        await admin.DeregisterTrustAnchorAsync(anchor, Cancel);
+
+        void Save(X509Certificate2 issued)
+        {
+            using var pair = issued.GetECDsaPrivateKey()!;
+            File.WriteAllText(certificate, issued.ExportCertificatePem());
+            File.WriteAllText(key, pair.ExportPkcs8PrivateKeyPem());
+        }
     }
 
     private HsmClient Client(SslStreamCertificateContext? certificate) => new(hsm.Options with { ClientCertificate = certificate });

@@ -1,0 +1,120 @@
+namespace Strongroom.Client.Connections;
+
+/// <summary>
+/// Changes the home. While the program makes calls, this class also follows the cluster's list, and returns to the best HSM when that is
+/// back or new. So programs spread again after the HSMs were restarted in turn.
+/// </summary>
+/// <param name="ownsLogin">False for a client from <see cref="HsmClient.At"/>. A refusal by its HSM must not end the shared login.</param>
+internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms hsms, HomeState state, Scouts scouts, bool ownsLogin)
+{
+    private const long ReviewMilliseconds = 1000;
+    private static readonly TimeSpan ListWithin = TimeSpan.FromSeconds(10);
+
+    // From Environment.TickCount64. _reviewAt is long.MaxValue while a review runs.
+    private long _reviewAt;
+    private long _listAt;
+
+    // Written under Changing.
+    private volatile HsmVisit? _visit;
+
+    // A better HSM that has a connection. It becomes home between two calls.
+    private volatile KnownHsm? _better;
+
+    /// <summary>Held while the home is searched or changed. Never disposed, because a call that waits for a disposed semaphore waits forever.</summary>
+    public SemaphoreSlim Changing { get; } = new(1, 1);
+
+    /// <summary>The home's login. Null until an HSM was reached.</summary>
+    public HsmVisit? Visit => _visit;
+
+    /// <summary>Makes the HSM of a connection home. The caller holds <see cref="Changing"/>.</summary>
+    public void Settle(Connection connection)
+    {
+        var former = _visit;
+        _visit = connection.Visit;
+        hsms.MoveTo(connection.Hsm!);
+        if (former is not null && former != connection.Visit)
+        {
+            connector.Login.Abandon(former);
+            state.Forget();
+        }
+
+        if (connection.RefusedTicket is { } refused)
+        {
+            EndLogin(refused);
+        }
+    }
+
+    /// <summary>Records that the home has refused a ticket or its renewal.</summary>
+    public void EndLogin(LoginTicket ticket)
+    {
+        if (ownsLogin)
+        {
+            connector.Login.End(ticket, _visit);
+        }
+    }
+
+    /// <summary>Called before each call of a client that follows the cluster. It never waits.</summary>
+    public void Tend()
+    {
+        if (_better is { } better && Changing.Wait(0))
+        {
+            TryReturn(better);
+        }
+
+        var due = Volatile.Read(ref _reviewAt);
+        if (Environment.TickCount64 >= due && hsms.Home is not null && Interlocked.CompareExchange(ref _reviewAt, long.MaxValue, due) == due)
+        {
+            _ = Task.Run(ReviewAsync);
+        }
+    }
+
+    /// <summary>Asks an HSM for the cluster's list, and applies it.</summary>
+    public async Task ListAsync(Connection connection, TimeSpan within)
+    {
+        Volatile.Write(ref _listAt, Environment.TickCount64 + (long)listInterval.TotalMilliseconds);
+        try
+        {
+            var list = await connection
+                .CallAsync<ListHsmsRequest, ListHsmsReply>(connector.NextId(), new(), within, CancellationToken.None)
+                .ConfigureAwait(false);
+            hsms.List(list.Hsms);
+        }
+        catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException or HsmBehindException)
+        {
+            // HSMs of older releases refuse this request. Then the HSMs of the options are used. If the connection broke, the next call
+            // notices it.
+        }
+    }
+
+    private void TryReturn(KnownHsm better)
+    {
+        try
+        {
+            if (!state.MayMove || better == hsms.Home || better.Connections.Pick() is not { } connection || state.TryMove(() => Settle(connection)))
+            {
+                _better = null;
+            }
+        }
+        finally
+        {
+            Changing.Release();
+        }
+    }
+
+    private async Task ReviewAsync()
+    {
+        try
+        {
+            if (Environment.TickCount64 >= Volatile.Read(ref _listAt) && hsms.Home?.Connections.Pick() is { } connection)
+            {
+                await ListAsync(connection, ListWithin).ConfigureAwait(false);
+            }
+
+            _better = state.MayMove && hsms.Better() is { IsListed: true } better && await scouts.ReachAsync(better).ConfigureAwait(false) ? better : null;
+        }
+        finally
+        {
+            Volatile.Write(ref _reviewAt, Environment.TickCount64 + ReviewMilliseconds);
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using Strongroom.Files;
+
+namespace Strongroom.Client.Connections;
+
+/// <summary>Connects to the home while calls wait for it. If the home does not answer, the best HSM that answers becomes home.</summary>
+internal sealed class HomeSearch(HsmClientOptions options, Connector connector, KnownHsms hsms, HomeState state, Home home, SilenceWatch watch)
+{
+    public static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(1));
+    private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10);
+
+    // Time limit for the first round if there are several HSMs. Each further round has three times as long.
+    private static readonly TimeSpan FirstHandshakeWithin = TimeSpan.FromMilliseconds(700);
+
+    // Even the last attempt gets this long. The call's time may be over only because the program was paused.
+    private static readonly TimeSpan MinHandshakeWithin = TimeSpan.FromMilliseconds(250);
+
+    // The failure that the running search would report. Calls that wait for the search report it too.
+    private volatile Exception? _failure;
+
+    /// <summary>Returns an attached connection to the home.</summary>
+    public async Task<Connection> ConnectAsync(Deadline giveUp, CancellationToken cancel)
+    {
+        if (!await home.Changing.WaitAsync(Clamp(giveUp.Left, TimeSpan.FromDays(1)), cancel).ConfigureAwait(false))
+        {
+            throw new HsmUnreachableException(_failure?.Message ?? $"{Cluster}: no HSM answers", mayHaveTakenEffect: false, _failure);
+        }
+
+        try
+        {
+            return hsms.Home?.Connections.Pick() ?? await SearchAsync(giveUp, cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            home.Changing.Release();
+        }
+    }
+
+    private string Cluster => options.ClusterId ?? "the cluster";
+
+    // Tries every HSM once, and then pauses. Each pause is twice as long as the one before.
+    private async Task<Connection> SearchAsync(Deadline giveUp, CancellationToken cancel)
+    {
+        var wasRefused = false;
+        var within = connector.Hellos.Timeout(FirstHandshakeWithin);
+        for (var pause = FirstPause; ; pause = pause.Next)
+        {
+            var (connection, failure) = await TryAllAsync(giveUp, within, isFirst: pause == FirstPause, cancel).ConfigureAwait(false);
+            _failure = failure;
+            if (connection is not null)
+            {
+                return connection;
+            }
+
+            // Waiting does not help if a server is not part of this cluster or refuses this client. An HSM that is just stopping looks like
+            // one that refuses the certificate, but only once.
+            var isRefused = failure is HsmUnreachableException { IsCertificateRefused: true };
+            if (failure is not HsmUnreachableException || (isRefused && wasRefused) || !options.TriesAgain || giveUp.Left < pause.Length)
+            {
+                // Only a request of the handshake may have taken effect. The caller's request was not sent.
+                throw failure is HsmUnreachableException { MayHaveTakenEffect: true }
+                    ? new HsmUnreachableException(failure.Message, mayHaveTakenEffect: false, failure)
+                    : failure ?? new HsmUnreachableException($"{Cluster}: no HSM is configured", mayHaveTakenEffect: false);
+            }
+
+            wasRefused = isRefused;
+            await Task.Delay(pause.Length, cancel).ConfigureAwait(false);
+            within = Clamp(within * 3, HandshakeWithin);
+        }
+    }
+
+    private async Task<(Connection?, Exception?)> TryAllAsync(Deadline giveUp, TimeSpan within, bool isFirst, CancellationToken cancel)
+    {
+        List<KnownHsm> tried = [];
+        Exception? failure = null;
+        var hasListed = false;
+
+        // If no HSM has answered, the network may have failed. Then the home still has its state.
+        var next = !isFirst && state.Exists ? hsms.Home : null;
+        for (next ??= hsms.Next(tried); next is { } hsm; next = hsms.Next(tried))
+        {
+            try
+            {
+                var time = Clamp(giveUp.Left, hsms.All.Length > 1 ? within : HandshakeWithin);
+                var connection = hsm.Connections.Pick() ?? await OpenAsync(hsm, time, giveUp, cancel).ConfigureAwait(false);
+                hsms.Reached(hsm, connection.Visit!.Hsm);
+
+                // The options may contain only some HSMs of the cluster, and a lost HSM may have been removed. So the list can show a better one.
+                if (hsm != hsms.Home && options.FollowCluster && !hasListed)
+                {
+                    hasListed = true;
+                    await home.ListAsync(connection, time).ConfigureAwait(false);
+                    if (hsms.Next(tried) != hsm)
+                    {
+                        connection.Retire();
+                        continue;
+                    }
+                }
+
+                home.Settle(connection);
+                hsm.Connections.Add(connection);
+                return (connection, null);
+            }
+            catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
+            {
+                failure = failure is null || Weight(e) > Weight(failure) ? e : failure;
+                _failure = failure;
+            }
+
+            tried.Add(hsm);
+            hsms.Lose(hsm);
+        }
+
+        return (null, failure);
+    }
+
+    // A busy home may be slow to accept a connection. If it has state, it gets more time and several attempts.
+    private async Task<Connection> OpenAsync(KnownHsm hsm, TimeSpan within, Deadline giveUp, CancellationToken cancel)
+    {
+        var isKept = hsm == hsms.Home && !hsm.IsDown && state.Exists;
+        var patience = new Deadline(isKept ? Clamp(giveUp.Left, options.Patience) : TimeSpan.Zero);
+        for (var pause = FirstPause; ; pause = pause.Next)
+        {
+            try
+            {
+                var connection = await connector.OpenAsync(hsm, patience.Left > within ? patience.Left : within, cancel).ConfigureAwait(false);
+                watch.Add(connection);
+                return connection;
+            }
+            catch (HsmUnreachableException e) when (options.TriesAgain && patience.Left > pause.Length && !e.IsCertificateRefused && !Connector.IsPortClosed(e))
+            {
+                await Task.Delay(pause.Length, cancel).ConfigureAwait(false);
+            }
+        }
+    }
+
+    // Of several failures, the call reports the one that says most about the cause.
+    private static int Weight(Exception failure) =>
+        failure switch
+        {
+            HsmUnreachableException { IsCertificateRefused: false } unreachable => unreachable.IsCertificateExpired ? 1 : 0,
+            _ => 2,
+        };
+
+    private static TimeSpan Clamp(TimeSpan time, TimeSpan max) =>
+        time > max ? max
+        : time < MinHandshakeWithin ? MinHandshakeWithin
+        : time;
+}

@@ -1,0 +1,188 @@
+namespace Strongroom.Client.Connections;
+
+/// <summary>Tracks what the instance would lose if another HSM became home. It learns this from the calls that go home.</summary>
+internal sealed class HomeState
+{
+    // Guards all fields. Held while the home moves, so that no call begins meanwhile.
+    private readonly Lock _lock = new();
+
+    // The session of each session object, by its handle.
+    private readonly Dictionary<ulong, ulong> _objects = [];
+    private readonly HashSet<(ulong Session, ulong Use)> _operations = [];
+    private int _calls;
+    private bool _isManaging;
+    private volatile bool _hasApprovals;
+
+    /// <summary>Whether the home may have quorum tokens, challenges or context-specific logins. Then all calls go there.</summary>
+    public bool HasApprovals => _hasApprovals;
+
+    /// <summary>Whether the home has something that no other HSM has.</summary>
+    public bool Exists
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _hasApprovals || _objects.Count > 0 || _operations.Count > 0;
+            }
+        }
+    }
+
+    /// <summary>Whether the client may leave a home that works.</summary>
+    public bool MayMove => !_isManaging && !Exists;
+
+    /// <summary>Keeps the home from now on unless it fails. Management tools compare several answers of one HSM.</summary>
+    public void Stay()
+    {
+        lock (_lock)
+        {
+            _isManaging = true;
+        }
+    }
+
+    /// <summary>Moves the home, unless it has state or a call may be creating some.</summary>
+    public bool TryMove(Action move)
+    {
+        lock (_lock)
+        {
+            var isFree = _calls == 0 && MayMove;
+            if (isFree)
+            {
+                move();
+            }
+
+            return isFree;
+        }
+    }
+
+    /// <summary>Called before a call that must go home. <see cref="Leave"/> must follow.</summary>
+    public void Enter()
+    {
+        lock (_lock)
+        {
+            _calls++;
+        }
+    }
+
+    public void Leave()
+    {
+        lock (_lock)
+        {
+            _calls--;
+        }
+    }
+
+    /// <summary>Records that another HSM has become home.</summary>
+    public void Forget()
+    {
+        lock (_lock)
+        {
+            _objects.Clear();
+            _operations.Clear();
+            _hasApprovals = false;
+        }
+    }
+
+    /// <summary>Records what a successful call has created or ended.</summary>
+    public void Note<TRequest, TReply>(TRequest request, TReply reply)
+    {
+        lock (_lock)
+        {
+            NoteEnd(request);
+            switch (request, reply)
+            {
+                case (CreateObjectRequest asked, CreateObjectReply made):
+                    Add(asked.Session, made.Handle);
+                    break;
+                case (CopyObjectRequest asked, CopyObjectReply made):
+                    Add(asked.Session, made.Handle);
+                    break;
+                case (GenerateKeyRequest asked, GenerateKeyReply made):
+                    Add(asked.Session, made.Handle);
+                    break;
+                case (GenerateKeyPairRequest asked, GenerateKeyPairReply made):
+                    Add(asked.Session, made.PublicHandle);
+                    Add(asked.Session, made.PrivateHandle);
+                    break;
+                case (UnwrapKeyRequest asked, UnwrapKeyReply made):
+                    Add(asked.Session, made.Handle);
+                    break;
+                case (DeriveKeyRequest asked, DeriveKeyReply made):
+                    Add(asked.Session, made.Handle);
+                    break;
+                case (EncapsulateKeyRequest asked, EncapsulateKeyReply made):
+                    Add(asked.Session, made.Handle);
+                    break;
+                case (DecapsulateKeyRequest asked, DecapsulateKeyReply made):
+                    Add(asked.Session, made.Handle);
+                    break;
+                case (DestroyObjectRequest asked, _):
+                    _objects.Remove(asked.Handle);
+                    break;
+                case (BeginRequest asked, _):
+                    _operations.Add((asked.Session, asked.Use));
+                    break;
+                case (FinishRequest asked, FinishReply { Again: true }):
+                    _operations.Add((asked.Session, asked.Use));
+                    break;
+                case (LoginForUseRequest or LoginRequest { UserType: (ulong)UserType.ContextSpecific }, _):
+                case (GenerateQuorumTokenRequest or GenerateOperationTokenRequest or ApproveQuorumTokenRequest, _):
+                case (BeginMfaLoginRequest or BeginMfaRegistrationRequest or BeginQuorumRegistrationRequest, _):
+                    _hasApprovals = true;
+                    break;
+                case (LoginRequest { UserType: (ulong)UserType.So } or LoginWithMfaRequest { UserType: (ulong)UserType.So }, _):
+                case (ListAuditRequest or ReadAuditRequest, _):
+                    _isManaging = true;
+                    break;
+            }
+        }
+    }
+
+    /// <summary>Records what a call has ended, whether the HSM has executed or refused it.</summary>
+    public void NoteEnd<TRequest>(TRequest request)
+    {
+        lock (_lock)
+        {
+            switch (request)
+            {
+                case FinishRequest asked:
+                    _operations.Remove((asked.Session, asked.Use));
+                    break;
+                case CancelRequest asked:
+                    _operations.Remove((asked.Session, asked.Use));
+                    break;
+                case CloseSessionRequest { Session: var session }:
+                    Close(session);
+                    break;
+                case LoginWithMfaRequest:
+                    _hasApprovals = false;
+                    break;
+                case LogoutRequest:
+                    // Public session objects outlive the login, so all objects count until their session is closed.
+                    _operations.Clear();
+                    _hasApprovals = false;
+                    break;
+                case CloseAllSessionsRequest:
+                    Forget();
+                    break;
+            }
+        }
+    }
+
+    private void Add(ulong session, ulong handle)
+    {
+        if (Spreading.IsSessionObject(handle))
+        {
+            _objects[handle] = session;
+        }
+    }
+
+    private void Close(ulong session)
+    {
+        _operations.RemoveWhere(operation => operation.Session == session);
+        foreach (var (handle, _) in _objects.Where(entry => entry.Value == session))
+        {
+            _objects.Remove(handle);
+        }
+    }
+}

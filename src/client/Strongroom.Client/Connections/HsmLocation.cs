@@ -1,0 +1,60 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Strongroom.Client.Connections;
+
+/// <summary>Where an HSM listens. If the HSM has a DNS name, each new connection resolves it again.</summary>
+internal sealed class HsmLocation(IPEndPoint first)
+{
+    // A silent name server must not delay the connections to an HSM that has kept its address.
+    private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(1);
+
+    // The resolver waits 5 s for each silent name server (resolv.conf(5)).
+    private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(12);
+
+    private readonly string? _host = (first as NamedEndPoint)?.Host;
+
+    // Guards _lookUp. Connections that are opened at the same time share one look-up.
+    private readonly Lock _lock = new();
+    private Task _lookUp = Task.CompletedTask;
+    private volatile IPEndPoint _last = first;
+
+    /// <summary>The last known address.</summary>
+    public IPEndPoint Last => _last;
+
+    /// <summary>Returns the address for a new connection. If the look-up fails or takes too long, this is the last known address.</summary>
+    /// <param name="isDown">Whether the last known address has failed. Then it is worth waiting longer.</param>
+    public async ValueTask<IPEndPoint> ResolveAsync(bool isDown, CancellationToken cancel)
+    {
+        if (_host is not null)
+        {
+            Task lookUp;
+            lock (_lock)
+            {
+                lookUp = _lookUp = _lookUp.IsCompleted ? LookUpAsync(_host, isDown) : _lookUp;
+            }
+
+            await lookUp.WaitAsync(isDown ? LongWait : ShortWait, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return _last;
+    }
+
+    // A name can have several addresses. Keep the last one while it works, and else try the next one.
+    private async Task LookUpAsync(string host, bool isDown)
+    {
+        try
+        {
+            var found = await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
+            var at = Array.IndexOf(found, _last.Address);
+            if (found.Length > 0 && (at < 0 || isDown))
+            {
+                _last = new IPEndPoint(found[(at + 1) % found.Length], _last.Port);
+            }
+        }
+        catch (SocketException)
+        {
+            // Kubernetes removes the name of a pod while the pod restarts.
+        }
+    }
+}

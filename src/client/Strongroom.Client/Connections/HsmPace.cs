@@ -1,0 +1,32 @@
+namespace Strongroom.Client.Connections;
+
+/// <summary>Estimates how long a call takes at one HSM. Threads update it without a lock, because a lost sample does no harm.</summary>
+internal sealed class HsmPace
+{
+    // Older measurements are ignored. Otherwise an HSM that was slow once would never get a call again.
+    private const long ValidMilliseconds = 10_000;
+
+    // In milliseconds: the shortest round trip, and the smoothed time that each call in flight adds to it.
+    private volatile float _roundTrip;
+    private volatile float _service;
+
+    // From Environment.TickCount64.
+    private long _validUntil;
+
+    public bool IsKnown => Environment.TickCount64 < Volatile.Read(ref _validUntil);
+
+    /// <summary>The expected time of a further call in milliseconds.</summary>
+    public double Expect(int inFlight) => _roundTrip + (inFlight * _service);
+
+    /// <param name="took">From sending a request to its reply.</param>
+    /// <param name="inFlight">The number of calls at this HSM when it was sent, including itself.</param>
+    public void Note(TimeSpan took, int inFlight)
+    {
+        var (time, isKnown) = ((float)took.TotalMilliseconds, IsKnown);
+        _roundTrip = isKnown ? Math.Min(_roundTrip, time) : time;
+
+        // The first reply shows no difference between distance and work. Assume work, so that a burst of calls does not pile up here.
+        _service = isKnown ? _service + ((((time - _roundTrip) / inFlight) - _service) / 8) : time / inFlight;
+        Volatile.Write(ref _validUntil, Environment.TickCount64 + ValidMilliseconds);
+    }
+}

@@ -1,0 +1,106 @@
+namespace Strongroom.Client.Connections;
+
+/// <summary>
+/// The login of an instance in the whole cluster. A login or logout reaches only one HSM. Each other HSM then gets no call until a new
+/// connection has ended the old login there and presented the new ticket.
+/// </summary>
+internal sealed class InstanceLogin
+{
+    // Guards all writes to the fields and to the visits.
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, HsmVisit> _visits = new(StringComparer.Ordinal);
+    private volatile LoginTicket? _ticket;
+    private volatile int _number;
+
+    /// <summary>Null if the instance is not logged in.</summary>
+    public LoginTicket? Ticket => _ticket;
+
+    /// <summary>Increased by each login and logout.</summary>
+    public int Number => _number;
+
+    public HsmVisit VisitOf(string hsm)
+    {
+        lock (_lock)
+        {
+            return _visits.TryGetValue(hsm, out var visit) ? visit : _visits[hsm] = new HsmVisit(hsm, this);
+        }
+    }
+
+    /// <summary>Records a login or logout.</summary>
+    /// <param name="ticket">Null for a logout.</param>
+    /// <param name="at">The HSM that has executed it. Null if no HSM has confirmed it.</param>
+    public void Change(LoginTicket? ticket, HsmVisit? at)
+    {
+        lock (_lock)
+        {
+            // The number changes last, so that calls never find this HSM outdated.
+            at?.Presented = _number + 1;
+            at?.Confirm(_number + 1);
+            _ticket = ticket;
+            Interlocked.Increment(ref _number);
+        }
+    }
+
+    /// <summary>Records that the login of a ticket has ended, unless the program has logged in or out meanwhile.</summary>
+    public void End(LoginTicket ticket, HsmVisit? at)
+    {
+        lock (_lock)
+        {
+            if (_ticket == ticket)
+            {
+                Change(null, at);
+            }
+        }
+    }
+
+    /// <summary>Replaces a ticket by a newer one for the same login, unless the program has logged in or out meanwhile.</summary>
+    public void Renew(LoginTicket old, LoginTicket next)
+    {
+        lock (_lock)
+        {
+            _ticket = _ticket == old ? next : _ticket;
+        }
+    }
+
+    /// <summary>Returns what a new connection presents. Null if the HSM's old sessions and login must be closed first.</summary>
+    public (LoginTicket? Ticket, int Number)? Present(HsmVisit at)
+    {
+        lock (_lock)
+        {
+            if (at.Presented is { } old && old != _number)
+            {
+                return null;
+            }
+
+            at.Presented = _ticket is null ? at.Presented : _number;
+            return (_ticket, _number);
+        }
+    }
+
+    /// <summary>Records that the HSM has answered what <see cref="Present"/> returned.</summary>
+    public void Confirm(HsmVisit at, int number)
+    {
+        lock (_lock)
+        {
+            if (number == _number && at.Presented != HsmVisit.Outdated)
+            {
+                at.Confirm(number);
+            }
+        }
+    }
+
+    /// <summary>Marks a former home. It may still have sessions and objects that the program has closed or lost since.</summary>
+    public void Abandon(HsmVisit at) => Reset(at, HsmVisit.Outdated);
+
+    /// <summary>Records that the HSM has closed all sessions and the login.</summary>
+    public void Cleared(HsmVisit at) => Reset(at, null);
+
+    private void Reset(HsmVisit at, int? presented)
+    {
+        lock (_lock)
+        {
+            at.Presented = presented;
+            at.Confirm(HsmVisit.Outdated);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+namespace Strongroom.Client.Connections;
+
+/// <summary>
+/// Opens the connections that make a client faster: to further HSMs, and further ones to the same HSM. This happens in the background. So no
+/// call waits for such a connection, and its failure costs nothing.
+/// </summary>
+internal sealed class Scouts(HsmClientOptions options, Connector connector, KnownHsms hsms, SilenceWatch watch, CancellationToken disposed)
+{
+    private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(3);
+
+    // Guards both collections.
+    private readonly Lock _lock = new();
+    private readonly Dictionary<KnownHsm, Task<bool>> _reaching = [];
+
+    // One entry for each further connection that is being opened, or has just failed.
+    private readonly List<(KnownHsm Hsm, Lane Lane)> _widening = [];
+
+    /// <summary>Makes sure that another HSM than the home has a connection and the login. If this fails, the HSM is lost.</summary>
+    public Task<bool> ReachAsync(KnownHsm hsm)
+    {
+        lock (_lock)
+        {
+            return _reaching.TryGetValue(hsm, out var running) ? running : _reaching[hsm] = Task.Run(() => ScoutAsync(hsm), CancellationToken.None);
+        }
+    }
+
+    /// <summary>Returns the best connection for a call, or null. If it is busy and the options allow it, a further one is opened.</summary>
+    public Connection? Pick(KnownHsm hsm, Lane lane)
+    {
+        var best = hsm.Connections.Pick(lane);
+        var max = lane == Lane.General ? Math.Max(1, options.Connections) : options.AsymmetricKmsConnections;
+        if (best is not null && (best.Load > 0 || best.Lane != lane) && hsm.Connections.Count(lane) < max)
+        {
+            Widen(hsm, lane, best, max);
+        }
+
+        return best;
+    }
+
+    private void Widen(KnownHsm hsm, Lane lane, Connection beside, int max)
+    {
+        lock (_lock)
+        {
+            if (hsm.Connections.Count(lane) + _widening.Count(entry => entry == (hsm, lane)) < max)
+            {
+                _widening.Add((hsm, lane));
+                _ = Task.Run(() => WidenAsync(hsm, lane, beside), CancellationToken.None);
+            }
+        }
+    }
+
+    private async Task WidenAsync(KnownHsm hsm, Lane lane, Connection beside)
+    {
+        try
+        {
+            var connection = await connector.OpenBesideAsync(hsm, beside.Visit!, Within, disposed).ConfigureAwait(false);
+            connection.Lane = lane;
+            watch.Add(connection);
+            hsm.Connections.Add(connection, beside);
+        }
+        catch (Exception)
+        {
+            // Nobody awaits this task. If the HSM has failed, the calls on the other connections notice it.
+            await Task.Delay(PauseAfterFailure, disposed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        lock (_lock)
+        {
+            _widening.Remove((hsm, lane));
+        }
+    }
+
+    private async Task<bool> ScoutAsync(KnownHsm hsm)
+    {
+        Connection? opened = null;
+        try
+        {
+            if (hsm.Connections.Pick() is not null)
+            {
+                return true;
+            }
+
+            opened = await connector.OpenAsync(hsm, Within, disposed).ConfigureAwait(false);
+            watch.Add(opened);
+            if (opened.RefusedTicket is null)
+            {
+                // An HSM that can't read the store accepts connections, but refuses the ping.
+                await connector.PingAsync(opened, Within, disposed).ConfigureAwait(false);
+                hsms.Reached(hsm, opened.Visit!.Hsm);
+                hsm.Connections.Add(opened);
+                return true;
+            }
+
+            return Fail();
+        }
+        catch (Exception)
+        {
+            // The program's calls go to the home, which reports any failure that concerns them.
+            return Fail();
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _reaching.Remove(hsm);
+            }
+        }
+
+        bool Fail()
+        {
+            opened?.Retire();
+            hsms.LoseUnlessHome(hsm);
+            return false;
+        }
+    }
+}

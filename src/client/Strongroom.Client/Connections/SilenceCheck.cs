@@ -1,0 +1,118 @@
+using Strongroom.Files;
+
+namespace Strongroom.Client.Connections;
+
+/// <summary>
+/// Finds out why a connection is silent. A busy HSM answers a ping. If it answers only on a new connection, a firewall may have forgotten the
+/// old one. If it does not answer at all while another HSM does, it has failed. The only HSM of a cluster is never given up.
+/// </summary>
+internal sealed class SilenceCheck(
+    TimeSpan patience,
+    Connector connector,
+    KnownHsms hsms,
+    HomeState state,
+    SilenceWatch watch,
+    Scouts scouts,
+    CancellationToken disposed
+)
+{
+    // A ping waits behind the requests before it. So a connection gets more time for each byte that it may still be sending.
+    private const double MinBytesPerSecond = 64 * 1024;
+
+    private static readonly TimeSpan PingWithin = TimeSpan.FromMilliseconds(200);
+
+    // For each step of a new connection. Longer if HSMs were slow recently.
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMilliseconds(300);
+
+    // The unanswered ping keeps the connection watched after the program's calls have moved.
+    private static readonly TimeSpan PingLifetime = TimeSpan.FromMinutes(1);
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(1));
+
+    /// <summary>Completes when the connection is no longer silent or was given up.</summary>
+    public async Task ExamineAsync(Connection connection)
+    {
+        var (hsm, reads) = (connection.Hsm!, connection.Reads);
+        var ping = connector.PingAsync(connection, PingLifetime, disposed).ContinueWith(done => done.Exception, TaskScheduler.Default);
+        bool IsSilent() => !ping.IsCompleted && connection.Reads == reads;
+        Task WaitAsync(TimeSpan time) => Task.WhenAny(ping, Task.Delay(time, CancellationToken.None));
+
+        await WaitAsync(PingWithin).ConfigureAwait(false);
+        try
+        {
+            var acceptsConnections = false;
+            for (var pause = FirstPause; IsSilent(); pause = pause.Next)
+            {
+                var within = connector.Hellos.Timeout(AnswerWithin);
+                if (acceptsConnections || hsm.Connections.IsHeardWithin(within))
+                {
+                    hsm.Connections.IsSilent = false;
+                    ReplaceIfForgotten(connection);
+                }
+                else if (await connector.ProbeAsync(hsm, within, disposed).ConfigureAwait(false) is { } failure)
+                {
+                    // If the other HSM was slow too, this machine is busy. Then the next round asks again and waits longer.
+                    if (
+                        await FindOtherAsync(hsm, within).ConfigureAwait(false) is { } other
+                        && connector.Hellos.Timeout(AnswerWithin) < 2 * within
+                        && IsSilent()
+                    )
+                    {
+                        await LeaveAsync(connection, failure, other).ConfigureAwait(false);
+                    }
+                }
+                else
+                {
+                    acceptsConnections = true;
+                }
+
+                await WaitAsync(pause.Length).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            hsm.Connections.IsSilent = false;
+        }
+    }
+
+    // The firewall may have forgotten the idle connections too, so all are replaced.
+    private void ReplaceIfForgotten(Connection connection)
+    {
+        if (connection.Silence >= patience + TimeSpan.FromSeconds(connection.UnansweredBytes / MinBytesPerSecond))
+        {
+            connection.Hsm!.Connections.Retire();
+            connection.GiveUp("the connection no longer answers");
+        }
+    }
+
+    private async Task LeaveAsync(Connection silent, Exception failure, KnownHsm other)
+    {
+        const string Cause = "the HSM no longer answers";
+        var hsm = silent.Hsm!;
+        var connections = watch.Connections.Where(connection => connection.Hsm == hsm);
+        if (hsm != hsms.Home || !state.Exists || Connector.IsPortClosed(failure) || silent.Silence >= patience)
+        {
+            hsms.Lose(hsm);
+            connections.ToList().ForEach(connection => connection.GiveUp(Cause));
+        }
+        else if (other.IsListed && await scouts.ReachAsync(other).ConfigureAwait(false))
+        {
+            hsm.Connections.IsSilent = true;
+            connections.ToList().ForEach(connection => connection.GiveUpStatelessCalls(Cause));
+        }
+    }
+
+    // Asks the other HSMs, the best one first, until one answers.
+    private async Task<KnownHsm?> FindOtherAsync(KnownHsm silent, TimeSpan within)
+    {
+        for (List<KnownHsm> asked = [silent]; hsms.Next(asked) is { } other; asked.Add(other))
+        {
+            if (other.Connections.IsHeardWithin(within) || await connector.ProbeAsync(other, within, disposed).ConfigureAwait(false) is null)
+            {
+                hsms.Reached(other, other.Id);
+                return other;
+            }
+        }
+
+        return null;
+    }
+}
