@@ -167,7 +167,6 @@ public sealed class ClockTests : IAsyncLifetime
             {
                 Hsms = [path.EndPoint],
                 FollowCluster = false,
-                Connections = 1, // otherwise the creation below could choose a new connection, whose handshake gets no answer
             }
         );
         var made = await _world.CallAsync(

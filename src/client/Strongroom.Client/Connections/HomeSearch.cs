@@ -133,7 +133,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         }
     }
 
-    // Of several failures, the call reports the one that says most about the cause.
+    // The call reports the failure that says most about the cause.
     private static int Weight(Exception failure) =>
         failure switch
         {

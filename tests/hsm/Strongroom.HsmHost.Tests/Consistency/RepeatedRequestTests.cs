@@ -166,6 +166,7 @@ public sealed class RepeatedRequestTests(ThreeHsms hsms)
     private async Task AfterLossAsync(Func<TestCluster.Node[], Task<HsmClient>> connect, Func<HsmClient, Task> request, int lost, Func<Task>? meanwhile = null)
     {
         var (first, second) = (hsms.Cluster.Nodes[lost], hsms.Cluster.Nodes[(lost + 1) % 3]);
+        hsms.Cluster.KeepsSilentConnections = true;
 
         // Each request uses its own address, because an HSM increasingly delays its answers to an address that sends wrong passwords.
         await using var path = new NetworkPath(first.EndPoint, TestHsm.RandomLoopback());

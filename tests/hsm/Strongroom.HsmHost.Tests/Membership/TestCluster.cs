@@ -48,6 +48,9 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
     /// <summary>The certificate that clients present from now on. Null: none.</summary>
     public SslStreamCertificateContext? ClientCertificate { get; set; }
 
+    /// <summary>Whether new clients keep a silent connection for as long as the HSM accepts new ones.</summary>
+    public bool KeepsSilentConnections { get; set; }
+
     public string Store => store ?? _folder.File("store/store.db");
 
     /// <summary>A cluster with an admin and the crypto-user app; other HSMs join without an admin's approval.</summary>
@@ -178,6 +181,7 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
             ClientCertificate = ClientCertificate,
             Trust = TestHsm.Trust(Customer, ClusterTrust.KeySha256(X509Certificate2.CreateFromPem(_certificate))),
             ReachWithin = TimeSpan.FromSeconds(60),
+            Patience = TimeSpan.FromSeconds(KeepsSilentConnections ? 3600 : 5),
         };
 
     /// <summary>The same, logged in as the crypto-user.</summary>

@@ -165,6 +165,15 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Fact]
+    public async Task Login_whose_reply_was_lost_succeeds_when_it_is_repeated()
+    {
+        await using var client = Client(options => options with { FollowCluster = false });
+        _hsms[0].LosesNextLogin = true;
+        await client.LoginAsync(UserType.User, "app", default, Cancel);
+        Assert.Equal((2, 1), (_hsms[0].Count(Function.Login), _hsms[0].Count(Function.RenewTicket)));
+    }
+
+    [Fact]
     public async Task Closing_an_idle_connection_does_not_fail_a_call_that_cannot_be_repeated()
     {
         await using var client = Client(options => options with { FollowCluster = false });

@@ -72,6 +72,9 @@ internal sealed class FakeHsm : IDisposable
     /// <summary>Whether it drops the connection in place of the next answer to an Echo.</summary>
     public bool LosesNextEcho { get; set; }
 
+    /// <summary>Whether it executes the next Login, but drops the connection in place of the answer.</summary>
+    public bool LosesNextLogin { get; set; }
+
     /// <summary>Whether it answers that its data is older than what the client has seen. A real HSM does so only when the store is slow.</summary>
     public bool IsBehind { get; set; }
 
@@ -194,6 +197,12 @@ internal sealed class FakeHsm : IDisposable
                 }
             }
 
+            if (head.Function == Function.Login && LosesNextLogin)
+            {
+                (LosesNextLogin, _isLoggedIn) = (false, true);
+                return;
+            }
+
             _ = SendAsync(Answer(head, reader, echo), isWork: !echo.IsEmpty || head.Function is Function.Perform or Function.UseKeyToken);
         }
 
@@ -224,6 +233,8 @@ internal sealed class FakeHsm : IDisposable
             case Function.Login:
                 _isLoggedIn = true;
                 return Reply(new LoginReply(new byte[1], 3600));
+            case Function.RenewTicket:
+                return Reply(new RenewTicketReply(new byte[1], 3600));
             case Function.CloseAllSessions:
                 _isLoggedIn = false;
                 return Reply(new CloseAllSessionsReply());
