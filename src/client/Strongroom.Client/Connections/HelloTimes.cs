@@ -3,7 +3,7 @@ namespace Strongroom.Client.Connections;
 /// <summary>
 /// Remembers how long HSMs recently took to answer a Hello on a new connection. On a busy machine all HSMs are slow, and changing to
 /// another one would not help. So an HSM is considered lost only after several times the longest recent answer time. The PKCS#11 library
-/// uses the same rule (sr_hello_timeout in native/pkcs11/failover.c).
+/// uses the same rule (sr_hello_timeout in native/pkcs11/cluster/connect.c).
 /// </summary>
 internal sealed class HelloTimes(TimeProvider clock)
 {
