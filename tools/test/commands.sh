@@ -59,7 +59,7 @@ check_format() {
 
 lint_scripts() {
     shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/{runbooks,machines}/{run,stories/*.sh} tests/machines/make-released tests/custody/persons.sh tests/fips/cluster.sh tests/Strongroom.Simulation/run \
-        bench/{hot-methods,machine-gaps} packaging/windows* tests/windows/{wine,*.sh}
+        bench/machine-gaps packaging/windows* tests/windows/{wine,*.sh}
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.
