@@ -49,9 +49,9 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
     /// <summary>Creates the CA if there is none, and renews one that ends within a year. The endpoint's certificate can't outlast its CA.</summary>
     public void Prepare(DateTimeOffset now)
     {
-        if (Text is not { } present || Renewed(present, now) != present)
+        if (IfUsable(Text) is not { } present || Renewed(present, now) != present)
         {
-            Change(text => Renewed(text ?? OfCustomer(layout) ?? New(AuthorityGeneration.FirstName, now), now));
+            Change(text => Renewed(IfUsable(text) ?? IfUsable(OfCustomer(layout)) ?? New(AuthorityGeneration.FirstName, now), now));
         }
     }
 
@@ -95,6 +95,18 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
         PrivateFile.Write(files.Authority, text[..StartOfKey(text)], PrivateFile.Everyone);
         PrivateFile.Write(files.Key, key.ExportPkcs8PrivateKeyPem() + "\n");
         PrivateFile.Write(files.Certificate, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
+    }
+
+    // Issue needs both extensions. So no client can depend on a CA without them, and it can be replaced.
+    private static string? IfUsable(string? text)
+    {
+        using var authority = text is null ? null : X509Certificate2.CreateFromPem(text);
+        return
+            authority is not null
+            && authority.Extensions.Any(extension => extension is X509BasicConstraintsExtension { CertificateAuthority: true })
+            && authority.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension)
+            ? text
+            : null;
     }
 
     private static int StartOfKey(string text) => text.LastIndexOf("-----BEGIN ", StringComparison.Ordinal);

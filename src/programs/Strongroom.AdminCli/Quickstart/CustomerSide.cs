@@ -14,7 +14,12 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
 {
     private const string CryptoUser = "crypto_user";
     private const string Admin = "admin";
-    private static readonly Dictionary<string, string> NoVariables = [];
+
+    // The host's openssl.cnf need not have a section with these.
+    private const string CaExtensions = "-addext basicConstraints=critical,CA:true -addext subjectKeyIdentifier=hash";
+
+    // The user's OPENSSL_CONF may load a provider that needs a running cluster.
+    private static readonly Dictionary<string, string> NoConfiguration = new() { ["OPENSSL_CONF"] = "" };
 
     /// <summary>
     /// Checks the certificates of the cluster's hardware with openssl, signs the cluster's request with the customer's CA, and initialises the cluster.
@@ -35,15 +40,15 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
                         await Tool.ShowAsync(
                             folder,
                             $"openssl verify -CAfile {root}-root.crt -untrusted {name}_{hardware}HardwareCertificate.crt {name}_HsmCertificate.crt",
-                            NoVariables,
+                            NoConfiguration,
                             cancel
                         )
                     ).Trim()
             );
         }
 
-        var certified = await Tool.ShowAsync(folder, $"openssl x509 -in {name}_HsmCertificate.crt -pubkey -noout", NoVariables, cancel);
-        var requested = await Tool.ShowAsync(folder, $"openssl req -in {name}_ClusterCsr.csr -verify -pubkey -noout", NoVariables, cancel);
+        var certified = await Tool.ShowAsync(folder, $"openssl x509 -in {name}_HsmCertificate.crt -pubkey -noout", NoConfiguration, cancel);
+        var requested = await Tool.ShowAsync(folder, $"openssl req -in {name}_ClusterCsr.csr -verify -pubkey -noout", NoConfiguration, cancel);
 
         // OpenSSL 3.5 writes "self-signature verify OK" to standard output before the key. Older versions write it to standard error.
         if (!requested.Trim().EndsWith(certified.Trim(), StringComparison.Ordinal))
@@ -59,8 +64,8 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         {
             await Tool.ShowAsync(
                 folder,
-                "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -noenc -days 3652 -subj /CN=Quickstart-customer-CA -keyout customerCA.key -out customerCA.crt",
-                NoVariables,
+                $"openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-384 -noenc -days 3652 -subj /CN=Quickstart-customer-CA {CaExtensions} -keyout customerCA.key -out customerCA.crt",
+                NoConfiguration,
                 cancel
             );
             File.SetUnixFileMode(Path.Combine(folder, "customerCA.key"), PrivateFile.OwnerOnly);
@@ -69,7 +74,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         await Tool.ShowAsync(
             folder,
             $"openssl x509 -req -in {name}_ClusterCsr.csr -CA customerCA.crt -CAkey customerCA.key -CAcreateserial -days 3652 -out {name}_CustomerHsmCertificate.crt",
-            NoVariables,
+            NoConfiguration,
             cancel
         );
         await clusters.InitializeAsync(
