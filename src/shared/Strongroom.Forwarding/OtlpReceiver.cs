@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
 using Strongroom.Audit;
+using Strongroom.Files;
 
 namespace Strongroom.Forwarding;
 
@@ -24,12 +25,7 @@ internal sealed class OtlpReceiver : IReceiver
     public OtlpReceiver(Uri to, string? caFile, (string Name, string Version) service)
     {
         (_to, _service) = (to, service);
-        var handler = new SocketsHttpHandler
-        {
-            UseProxy = false,
-            AllowAutoRedirect = false,
-            SslOptions = ReceiverTrust.Options(null, caFile),
-        };
+        var handler = new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.CreateHandler();
         _http = new HttpClient(handler) { Timeout = MaxWait };
     }
 

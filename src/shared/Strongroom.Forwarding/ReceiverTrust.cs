@@ -10,9 +10,9 @@ namespace Strongroom.Forwarding;
 /// </summary>
 internal static class ReceiverTrust
 {
-    public static SslClientAuthenticationOptions Options(string? host, string? caFile)
+    public static SslClientAuthenticationOptions Options(string? caFile)
     {
-        var options = new SslClientAuthenticationOptions { TargetHost = host, EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13 };
+        var options = new SslClientAuthenticationOptions { EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13 };
         if (caFile is not null)
         {
             options.CertificateChainPolicy = PrivateCa.Policy(SavedText.ReadPemFile(caFile), offline: true);

@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
+using Strongroom.Files;
 
 namespace Strongroom.Forwarding;
 
@@ -32,10 +33,10 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         }
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(MaxWait);
         try
         {
-            var stream = await ConnectAsync(deadline.Token);
+            var stream = await ConnectAsync(cancel);
+            deadline.CancelAfter(MaxWait);
             await stream.WriteAsync(bytes.GetBuffer().AsMemory(0, (int)bytes.Length), deadline.Token);
             await stream.FlushAsync(deadline.Token);
         }
@@ -76,21 +77,9 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         }
 
         await DisposeAsync();
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(to, cancel);
-            var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
-            _stream = stream;
-            await stream.AuthenticateAsClientAsync(ReceiverTrust.Options(to.Host, caFile), cancel);
-            _gone = stream.ReadAsync(new byte[1], CancellationToken.None).AsTask();
-            return stream;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
+        var stream = _stream = await new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.ConnectTlsAsync(to, cancel);
+        _gone = stream.ReadAsync(new byte[1], CancellationToken.None).AsTask();
+        return stream;
     }
 
     private Task<int>? _gone;

@@ -47,6 +47,11 @@ internal static class EtcdErrors
         {
             causes.Add(cause);
         }
+        if (causes.OfType<StoreAwayException>().FirstOrDefault() is { } unreadable)
+        {
+            return new(unreadable.Message, DidNothing: true, Lasts: true);
+        }
+
         if (causes.OfType<AuthenticationException>().FirstOrDefault() is { } untrusted)
         {
             return new($"its certificate does not fit {location.Ca} or its address ({untrusted.Message})", DidNothing: true, Lasts: true);

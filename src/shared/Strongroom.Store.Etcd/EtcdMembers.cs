@@ -37,7 +37,16 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     /// <summary>Sends the first request of a program, which takes seconds on a busy machine.</summary>
     /// <exception cref="StoreAwayException">No member answers.</exception>
     public async Task<T> ReadFirstAsync<T>(Call<T> call, CancellationToken cancel)
-        where T : class, IAnswer => (await AskAsync(call, mayRepeat: true, FirstAnswerDeadline, cancel))!;
+        where T : class, IAnswer
+    {
+        // Slow look-ups then run at the same time.
+        foreach (var member in _ring.All)
+        {
+            Outgoing.BeginLookUp(member.Host);
+        }
+
+        return (await AskAsync(call, mayRepeat: true, FirstAnswerDeadline, cancel))!;
+    }
 
     /// <summary>
     /// Sends a request whose answer has only a few bytes. The deadline is short, so that another member is asked soon if one does not answer.
@@ -107,10 +116,6 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
                     throw refusal;
                 }
                 var failure = failures[member.Address] = EtcdErrors.Explain(failed, location);
-                if (failure.Lasts)
-                {
-                    member.Forget();
-                }
                 Leave(member);
                 if (!mayRepeat && !failure.DidNothing)
                 {
@@ -119,7 +124,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
-                failures[member.Address] = new($"no answer within {within.TotalSeconds:0} s", DidNothing: false, Lasts: false);
+                failures[member.Address] = new(member.ExplainSilence(within), DidNothing: false, Lasts: false);
                 Leave(member);
                 if (!mayRepeat)
                 {
@@ -128,7 +133,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             }
             if (attempt % count == 0)
             {
-                var lasts = attempt > count && failures.Values.All(failure => failure.Lasts); // The second round has read the certificate files again.
+                var lasts = attempt > count && failures.Values.All(failure => failure.Lasts); // The files may have been replaced during the first round.
                 if (lasts || clock.GetElapsedTime(began) > MaxWait)
                 {
                     var causes = string.Join("; ", failures.Select(failure => $"{failure.Key}: {failure.Value.Why}"));

@@ -22,6 +22,8 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
 
     public string Address => address;
 
+    public string Host { get; } = new Uri($"https://{address}").IdnHost;
+
     public KV.KVClient Records => new(Channel());
 
     public Watch.WatchClient Changes => new(Channel());
@@ -30,14 +32,9 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
 
     public Maintenance.MaintenanceClient Maintenance => new(Channel());
 
-    /// <summary>Call this after certificates were refused. The next use reads the certificate files again, so a renewed certificate needs no restart.</summary>
-    public void Forget()
-    {
-        lock (_lock)
-        {
-            _channel = null; // Not disposed, because another thread may be about to use it. It has no connection.
-        }
-    }
+    /// <summary>Explains why a call has reached its time limit.</summary>
+    public string ExplainSilence(TimeSpan within) =>
+        Outgoing.AwaitsLookUp(Host) ? $"the name servers have not resolved {Host} yet" : $"no answer within {within.TotalSeconds:0.#} s";
 
     public void Dispose()
     {
@@ -67,18 +64,15 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
         }
     }
 
-    private SocketsHttpHandler Handler() =>
-        new()
-        {
-            SslOptions = Tls(),
-            UseProxy = false,
-            ConnectTimeout = TimeSpan.FromSeconds(1),
+    private SocketsHttpHandler Handler()
+    {
+        var handler = new Outgoing { ConnectWithin = TimeSpan.FromSeconds(1), ReadTls = Tls }.CreateHandler();
 
-            // A watch may receive nothing for hours. These pings detect that its connection is dead.
-            KeepAlivePingDelay = TimeSpan.FromSeconds(20),
-            KeepAlivePingTimeout = TimeSpan.FromSeconds(20),
-            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-        };
+        // A watch may receive nothing for hours. These pings detect that its connection is dead.
+        handler.KeepAlivePingDelay = handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(20);
+        handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
+        return handler;
+    }
 
     private SslClientAuthenticationOptions Tls()
     {
@@ -94,7 +88,12 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
             return found;
         });
         var own = Read(location.Key, path => X509Certificate2.CreateFromPemFile(location.Certificate, path));
-        return new() { CertificateChainPolicy = policy, ClientCertificateContext = SslStreamCertificateContext.Create(own, chain, offline: true) };
+        return new()
+        {
+            CertificateChainPolicy = policy,
+            ClientCertificateContext = SslStreamCertificateContext.Create(own, chain, offline: true),
+            ApplicationProtocols = [SslApplicationProtocol.Http2],
+        };
     }
 
     private static T Read<T>(string path, Func<string, T> read)
@@ -105,10 +104,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new StoreAwayException(
-                $"etcd can't be asked: {path} can't be read ({failed.Message}). Put the right file there; the HSM tries again by itself.",
-                failed
-            );
+            throw new StoreAwayException($"{path} can't be read ({failed.Message}). Put the right file there", failed);
         }
     }
 }

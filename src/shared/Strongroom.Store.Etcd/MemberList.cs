@@ -121,21 +121,11 @@ internal sealed class MemberList : IDisposable
         }
         catch (RpcException failed)
         {
-            var failure = EtcdErrors.Explain(failed, _location);
-            if (failure.Lasts)
-            {
-                member.Forget();
-            }
-
-            return failure.Why;
-        }
-        catch (StoreAwayException unreadable)
-        {
-            return unreadable.Message;
+            return EtcdErrors.Explain(failed, _location).Why;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return $"no answer within {AnswerWithin.TotalSeconds:0} s";
+            return member.ExplainSilence(AnswerWithin);
         }
     }
 

@@ -68,7 +68,8 @@ internal sealed class RunningHsm(
     public HardwareIdentity Unsealed()
     {
         steps.RequireNoFailure();
-        return _identity ?? throw new NotNowException($"this HSM is sealed: {(WaitsFor == WaitsForPassphrase ? "it " : "")}{WaitsFor}");
+        return _identity
+            ?? throw new NotNowException($"this HSM is sealed: {(WaitsFor.StartsWith(WaitsForPassphrase, StringComparison.Ordinal) ? "it " : "")}{WaitsFor}");
     }
 
     /// <exception cref="NotNowException">The HSM is not unsealed, or already has a cluster.</exception>

@@ -214,7 +214,7 @@ internal sealed class UnsealingSteps(
         catch (Exception passing) when (PassingFault.Is(passing) && running.Cluster is null)
         {
             root.Dispose();
-            running.WaitsFor = SealedCause();
+            running.WaitsFor = StepRunner.Shorten($"{SealedCause()}. It was unsealed, but could not open the cluster: {PassingFault.Describe(passing)}");
             throw new NotNowException($"{PassingFault.Describe(passing)}. Unseal this HSM again then");
         }
     }

@@ -39,12 +39,8 @@ public static class CertificateDates
             var address = new Uri($"https://{member}/");
             var trust = PrivateCa.Policy(File.ReadAllText(access.Ca), offline: true);
             using var own = X509Certificate2.CreateFromPemFile(access.Certificate, access.Key);
-            using var socket = new TcpClient();
-            await socket.ConnectAsync(address.DnsSafeHost, address.Port, deadline.Token);
-            await using var tls = new SslStream(socket.GetStream());
             var options = new SslClientAuthenticationOptions
             {
-                TargetHost = address.DnsSafeHost,
                 CertificateChainPolicy = trust,
                 ClientCertificateContext = SslStreamCertificateContext.Create(own, null, offline: true),
                 RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
@@ -53,7 +49,7 @@ public static class CertificateDates
                     return errors == SslPolicyErrors.None;
                 },
             };
-            await tls.AuthenticateAsClientAsync(options, deadline.Token);
+            await using var tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(new(address.DnsSafeHost, address.Port), deadline.Token);
         }
         catch (Exception failed)
             when (IsUnreadable(failed) || failed is SocketException or AuthenticationException or OperationCanceledException or UriFormatException)

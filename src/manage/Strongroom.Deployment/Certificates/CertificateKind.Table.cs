@@ -40,8 +40,8 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     public static CertificateKind EtcdClient { get; } = new("etcd-client", NoStore, ReplaceFile);
     public static CertificateKind EtcdMember { get; } =
         new("etcd-member", "the HSMs refuse this member of etcd", (_, one) => $"Replace the certificate and key on the machine of {one.Source}.");
-    public static CertificateKind KmsClient { get; } = new("kms-client", "custom key stores refuse the KMS", ReplaceAndRestart);
-    public static CertificateKind KmsProxyCa { get; } = new("kms-proxy-ca", "the KMS refuses external key stores", ReplaceAndRestart);
+    public static CertificateKind KmsClient { get; } = new("kms-client", "custom key stores refuse the KMS", ReplaceFile);
+    public static CertificateKind KmsProxyCa { get; } = new("kms-proxy-ca", "the KMS refuses external key stores", ReplaceFile);
     public static CertificateKind KmsAttestationCa { get; } = new("kms-attestation-ca", "the KMS refuses attested programs", ReplaceAndRestart);
     public static CertificateKind KmipClient { get; } =
         new("kmip-client", "this client can't fetch its keys", (layout, one) => OwnCommand.In(layout, "kmip renew-client", "--name", one.Of));
@@ -49,10 +49,7 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
         new("kmip-client-old", "this client needs its newer certificate", (layout, one) =>
             $"Install the newer certificate, then run: {OwnCommand.In(layout, "kmip revoke-client", "--name", one.Of, "--fingerprint", one.Source)}"
         );
-    public static CertificateKind AuditReceiverCa { get; } =
-        new("audit-receiver-ca", "the audit log is not forwarded", (layout, one) =>
-            $"Replace {one.Source}, then run: {OwnCommand.In(layout, "hsm restart", "--hsm", one.Of)}"
-        );
+    public static CertificateKind AuditReceiverCa { get; } = new("audit-receiver-ca", "the audit log is not forwarded", ReplaceFile);
 
     /// <summary>How to renew an expired certificate. Null if <see cref="Renewal"/> also applies then.</summary>
     public Func<Layout, DatedCertificate, string>? RenewalAfterExpiry { get; init; }

@@ -58,7 +58,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     // A sealed HSM does not serve applications, but it serves its metrics. If a firewall blocks the metrics port, nobody can know whether the HSM is sealed.
     private static async Task<bool> IsSealedAsync(HsmPlace place, CancellationToken cancel)
     {
-        using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+        using var handler = new Outgoing().CreateHandler();
         using var http = new HttpClient(handler) { Timeout = MetricsWithin, MaxResponseContentBufferSize = MaxMetricsLength };
         try
         {

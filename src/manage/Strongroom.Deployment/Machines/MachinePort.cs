@@ -62,12 +62,8 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     private async Task<T> SendAsync<T>(string path, HttpContent? content, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancel)
     {
         var (place, isOther) = (new IPEndPoint(address, Port), false);
-        using var handler = new SocketsHttpHandler
-        {
-            UseProxy = false,
-            AllowAutoRedirect = false,
-            ConnectTimeout = TimeSpan.FromSeconds(5),
-        };
+        using var handler = new Outgoing().CreateHandler();
+        handler.ConnectTimeout = TimeSpan.FromSeconds(5);
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) =>
             !(isOther = shown is null || !SHA256.HashData(shown.GetRawCertData()).AsSpan().StartsWith(pin));
         using var http = new HttpClient(handler) { Timeout = within, MaxResponseContentBufferSize = MaxMessageBytes };

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Net.Sockets;
+using System.Net.Security;
 using Strongroom.Files;
 
 namespace Strongroom.Kms.Stores;
@@ -21,38 +21,22 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
 
     internal SocketsHttpHandler CreateHandler()
     {
-        var handler = PrivateCa.Handler(Authorities);
+        var handler = new Outgoing
+        {
+            ReadTls = ReadTls,
+            Redirect = place => Addresses.TryGetValue(place.Host, out var known) ? new(known.Address.ToString(), known.Port) : place,
+        }.CreateHandler();
         handler.PooledConnectionIdleTimeout = TimeSpan.FromMinutes(5);
         handler.PooledConnectionLifetime = TimeSpan.FromHours(1);
-        handler.AllowAutoRedirect = false;
         handler.UseCookies = false;
         handler.MaxResponseHeadersLength = 16;
-        if (Addresses.Count > 0)
-        {
-            handler.ConnectCallback = ConnectAsync;
-        }
-
-        if (Client is var (certificate, key))
-        {
-            handler.SslOptions.ClientCertificateContext = ClientCertificateFiles.Read(certificate, key);
-        }
-
         return handler;
     }
 
-    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
+    private SslClientAuthenticationOptions ReadTls() =>
+        new()
         {
-            EndPoint target = Addresses.TryGetValue(context.DnsEndPoint.Host, out var known) ? known : context.DnsEndPoint;
-            await socket.ConnectAsync(target, cancel);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+            CertificateChainPolicy = Authorities is null ? null : PrivateCa.Policy(File.ReadAllText(Authorities)),
+            ClientCertificateContext = Client is var (certificate, key) ? ClientCertificateFiles.Read(certificate, key) : null,
+        };
 }

@@ -42,10 +42,10 @@ internal sealed class HsmRelay(Layout layout, Func<Task> started)
 
             await started();
             var cluster = new KmsFiles(layout).Read()?.Cluster;
-            using var hsm = new TcpClient { NoDelay = true };
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
-            await hsm.ConnectAsync(DeploymentFile.Read(layout).Hsms.First(one => one.Cluster == cluster).Address, HsmAddress.Port, ended.Token);
-            Task[] directions = [input.CopyToAsync(hsm.GetStream(), ended.Token), hsm.GetStream().CopyToAsync(output.AsStream(), ended.Token)];
+            var address = DeploymentFile.Read(layout).Hsms.First(one => one.Cluster == cluster).Address;
+            await using var hsm = await new Outgoing().ConnectAsync(new(address, HsmAddress.Port), ended.Token);
+            Task[] directions = [input.CopyToAsync(hsm, ended.Token), hsm.CopyToAsync(output.AsStream(), ended.Token)];
             await Task.WhenAny(directions);
             await ended.CancelAsync();
             await Task.WhenAll(directions);

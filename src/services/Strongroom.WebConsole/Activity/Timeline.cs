@@ -4,6 +4,7 @@ using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.AuditClient;
 using Strongroom.Client;
+using Strongroom.Files;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.Wire;
 
@@ -132,7 +133,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
             return [];
         }
 
-        var address = (await Dns.GetHostAddressesAsync(hsm.Address, visit.Cancel))[0];
+        var address = (await Outgoing.ResolveAsync(hsm.Address, visit.Cancel))[0];
         await using var client = cluster.At(new IPEndPoint(address, (int)hsm.Port), AnswerWithin);
         var source = new AuditSource(client);
         var filter = new EntryFilter(Key: handle, Failures: show == "refused", From: _from, Until: _until);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Strongroom.Client;
+using Strongroom.Files;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;
@@ -34,7 +35,7 @@ internal static class LastKeyUses
     {
         try
         {
-            var address = (await Dns.GetHostAddressesAsync(hsm.Address, cancel))[0];
+            var address = (await Outgoing.ResolveAsync(hsm.Address, cancel))[0];
             await using var client = cluster.At(new IPEndPoint(address, (int)hsm.Port), AnswerWithin);
             return await Task.WhenAll(keys.Select(key => client.CallAsync<GetKeyTimesRequest, GetKeyTimesReply>(new(key), cancel)));
         }

@@ -80,7 +80,8 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
 
     private static SocketsHttpHandler HandlerOf(ProviderSettings settings)
     {
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = !new Uri(settings.Issuer).IsLoopback };
+        var handler = new Outgoing().CreateHandler();
+        handler.UseProxy = !new Uri(settings.Issuer).IsLoopback;
         if (settings.Authorities is { } authorities)
         {
             handler.SslOptions.CertificateChainPolicy = PrivateCa.Policy(authorities);

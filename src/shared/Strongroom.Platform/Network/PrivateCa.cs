@@ -7,8 +7,13 @@ public static class PrivateCa
 {
     /// <summary>Returns an HTTP handler that connects without a proxy.</summary>
     /// <param name="caFile">A PEM file with the CAs. Null: the CAs that this machine trusts.</param>
-    public static SocketsHttpHandler Handler(string? caFile) =>
-        new() { UseProxy = false, SslOptions = { CertificateChainPolicy = caFile is null ? null : Policy(File.ReadAllText(caFile)) } };
+    public static SocketsHttpHandler Handler(string? caFile)
+    {
+        var policy = caFile is null ? null : Policy(File.ReadAllText(caFile));
+        var handler = new Outgoing().CreateHandler();
+        (handler.AllowAutoRedirect, handler.SslOptions.CertificateChainPolicy) = (true, policy);
+        return handler;
+    }
 
     /// <summary>Returns the policy that checks a server's certificate.</summary>
     /// <param name="pem">The certificates of the CAs.</param>

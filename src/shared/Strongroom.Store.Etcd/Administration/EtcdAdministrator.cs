@@ -110,17 +110,11 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
         }
         catch (RpcException failed)
         {
-            var failure = EtcdErrors.Explain(failed, _location);
-            if (failure.Lasts)
-            {
-                member.Forget();
-            }
-
-            throw new StoreAwayException($"etcd at {address}: {failure.Why}", failed);
+            throw new StoreAwayException($"etcd at {address}: {EtcdErrors.Explain(failed, _location).Why}", failed);
         }
         catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
         {
-            throw new StoreAwayException($"etcd at {address}: no answer within {within.TotalSeconds:0.#} s", late);
+            throw new StoreAwayException($"etcd at {address}: {member.ExplainSilence(within)}", late);
         }
     }
 }

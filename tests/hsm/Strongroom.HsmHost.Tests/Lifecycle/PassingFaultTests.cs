@@ -1,8 +1,12 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Faults;
 using Strongroom.Hsm.Audit;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.State;
+using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 using Strongroom.Wire;
 
@@ -33,6 +37,30 @@ public sealed class PassingFaultTests
         var refused = await Assert.ThrowsAsync<NotNowException>(() => steps.RunAsync<bool>(() => throw fault, Cancel));
         Assert.Contains(fault.Message.TrimEnd('.'), refused.Message, StringComparison.Ordinal);
         Assert.True(await steps.RunAsync(() => Task.FromResult(true), Cancel));
+    }
+
+    [Fact]
+    public async Task Sealed_HSM_names_the_store_that_it_could_not_reach_after_its_passphrase()
+    {
+        const string Passphrase = "correct horse battery staple\n";
+        await using var hsm = new TrustedHsm();
+        await TrustedHsm.SucceedsAsync(hsm.CreateAsync("passphrase", Passphrase));
+        await hsm.StartAsync();
+        await TrustedHsm.SucceedsAsync(hsm.DoAsync("unseal", Passphrase));
+        await hsm.ActivateAsync();
+        await hsm.StopAsync();
+
+        // The port accepts connections, but the HSM lacks the files for TLS.
+        using var etcd = new TcpListener(IPAddress.Loopback, 0);
+        etcd.Start();
+        var (file, missing) = (Path.Combine(hsm.State, "hsm.json"), hsm.Folder.File("missing.pem"));
+        var settings = JsonNode.Parse(await File.ReadAllTextAsync(file, Cancel))!;
+        settings["store"] = $"etcd://{etcd.LocalEndpoint}/a?ca={missing}&cert={missing}&key={missing}";
+        await File.WriteAllTextAsync(file, settings.ToJsonString(), Cancel);
+        await hsm.StartAsync();
+
+        await TrustedHsm.FailsAsync(hsm.DoAsync("unseal", Passphrase), missing);
+        Assert.Matches("^waits for its passphrase.*etcd does not answer.*missing.pem", (await hsm.DescribeAsync()).Cause);
     }
 
     [Fact]

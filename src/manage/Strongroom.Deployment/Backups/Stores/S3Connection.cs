@@ -16,11 +16,9 @@ internal sealed class S3Connection : HttpClientFactory, IDisposable
     public S3Connection(RegionRecord store)
     {
         var credentials = ReadCredentials(store.Credentials!);
-        var handler = new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            SslOptions = { CertificateChainPolicy = store.S3Authorities is { } pem ? PrivateCa.Policy(pem) : null },
-        };
+        var handler = new Outgoing().CreateHandler();
+        handler.UseProxy = true;
+        handler.SslOptions.CertificateChainPolicy = store.S3Authorities is { } pem ? PrivateCa.Policy(pem) : null;
         _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan }; // TimedRegionStore has the deadline.
         var configuration = new AmazonS3Config
         {

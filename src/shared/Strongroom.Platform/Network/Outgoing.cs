@@ -1,0 +1,118 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+
+namespace Strongroom.Files;
+
+/// <summary>
+/// Opens the outgoing TCP connections of HSMs and servers. Each new connection resolves its name and reads its certificates again. The
+/// look-up has its own time limit. If it is slow or fails, the connection uses the last answer.
+/// </summary>
+public sealed class Outgoing
+{
+    private static readonly HostNames Names = new(Dns.GetHostAddressesAsync);
+
+    /// <summary>The time limit for connecting to one address, and again for the TLS handshake. It does not include the look-up.</summary>
+    public TimeSpan ConnectWithin { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Reads the certificates for one connection. Null: HTTP handlers use their own options.</summary>
+    public Func<SslClientAuthenticationOptions>? ReadTls { get; init; }
+
+    /// <summary>Returns the place to connect to instead of a host and port. The certificate must still have the host's name.</summary>
+    public Func<DnsEndPoint, DnsEndPoint> Redirect { get; init; } = place => place;
+
+    /// <summary>Returns at least one address.</summary>
+    /// <exception cref="SocketException">The name can't be resolved.</exception>
+    public static Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancel) => Names.ResolveAsync(host, cancel);
+
+    /// <summary>Starts to resolve a name that a later connection may need.</summary>
+    public static void BeginLookUp(string host) => _ = IPAddress.TryParse(host, out _) ? null : Names.Begin(host);
+
+    /// <summary>Whether connections to this host are waiting for a look-up.</summary>
+    public static bool AwaitsLookUp(string host) => Names.IsAwaited(host);
+
+    /// <summary>Returns a handler that uses no proxy and follows no redirects. It can be given a proxy only if <see cref="ReadTls"/> is null.</summary>
+    public SocketsHttpHandler CreateHandler() =>
+        new()
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+
+            // The handler does no handshake of its own on an SslStream.
+            ConnectCallback = async (context, cancel) =>
+                ReadTls is not null && context.InitialRequestMessage.RequestUri?.Scheme == Uri.UriSchemeHttps
+                    ? await ConnectTlsAsync(context.DnsEndPoint, cancel).ConfigureAwait(false)
+                    : await ConnectAsync(context.DnsEndPoint, cancel).ConfigureAwait(false),
+        };
+
+    /// <summary>Tries the host's addresses in turn.</summary>
+    /// <exception cref="SocketException">The name can't be resolved, or no address accepts the connection in time.</exception>
+    public async Task<NetworkStream> ConnectAsync(DnsEndPoint place, CancellationToken cancel)
+    {
+        var target = Redirect(place);
+        var addresses = await ResolveAsync(target.Host, cancel).ConfigureAwait(false);
+        for (var at = 0; ; at++)
+        {
+            try
+            {
+                return await ConnectToAsync(new IPEndPoint(addresses[at], target.Port), cancel).ConfigureAwait(false);
+            }
+            catch (SocketException) when (at + 1 < addresses.Length)
+            {
+                // The next address may work.
+            }
+        }
+    }
+
+    /// <summary>Connects, and does the handshake with the options of <see cref="ReadTls"/>.</summary>
+    /// <exception cref="SocketException">See <see cref="ConnectAsync"/>. Also thrown if the handshake takes too long.</exception>
+    /// <exception cref="System.Security.Authentication.AuthenticationException">The handshake has failed.</exception>
+    public async Task<SslStream> ConnectTlsAsync(DnsEndPoint place, CancellationToken cancel)
+    {
+        var stream = new SslStream(await ConnectAsync(place, cancel).ConfigureAwait(false));
+        try
+        {
+            var options = ReadTls?.Invoke() ?? new();
+            options.TargetHost ??= place.Host.Trim('[', ']');
+
+            // A resumed session would keep the old certificates.
+            options.AllowTlsResume = false;
+            await InTimeAsync(deadline => stream.AuthenticateAsClientAsync(options, deadline), "TLS handshake", cancel).ConfigureAwait(false);
+            return stream;
+        }
+        catch
+        {
+            await stream.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async Task<NetworkStream> ConnectToAsync(IPEndPoint place, CancellationToken cancel)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await InTimeAsync(deadline => socket.ConnectAsync(place, deadline).AsTask(), "connection", cancel).ConfigureAwait(false);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private async Task InTimeAsync(Func<CancellationToken, Task> step, string name, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(ConnectWithin);
+        try
+        {
+            await step(deadline.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new SocketException((int)SocketError.TimedOut, $"no {name} within {ConnectWithin.TotalSeconds:0.#} s");
+        }
+    }
+}
