@@ -191,3 +191,27 @@ tests:
             exp_annotations:
               summary: "s: AWS KMS gives up one in a hundred requests to the external key store proxy"
               description: It waits 250 ms for each answer.
+
+  - interval: 1m
+    input_series:
+      - { series: 'strongroom_limit_used{instance="a",limit="connections"}', values: "95x20" }
+      - { series: 'strongroom_limit_max{instance="a",limit="connections"}', values: "100x20" }
+      - { series: 'strongroom_limit_refusals_total{instance="a",limit="connections"}', values: "0+1x20" }
+      - { series: 'strongroom_limit_used{instance="a",limit="handshakes"}', values: "0x3 100 0x16" }
+      - { series: 'strongroom_limit_max{instance="a",limit="handshakes"}', values: "100x20" }
+      - { series: 'strongroom_limit_refusals_total{instance="a",limit="handshakes"}', values: "0x3 500x17" }
+    alert_rule_test:
+      - alertname: LimitNearlyReached
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { instance: a, limit: connections, severity: warning }
+            exp_annotations:
+              summary: "a: 95% of its connections are in use"
+              description: At the limit, new ones replace idle ones (docs/operate/monitoring.md).
+      - alertname: LimitRefusesClients
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { instance: a, limit: connections, severity: critical }
+            exp_annotations:
+              summary: a refuses clients, because it has too many connections
+              description: None of them is idle (docs/operate/monitoring.md).

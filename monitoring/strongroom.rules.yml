@@ -95,6 +95,24 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: one operation in a hundred takes more than 100 ms"
 
+  # HSMs and servers report their limits on connections, handshakes and instances under the same names.
+  - name: strongroom-limits
+    rules:
+      - alert: LimitNearlyReached
+        expr: strongroom_limit_used / strongroom_limit_max >= 0.9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: {{ $value | humanizePercentage }} of its {{ $labels.limit }} are in use"
+          description: At the limit, new ones replace idle ones (docs/operate/monitoring.md).
+      - alert: LimitRefusesClients
+        expr: increase(strongroom_limit_refusals_total[5m]) > 0
+        for: 6m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} refuses clients, because it has too many {{ $labels.limit }}"
+          description: None of them is idle (docs/operate/monitoring.md).
+
   - name: strongroom-logins
     rules:
       - alert: HsmLoginsRefused

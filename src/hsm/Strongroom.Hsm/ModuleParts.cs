@@ -37,7 +37,7 @@ internal sealed class ModuleParts : IDisposable
         Logins = new Logins(state, clock, live.Forget, options.Notice);
         Sessions = new SessionTable(Logins, live.Forget);
         Creations = new AuditedCreations(Sessions, Journal);
-        Instances = new Instances(options.BootClock, Sessions, Budget, live.Forget);
+        Instances = new Instances(options.BootClock, Budget, Sessions.Clear);
         Tokens = new QuorumTokens(options.Cluster, options.Hsm, Logins, options.BootClock);
         Requests = new ApprovalRequests(options.Cluster, state, committer, Journal, clock);
         Gate = new QuorumGate(state, Logins, Tokens, Requests);

@@ -127,6 +127,9 @@ internal static partial class Log
     [LoggerMessage(2005, LogLevel.Error, "{Address}: request {Id}, {Function}, failed inside the HSM")]
     public static partial void RequestFailed(ILogger logger, string address, ulong id, Function function, Exception exception);
 
-    [LoggerMessage(2006, LogLevel.Debug, "{Address}: TLS handshake failed: {Cause}")]
+    [LoggerMessage(2006, LogLevel.Warning, "{Address}: TLS handshake failed: {Cause}")]
     public static partial void HandshakeFailed(ILogger logger, string address, string cause);
+
+    [LoggerMessage(2007, LogLevel.Warning, "{Address}: closed an idle connection to make room, because there are {Max} {Limit}")]
+    public static partial void Evicted(ILogger logger, string address, int max, string limit);
 }

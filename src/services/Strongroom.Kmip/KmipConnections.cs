@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
+using Strongroom.Aws.Tls;
+using Strongroom.Files;
 using Strongroom.Tls;
 
 namespace Strongroom.Kmip;
@@ -9,24 +11,24 @@ namespace Strongroom.Kmip;
 /// <summary>Serves connections. The handshake fails for a certificate that no client has, so strangers never reach the parser.</summary>
 internal sealed class KmipConnections(ServedCertificate certificate, IKmipService service, KmipMessages messages, CallCounters calls, ILogger log)
 {
-    /// <summary>Leaves room for handshakes when the maximum number of clients is connected.</summary>
-    public const int MaxSockets = MaxConnections + 1024;
+    /// <summary>Leaves room for connections that were replaced, but have not ended yet.</summary>
+    public const int MaxSockets = MaxConnections + MaxHandshakes + 256;
 
     private const int MaxConnections = 4096;
+    private const int MaxHandshakes = 2048;
     private const int MaxFromOneAddress = 1024;
-    private const int MaxSocketsOfOneAddress = MaxFromOneAddress + 256;
-    private const long MillisecondsBetweenLogs = 1000;
 
     private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10),
         TransferWithin = TimeSpan.FromSeconds(30),
         Linger = TimeSpan.FromSeconds(1);
 
-    // A connection is added only after its handshake, so strangers can't make the server close the connections of clients.
-    private readonly OpenConnections _authenticated = new(MaxConnections, MaxFromOneAddress);
-
-    // The open sockets of each address. Guarded by itself.
-    private readonly Dictionary<string, int> _open = [];
-    private long _nextLog;
+    // Handshakes have their own limit, so strangers can't make the server close the connections of clients.
+    private readonly ListenerLoad _load = calls.Watch(new("kmip", MaxConnections, MaxFromOneAddress) { Handshakes = new(MaxHandshakes, MaxFromOneAddress) });
+    private readonly ServedContext _context = new(
+        () => certificate.Current,
+        new() { AllowsTls12 = true, RefuseClient = sent => service.RefuseCertificate(KmipPeer.FingerprintOf(sent[0])) }
+    );
+    private readonly LogThrottle _refusals = new();
 
     /// <summary>Null if no peer can be a load balancer.</summary>
     public ListedProxies? Proxies { get; init; }
@@ -40,20 +42,16 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
             return;
         }
 
+        // An unfinished handshake counts as idle, so there is always room.
+        using var handshake = _load.Handshakes!.Admit(OpenConnections.EndReading(socket), address)!;
         try
         {
-            if (Count(address, +1) > MaxSocketsOfOneAddress)
-            {
-                Refuse(address, $"it has {MaxSocketsOfOneAddress} connections already");
-                return;
-            }
-
             // Databases keep idle connections for days, so only TCP ends those of dead clients.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 60);
             socket.NoDelay = true;
             await service.RequireServingAsync(stop);
-            await ServeAsync(socket, address, stop);
+            await ServeAsync(socket, address, handshake, stop);
         }
         catch (AwsException unavailable)
         {
@@ -62,10 +60,6 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         catch (Exception ended) when (ended is IOException or SocketException or OperationCanceledException)
         {
             // The client has disconnected or is too slow.
-        }
-        finally
-        {
-            Count(address, -1);
         }
     }
 
@@ -83,23 +77,17 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         }
     }
 
-    private async Task ServeAsync(Socket socket, string address, CancellationToken stop)
+    private async Task ServeAsync(Socket socket, string address, OpenConnections.Connection handshake, CancellationToken stop)
     {
-        string? cause = null;
-        var served = certificate.Current;
-        using var context = new TlsContext(
-            served.TargetCertificate,
-            served.IntermediateCertificates,
-            new() { AllowsTls12 = true, AcceptsClient = sent => (cause = service.RefuseCertificate(KmipPeer.FingerprintOf(sent[0]))) is null }
-        );
-        using var connection = new TlsConnection(socket, context);
+        using var connection = new TlsConnection(socket, _context.Current);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
         KmipPeer? peer = null;
         try
         {
             deadline.CancelAfter(HandshakeWithin);
             peer = new KmipPeer(KmipPeer.FingerprintOf(await connection.AcceptAsync(deadline.Token)), address);
-            using var admitted = _authenticated.Admit(() => EndReading(socket), address);
+            handshake.Dispose();
+            using var admitted = _load.Connections.Admit(OpenConnections.EndReading(socket), address);
             if (admitted is null)
             {
                 Refuse(address, "the limit of connections is reached, and none is idle");
@@ -107,11 +95,15 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
 
             while (admitted is not null && await AnswerAsync(connection, admitted, peer, deadline) && !peer.IsRefused) { }
         }
-        catch (IOException) when (connection.HasReceived)
+        catch (IOException failed) when (connection.HasReceived)
         {
             if (peer is null)
             {
-                Refuse(address, cause ?? "TLS failed. The client needs TLS 1.2 or 1.3, its own certificate, and the endpoint's CA");
+                _load.CountFailedHandshake();
+                Refuse(
+                    address,
+                    $"TLS handshake failed: {(failed is TlsException ? failed.Message : "the client has disconnected. It may lack the endpoint's CA")}"
+                );
             }
         }
         finally
@@ -121,19 +113,6 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
 
         deadline.CancelAfter(Linger);
         await connection.CloseAsync(deadline.Token);
-    }
-
-    // The connection's pending read returns, and it then closes as if the client had left.
-    private static void EndReading(Socket socket)
-    {
-        try
-        {
-            socket.Shutdown(SocketShutdown.Receive);
-        }
-        catch (Exception ended) when (ended is SocketException or ObjectDisposedException)
-        {
-            // The connection has already ended.
-        }
     }
 
     // Returns false if the connection was replaced, or if the end of the message is unknown. No further message can be read then.
@@ -174,15 +153,6 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         }
     }
 
-    private int Count(string address, int change)
-    {
-        lock (_open)
-        {
-            _open.Remove(address, out var count);
-            return count + change == 0 ? 0 : _open[address] = count + change;
-        }
-    }
-
     /// <summary>Gets refused connections. The KMS logs all requests.</summary>
     public Aws.Logging.CallLog? Calls { get; init; }
 
@@ -197,9 +167,8 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
         };
         calls.Count(call, isOwnFault: false);
         _ = Calls?.WriteAsync(call); // It throws nothing for a refused call.
-        if (Environment.TickCount64 >= Volatile.Read(ref _nextLog))
+        if (_refusals.TryPass())
         {
-            Volatile.Write(ref _nextLog, Environment.TickCount64 + MillisecondsBetweenLogs);
             log.Refused(address, cause);
         }
     }

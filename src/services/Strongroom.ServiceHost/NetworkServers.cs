@@ -76,7 +76,7 @@ internal sealed class NetworkServers : IDisposable
         {
             Calls = _logged,
         };
-        _health = new ServersHealth(kms, xks, vault, kmip, () => _loops.Trouble ?? control.Ask(ControlRequests.DescribeState).Trouble, time);
+        _health = new ServersHealth(kms, xks, vault, kmip, calls, () => _loops.Trouble ?? control.Ask(ControlRequests.DescribeState).Trouble, time);
         var metrics = new MetricsServer(() => AddressOf(xks), calls, _health, control, loggers, time);
         _servers =
         [

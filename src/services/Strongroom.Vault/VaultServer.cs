@@ -77,7 +77,8 @@ public sealed class VaultServer(
             new TlsServer(() => certificate.Current),
             watched.AnswerAsync,
             loggers,
-            connections: new ListedProxies(records, _log).ServeAsync
+            connections: new ListedProxies(records, _log).ServeAsync,
+            load: calls?.Watch(new("vault"))
         );
         await LastingServer.ServeAsync(application, $"Vault's clients at https://{settings.Listens}", IsSame, _log, stop, State);
         return true;

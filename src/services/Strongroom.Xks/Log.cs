@@ -16,7 +16,4 @@ internal static partial class Log
 
     [LoggerMessage(1305, LogLevel.Warning, "no key can be used: {Cause} Request {Request}")]
     public static partial void NotHealthy(this ILogger log, string cause, string request);
-
-    [LoggerMessage(1306, LogLevel.Warning, "refused the client certificate {Subject}: {Cause}")]
-    public static partial void ClientRefused(this ILogger log, string subject, string cause);
 }

@@ -117,9 +117,9 @@ public sealed class XksServer(
         var listens = IPEndPoint.Parse(record.Listens);
         var tls = new TlsServer(
             () => certificate.Current,
-            record.ClientAuthority is { } authority ? new ClientCheck(FindFile(authority), record.ClientName, _log).Accepts : null
+            record.ClientAuthority is { } authority ? new ClientCheck(FindFile(authority), record.ClientName).Refuse : null
         );
-        await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers);
+        await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers, load: _calls.Watch(new("xks")));
         _keys = keys;
         try
         {

@@ -5,12 +5,21 @@ namespace Strongroom.Tls;
 // Bindings to libssl and libcrypto of OpenSSL 3, which .NET's own TLS uses too. The names are those of OpenSSL's manual pages.
 internal static unsafe partial class LibSsl
 {
-    public const int ErrorWantRead = 2,
+    public const int ErrorSsl = 1,
+        ErrorWantRead = 2,
         ErrorWantWrite = 3,
         ErrorZeroReturn = 6;
 
     private const string Ssl = "libssl.so.3",
         Crypto = "libcrypto.so.3";
+
+    /// <summary>Returns the reason of the oldest error in the thread's queue, and empties the queue.</summary>
+    public static string TakeReason()
+    {
+        var reason = Marshal.PtrToStringUTF8(ERR_reason_error_string(ERR_peek_error())) ?? "no reason given";
+        ERR_clear_error();
+        return reason;
+    }
 
     [LibraryImport(Ssl)]
     public static partial nint TLS_server_method();
@@ -105,6 +114,9 @@ internal static unsafe partial class LibSsl
 
     [LibraryImport(Ssl)]
     public static partial int SSL_write(nint ssl, byte* data, int length);
+
+    [LibraryImport(Ssl)]
+    public static partial int SSL_key_update(nint ssl, int type);
 
     [LibraryImport(Ssl)]
     public static partial int SSL_shutdown(nint ssl);

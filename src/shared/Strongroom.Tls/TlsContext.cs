@@ -14,6 +14,7 @@ public sealed unsafe class TlsContext : SafeHandle
         AddChainCertificate = 89,
         SetGroups = 92,
         SetMinimumVersion = 123,
+        GetMinimumVersion = 130,
         Tls12 = 0x0303,
         Tls13 = 0x0304;
     private const int ProtocolChosen = 0,
@@ -31,6 +32,10 @@ public sealed unsafe class TlsContext : SafeHandle
 
     private const int MaxCertificates = 10;
 
+    // Verify runs inside SSL_accept, so the thread that does the handshake finds the cause here.
+    [ThreadStatic]
+    private static string? _refusal;
+
     private GCHandle<TlsOptions> _options;
 
     /// <exception cref="CryptographicException">libssl does not accept the certificate or its key.</exception>
@@ -41,7 +46,10 @@ public sealed unsafe class TlsContext : SafeHandle
         Must(!IsInvalid, "a new context");
         _options = new GCHandle<TlsOptions>(options);
         var ciphers = options.AllowsTls12 ? CiphersOfTls12() : "";
-        Must(SSL_CTX_ctrl(this, SetMinimumVersion, ciphers.Length > 0 ? Tls12 : Tls13, 0) == 1, "the versions of TLS");
+
+        // The new context has the MinProtocol of the host's openssl.cnf.
+        var minimum = Math.Max(SSL_CTX_ctrl(this, GetMinimumVersion, 0, 0), ciphers.Length > 0 ? Tls12 : Tls13);
+        Must(SSL_CTX_ctrl(this, SetMinimumVersion, minimum, 0) == 1, "the versions of TLS");
         Must(ciphers.Length == 0 || SSL_CTX_set_cipher_list(this, ciphers) == 1, "the ciphers");
         if (options.OffersOnlyApproved)
         {
@@ -62,13 +70,18 @@ public sealed unsafe class TlsContext : SafeHandle
             SSL_CTX_set_alpn_select_cb(this, &ChooseProtocol, GCHandle<TlsOptions>.ToIntPtr(_options));
         }
 
-        SSL_CTX_set_verify(this, options.AcceptsClient is null ? 0 : VerifyPeer | FailWithoutCertificate, 0);
+        SSL_CTX_set_verify(this, options.RefuseClient is null ? 0 : VerifyPeer | FailWithoutCertificate, 0);
         SSL_CTX_set_cert_verify_callback(this, &Verify, GCHandle<TlsOptions>.ToIntPtr(_options));
         UseCertificates(certificate, intermediates);
         UseKey(certificate);
     }
 
     public override bool IsInvalid => handle == 0;
+
+    internal TlsOptions Options => _options.Target;
+
+    /// <summary>Returns why <see cref="TlsOptions.RefuseClient"/> has just refused a client on this thread, or null.</summary>
+    internal static string? TakeRefusal() => Interlocked.Exchange(ref _refusal, null);
 
     protected override bool ReleaseHandle()
     {
@@ -81,9 +94,7 @@ public sealed unsafe class TlsContext : SafeHandle
     {
         if (!isDone)
         {
-            var reason = Marshal.PtrToStringUTF8(ERR_reason_error_string(ERR_peek_error())) ?? "no reason given";
-            ERR_clear_error();
-            throw new CryptographicException($"libssl refused {what}: {reason}.");
+            throw new CryptographicException($"libssl refused {what}: {TakeReason()}.");
         }
     }
 
@@ -94,8 +105,9 @@ public sealed unsafe class TlsContext : SafeHandle
         X509_STORE_CTX_set_error(store, Refused);
         try
         {
-            var accepts = GCHandle<TlsOptions>.FromIntPtr(options).Target.AcceptsClient;
-            if (accepts is not null && !accepts(Encode(X509_STORE_CTX_get0_cert(store), X509_STORE_CTX_get0_untrusted(store))))
+            var refuse = GCHandle<TlsOptions>.FromIntPtr(options).Target.RefuseClient;
+            _refusal = refuse?.Invoke(Encode(X509_STORE_CTX_get0_cert(store), X509_STORE_CTX_get0_untrusted(store)));
+            if (_refusal is not null)
             {
                 return 0;
             }

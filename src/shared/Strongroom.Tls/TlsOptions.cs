@@ -17,8 +17,14 @@ public sealed record TlsOptions
     public string? Protocol { get; init; }
 
     /// <summary>
-    /// Makes every handshake require a client certificate, and decides about it. It gets the certificates in DER; the client's own is the
-    /// first. Without it, a session's owner must check <see cref="TlsSession.UncheckedClientCertificates"/>.
+    /// Makes every handshake require a client certificate. It gets the certificates in DER, with the client's own first. It returns why
+    /// the client is refused, or null to accept it. Without it, a session's owner must check <see cref="TlsSession.UncheckedClientCertificates"/>.
     /// </summary>
-    public Func<IReadOnlyList<byte[]>, bool>? AcceptsClient { get; init; }
+    public Func<IReadOnlyList<byte[]>, string?>? RefuseClient { get; init; }
+
+    /// <summary>
+    /// After this many records in both directions together, a session of TLS 1.3 renews the keys of both directions. RFC 8446 5.5 allows
+    /// about 24 million records for one key of AES-GCM.
+    /// </summary>
+    public long RecordsPerKey { get; init; } = 1 << 22;
 }

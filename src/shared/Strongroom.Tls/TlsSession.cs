@@ -10,6 +10,8 @@ public sealed unsafe class TlsSession : IDisposable
     // A whole handshake has about 20 steps.
     private const int MaxStepsOfCall = 200;
     private const int BothDirections = 2;
+    private const int MaxRecord = 16 * 1024;
+    private const int UpdateRequested = 1;
 
     // libssl answers each attempt to renegotiate with an alert, which waits in memory for the next Send.
     private const int MaxUnsent = 64 * 1024;
@@ -25,6 +27,10 @@ public sealed unsafe class TlsSession : IDisposable
     private readonly nint _received,
         _toSend;
     private nint _ssl;
+
+    // At least the number of records since the keys were last renewed.
+    private long _records;
+    private bool _isWriteUnfinished;
 
     /// <summary>A session that reads and writes only memory. Its owner moves the records with <see cref="Receive"/> and <see cref="Send"/>.</summary>
     public TlsSession(TlsContext context)
@@ -72,7 +78,8 @@ public sealed unsafe class TlsSession : IDisposable
 
     /// <summary>Continues the handshake.</summary>
     /// <returns>false if it must wait for the network</returns>
-    /// <exception cref="IOException">The handshake has failed. An alert may be ready to send.</exception>
+    /// <exception cref="TlsException">The handshake has failed. An alert may be ready to send.</exception>
+    /// <exception cref="IOException">The client has disconnected.</exception>
     public bool Accept()
     {
         lock (_using)
@@ -92,7 +99,9 @@ public sealed unsafe class TlsSession : IDisposable
         {
             fixed (byte* start = data)
             {
-                return Result(SSL_read(Begin(), start, data.Length));
+                var length = Result(SSL_read(Begin(), start, data.Length));
+                _records += length > 0 ? 1 : 0;
+                return length;
             }
         }
     }
@@ -102,6 +111,11 @@ public sealed unsafe class TlsSession : IDisposable
     {
         lock (_using)
         {
+            if (!data.IsEmpty && !_isWriteUnfinished)
+            {
+                CountWrite(data.Length);
+            }
+
             fixed (byte* start = data)
             {
                 var result = data.IsEmpty ? 0 : SSL_write(Begin(), start, data.Length);
@@ -110,7 +124,8 @@ public sealed unsafe class TlsSession : IDisposable
                     throw new IOException("The TLS connection is closed.");
                 }
 
-                return result == data.Length;
+                _isWriteUnfinished = result != data.Length;
+                return !_isWriteUnfinished;
             }
         }
     }
@@ -188,6 +203,18 @@ public sealed unsafe class TlsSession : IDisposable
         }
     }
 
+    // The following SSL_write sends the KeyUpdate. TLS 1.2 has none, so libssl refuses the call there.
+    private void CountWrite(int length)
+    {
+        if (_records >= _context.Options.RecordsPerKey)
+        {
+            _ = SSL_key_update(Begin(), UpdateRequested);
+            _records = 0;
+        }
+
+        _records += 1 + (length / MaxRecord);
+    }
+
     // SSL_get_error reads the thread's error queue, which must be empty before each call.
     private nint Begin()
     {
@@ -204,6 +231,12 @@ public sealed unsafe class TlsSession : IDisposable
     private int TakeError(int result)
     {
         var error = SSL_get_error(_ssl, result);
+        if (error == ErrorSsl)
+        {
+            var reason = TakeReason();
+            throw new TlsException(TlsContext.TakeRefusal() ?? reason);
+        }
+
         ERR_clear_error();
         return error;
     }

@@ -70,6 +70,15 @@ public sealed class SettingTests(QuickstartDeployment deployment) : Suite(deploy
     }
 
     [Fact]
+    public void Admin_forbids_and_allows_the_local_socket()
+    {
+        foreach (var value in (string[])["off", "on"])
+        {
+            Assert.Equal(value, _cli.AsAdmin("cluster", "setting", "set", "--local-socket", value).GetProperty("local-socket").GetString());
+        }
+    }
+
+    [Fact]
     public void Setting_the_login_age_keeps_the_other_settings()
     {
         try

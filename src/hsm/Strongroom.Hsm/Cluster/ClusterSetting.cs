@@ -71,6 +71,12 @@ internal sealed record ClusterSetting(
             IsOpen: true
         ),
         new(
+            "local-socket",
+            settings => Word(settings.LocalSocket),
+            (settings, value) => Switch(value) is { } on ? settings with { LocalSocket = on } : null,
+            IsOpen: true
+        ),
+        new(
             "strict-fips",
             settings => Word(settings.StrictFips),
             (settings, value) => Switch(value) is { } on ? settings with { StrictFips = on } : null,

@@ -51,8 +51,11 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     /// <summary>Whether only HSMs with a FIPS provider can serve the cluster.</summary>
     public bool RequireFipsProvider { get; init; }
 
+    /// <summary>Whether clients on an HSM's machine can use an unencrypted Unix socket.</summary>
+    public bool LocalSocket { get; init; } = true;
+
     /// <summary>Whether only HSMs that know the record format <see cref="Form"/> can read these settings.</summary>
-    internal bool NeedsForm => ShortWrapTags || ApproveRights || StrictFips || RequireFipsProvider;
+    internal bool NeedsForm => ShortWrapTags || ApproveRights || StrictFips || RequireFipsProvider || !LocalSocket;
 
     internal byte[] Write()
     {

@@ -38,6 +38,8 @@ public sealed class ClusterRequests
         remove => _state.SettingsChanged -= value;
     }
 
+    public bool AllowsLocalSocket => _state.Settings.LocalSocket;
+
     public bool RequiresFipsProvider => _state.Settings.RequireFipsProvider;
 
     /// <summary>Whether this HSM must not serve, because the cluster requires a FIPS provider.</summary>

@@ -50,7 +50,10 @@ public sealed class CallingInstance
     internal RecentCiphertexts Ciphertexts { get; } = new();
 
     /// <summary>Number of connections of this instance. Changed by <see cref="Instances"/>, guarded by its lock.</summary>
-    internal int Connections { get; set; }
+    public int Connections { get; internal set; }
+
+    /// <summary>Whether the instance has session objects or open operations. Its client can't restore these after the HSM has dropped it.</summary>
+    public bool HasStateToLose => !Objects.IsEmpty || Sessions.Any(session => session.Value.HasOperations);
 
     /// <summary>When the last connection ended, by the boot clock. Only valid while there is no connection.</summary>
     internal TimeSpan LeftAt { get; set; }

@@ -1,13 +1,23 @@
 using Strongroom.Files;
+using Strongroom.Metrics;
 
 namespace Strongroom.Hsm.Sessions;
 
-/// <summary>The instances that this HSM serves. An instance without connections is kept for a minute. Then its whole state is deleted.</summary>
-internal sealed class Instances(BootClock clock, SessionTable sessions, Budget budget, Action<ObjectHandle> forgetKey)
+/// <summary>
+/// The instances that this HSM serves. An instance without connections is kept for a minute, or until a new instance needs its place. Then
+/// its whole state is deleted.
+/// </summary>
+/// <param name="clear">Deletes the state of an instance. It is called without the lock.</param>
+internal sealed class Instances(BootClock clock, Budget budget, Action<CallingInstance> clear)
 {
-    // Guards the dictionary and the callers' connection counts. Held only for accesses to the dictionary.
+    // Guards all fields and the callers' connection counts.
     private readonly Lock _lock = new();
-    private readonly Dictionary<InstanceKey, CallingInstance> _callers = [];
+    private readonly Dictionary<InstanceKey, LinkedListNode<CallingInstance>> _callers = [];
+
+    // The instances without connections. The first one has been without them for the longest time.
+    private readonly LinkedList<CallingInstance> _left = [];
+    private ulong _evicted;
+    private ulong _refused;
 
     public IReadOnlyList<CallingInstance> All
     {
@@ -15,8 +25,16 @@ internal sealed class Instances(BootClock clock, SessionTable sessions, Budget b
         {
             lock (_lock)
             {
-                return [.. _callers.Values];
+                return [.. _callers.Values.Select(place => place.Value)];
             }
+        }
+    }
+
+    public LimitUse ReadLimit()
+    {
+        lock (_lock)
+        {
+            return new("instances", (ulong)_callers.Count, SessionLimits.Instances, _evicted, _refused);
         }
     }
 
@@ -24,53 +42,73 @@ internal sealed class Instances(BootClock clock, SessionTable sessions, Budget b
     public Outcome<CallingInstance> Attach(InstanceKey instance)
     {
         Sweep();
+        CallingInstance? evicted = null;
+        LinkedListNode<CallingInstance>? place;
         lock (_lock)
         {
-            if (!_callers.TryGetValue(instance, out CallingInstance? caller))
+            if (!_callers.TryGetValue(instance, out place))
             {
                 if (_callers.Count >= SessionLimits.Instances)
                 {
-                    return Refusals.TooManyInstances;
+                    if (_left.Count == 0)
+                    {
+                        _refused++;
+                        return Refusals.TooManyInstances;
+                    }
+
+                    _evicted++;
+                    evicted = RemoveOldest();
                 }
 
-                _callers.Add(instance, caller = new CallingInstance(instance, budget));
+                _callers.Add(instance, place = new(new CallingInstance(instance, budget)));
             }
 
-            caller.Connections++;
-            return caller;
+            place.List?.Remove(place);
+            place.Value.Connections++;
         }
+
+        if (evicted is not null)
+        {
+            clear(evicted);
+        }
+
+        return place.Value;
     }
 
     public void Detach(CallingInstance caller)
     {
         lock (_lock)
         {
-            caller.Connections--;
-            caller.LeftAt = clock.Now;
+            if (--caller.Connections == 0)
+            {
+                caller.LeftAt = clock.Now;
+                _left.AddLast(_callers[caller.Instance]);
+            }
         }
     }
 
     /// <summary>Removes the instances that have had no connection for a minute.</summary>
     public void Sweep()
     {
-        List<CallingInstance> gone = [];
-        lock (_lock)
+        while (RemoveExpired() is { } expired)
         {
-            TimeSpan now = clock.Now;
-            gone.AddRange(_callers.Values.Where(caller => caller.Connections == 0 && now - caller.LeftAt >= SessionLimits.Linger));
-            gone.ForEach(caller => _callers.Remove(caller.Instance));
+            clear(expired);
         }
-
-        gone.ForEach(Clear);
     }
 
-    /// <summary>Deletes the whole state of an instance: sessions, operations, session objects and login.</summary>
-    private void Clear(CallingInstance caller)
+    private CallingInstance? RemoveExpired()
     {
-        sessions.CloseAll(caller);
-        foreach (HsmObject item in caller.Objects.RemoveWhere(_ => true))
+        lock (_lock)
         {
-            forgetKey(item.Handle);
+            return _left.First is { } oldest && clock.Now - oldest.Value.LeftAt >= SessionLimits.Linger ? RemoveOldest() : null;
         }
+    }
+
+    private CallingInstance RemoveOldest()
+    {
+        CallingInstance oldest = _left.First!.Value;
+        _left.RemoveFirst();
+        _callers.Remove(oldest.Instance);
+        return oldest;
     }
 }

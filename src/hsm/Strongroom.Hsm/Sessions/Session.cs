@@ -19,6 +19,9 @@ internal sealed class Session(SessionId id, Tally operations) : IDisposable
 
     public ContextLogins ContextLogins { get; } = new();
 
+    /// <summary>Does not wait for the lock, so the answer can already be outdated.</summary>
+    public bool HasOperations => Array.Exists(_operations, operation => operation is not null);
+
     /// <summary>Adds an operation. If it is refused, it is disposed.</summary>
     public Outcome Open(OpenOperation operation)
     {

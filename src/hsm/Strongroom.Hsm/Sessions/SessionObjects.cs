@@ -15,6 +15,8 @@ internal sealed class SessionObjects(Tally tally)
 
     public int Count => _byHandle.Count;
 
+    public bool IsEmpty => _byHandle.IsEmpty;
+
     public bool TryGet(ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) => _byHandle.TryGetValue(handle, out item);
 
     /// <summary>Adds a new object, or a new version of an object.</summary>

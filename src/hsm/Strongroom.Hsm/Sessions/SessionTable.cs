@@ -65,6 +65,16 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
         }
     }
 
+    /// <summary>Deletes the whole state of an instance: sessions, operations, session objects and login.</summary>
+    public void Clear(CallingInstance caller)
+    {
+        CloseAll(caller);
+        foreach (HsmObject item in caller.Objects.RemoveWhere(_ => true))
+        {
+            forgetKey(item.Handle);
+        }
+    }
+
     public SessionState StateOf(CallingInstance caller, SessionId id) =>
         (logins.Current(caller)?.Role, id.IsReadWrite) switch
         {

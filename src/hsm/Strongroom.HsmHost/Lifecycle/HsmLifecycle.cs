@@ -22,7 +22,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     private readonly ILoggerFactory _loggers;
     private readonly ILogger _logger;
     private readonly TimeProvider _clock;
-    private readonly ListenerCounters _counters = new();
+    private readonly ListenerCounters _counters = new(new ConnectionLimits());
     private readonly long _started;
     private readonly Disks _disks;
     private readonly MetricsCollector _readings;
@@ -99,7 +99,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                     Log.Banner(_logger, banner);
                 }
 
-                _metrics = new MetricsListener(_state.Hsm.MetricsEndPoint, MetricsAsync, _logger);
+                _metrics = new MetricsListener(_state.Hsm.MetricsEndPoint, _counters.OfMetrics, MetricsAsync, _logger);
                 Erasure.RefuseIfErased();
                 SecretArena.Initialize();
                 SelfTests.Run();
@@ -143,6 +143,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                     .Concat(_running.Cluster is { Module.KmsServers.IsHolder: false } ? [new Counter("strongroom_kms_keys_missing", 1, IsGauge: true)] : [])
                     .Concat(FipsSettings.LoadedMark is { } mark ? [new Counter(Files.FipsMark.Counter, mark, IsGauge: true)] : [])
                     .Concat(AnchorCounters(_running.Unaccepted))
+                    .OrderBy(c => c.Name.StartsWith("strongroom_operation", StringComparison.Ordinal)) // Only these can be too many for the reply.
                     .Take(256)
                     .Select(c => new WireCounter(c.Name, c.Value)),
             ]

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Metrics;
 
@@ -59,6 +60,7 @@ internal static class MetricsHelp
         ["strongroom_connections_accepted_total"] = "Connections accepted.",
         ["strongroom_connections_moved_total"] = "Connections that moved from TLS to a Unix socket.",
         ["strongroom_connections_turned_away_total"] = "Connections closed because there were too many.",
+        ["strongroom_handshakes_failed_total"] = "TLS handshakes that have failed. The log has the reasons.",
         ["strongroom_malformed_frames_total"] = "Malformed frames; each one closed its connection.",
         ["strongroom_requests_total"] = "Requests read.",
         ["strongroom_refusals_total"] = "Requests answered with a return code other than CKR_OK.",
@@ -78,7 +80,9 @@ internal static class MetricsHelp
         ["strongroom_audit_forward_lag_events"] = "Events not yet forwarded, by receiver.",
         ["strongroom_audit_forwarded_total"] = "Events forwarded since the HSM's start, by receiver.",
         ["strongroom_audit_forward_failures_total"] = "Attempts to forward that failed, by receiver.",
-    }.ToFrozenDictionary();
+    }
+        .Concat(LimitUse.Help)
+        .ToFrozenDictionary();
 
     /// <exception cref="KeyNotFoundException">The metric has no text.</exception>
     public static string Of(string name) => Texts[name];

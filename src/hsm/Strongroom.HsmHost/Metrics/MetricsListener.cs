@@ -13,24 +13,29 @@ namespace Strongroom.HsmHost.Metrics;
 /// </summary>
 internal sealed class MetricsListener : IAsyncDisposable
 {
-    private const int MaxConnections = 32;
     private const int MaxRequestLength = 8192;
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30),
         RequestWithin = TimeSpan.FromSeconds(5),
         StopWithin = TimeSpan.FromSeconds(1);
 
     private readonly Func<CancellationToken, Task<string>> _read;
+    private readonly OpenConnections _open;
     private readonly Socket _listener;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _serving;
 
     /// <summary>Starts to serve.</summary>
+    /// <param name="open">Limits the connections. A connection is idle until its request has arrived.</param>
     /// <param name="read">Returns the text, see <see cref="Strongroom.Metrics.MetricsText"/>.</param>
     /// <exception cref="IOException">The HSM can't listen on the address.</exception>
-    public MetricsListener(IPEndPoint endPoint, Func<CancellationToken, Task<string>> read, ILogger logger)
+    public MetricsListener(IPEndPoint endPoint, OpenConnections open, Func<CancellationToken, Task<string>> read, ILogger logger)
     {
-        (_read, _listener) = (read, TcpPort.Listen(endPoint, endPoint.Address.Equals(IPAddress.IPv6Any) ? socket => socket.DualMode = true : null));
-        _serving = Task.Run(() => AcceptLoop.ServeAsync(_listener.AcceptAsync, AnswerAsync, MaxConnections, LogFailure, _stopping.Token));
+        (_open, _read, _listener) = (
+            open,
+            read,
+            TcpPort.Listen(endPoint, endPoint.Address.Equals(IPAddress.IPv6Any) ? socket => socket.DualMode = true : null)
+        );
+        _serving = Task.Run(() => AcceptLoop.ServeAsync(_listener.AcceptAsync, AnswerAsync, int.MaxValue, LogFailure, _stopping.Token));
 
         // Slow clients and those that disconnect are not worth a line in the log.
         void LogFailure(Exception failure)
@@ -68,10 +73,21 @@ internal sealed class MetricsListener : IAsyncDisposable
 
     private async Task AnswerAsync(Socket connection, CancellationToken stopping)
     {
+        using var admitted = _open.Admit(OpenConnections.EndReading(connection));
+        if (admitted is null)
+        {
+            return;
+        }
+
         await using var stream = new NetworkStream(connection);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         deadline.CancelAfter(RequestWithin);
         var line = await ReadRequestLineAsync(stream, deadline.Token);
+        if (!admitted.BeginRequest())
+        {
+            return;
+        }
+
         deadline.CancelAfter(AnswerWithin);
         var (status, body) = line.Split(' ') switch
         {

@@ -1,14 +1,16 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Files;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Tls;
 
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>
 /// Checks the certificates of clients. The HSM requests client certificates while the cluster has a trust anchor. A certificate that is not
 /// valid under any trust anchor is treated as missing. While the cluster enforces mTLS, clients without a valid certificate are refused.
-/// When the trust anchors or the enforcement change, connections that would now be refused are ended.
+/// When the trust anchors, the enforcement or the settings change, connections that would now be refused are ended.
 /// </summary>
 internal sealed class ClientTrust : IDisposable
 {
@@ -22,36 +24,42 @@ internal sealed class ClientTrust : IDisposable
     {
         (_module, _clock) = (module, clock);
         _module.Mtls.Changed += ReviewSoon;
+        _module.Cluster.SettingsChanged += ReviewSoon;
     }
 
     public bool AsksForCertificate => _module.Mtls.HasAnchors;
 
     /// <param name="sent">The certificates of the handshake in DER. The client's own is the first.</param>
     /// <param name="clusterKey">The SubjectPublicKeyInfo of the cluster's certificate.</param>
-    /// <returns>Null if the client is refused.</returns>
-    public ClientIdentity? Identify(byte[][] sent, ReadOnlySpan<byte> clusterKey)
+    /// <exception cref="TlsException">The client is refused.</exception>
+    public ClientIdentity Identify(byte[][] sent, ReadOnlySpan<byte> clusterKey)
     {
         var client = default(ClientIdentity);
+        var faults = new List<(bool IsOfOtherCa, string Text)>();
         var certificates = new X509Certificate2Collection();
         try
         {
             Array.ForEach(sent, encoded => certificates.Add(X509CertificateLoader.LoadCertificate(encoded)));
             if (certificates is [var own, ..])
             {
-                var anchor = _module.Mtls.Anchors.FirstOrDefault(anchor => Holds(own, certificates, anchor));
+                var anchor = _module.Mtls.Anchors.FirstOrDefault(anchor => Holds(own, certificates, anchor, faults));
                 client = new(anchor, IsHsm: anchor is null && clusterKey.SequenceEqual(own.PublicKey.ExportSubjectPublicKeyInfo()));
             }
         }
         catch (CryptographicException)
         {
-            // A certificate that can't be read is not valid.
+            faults.Add((false, "the client certificate can't be read"));
         }
         finally
         {
             certificates.ToList().ForEach(certificate => certificate.Dispose());
         }
 
-        return client.Anchor is not null || client.IsHsm || !_module.Mtls.IsEnforced ? client : null;
+        return client.Anchor is not null || client.IsHsm || !_module.Mtls.IsEnforced
+            ? client
+            : throw new TlsException(
+                faults.OrderBy(fault => fault.IsOfOtherCa).FirstOrDefault().Text ?? "the cluster enforces mTLS, and the client sent no certificate"
+            );
     }
 
     /// <summary>
@@ -76,11 +84,20 @@ internal sealed class ClientTrust : IDisposable
         }
     }
 
-    public void Dispose() => _module.Mtls.Changed -= ReviewSoon;
+    public void Dispose()
+    {
+        _module.Mtls.Changed -= ReviewSoon;
+        _module.Cluster.SettingsChanged -= ReviewSoon;
+    }
 
     // Checks the path as in RFC 5280 6.1, for client authentication. The path must contain the first certificate of the trust anchor, which
-    // is the issuing CA.
-    private bool Holds(X509Certificate2 certificate, X509Certificate2Collection intermediates, ClientTrustAnchor anchor)
+    // is the issuing CA. If the check fails, the reason is added to the faults.
+    private bool Holds(
+        X509Certificate2 certificate,
+        X509Certificate2Collection intermediates,
+        ClientTrustAnchor anchor,
+        List<(bool IsOfOtherCa, string Text)> faults
+    )
     {
         X509Certificate2Collection authorities;
         try
@@ -102,8 +119,14 @@ internal sealed class ClientTrust : IDisposable
         chain.ChainPolicy.DisableCertificateDownloads = true;
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid("1.3.6.1.5.5.7.3.2"));
         chain.ChainPolicy.VerificationTime = _clock.GetUtcNow().UtcDateTime;
-        return chain.Build(certificate)
-            && chain.ChainElements.Skip(1).Any(element => element.Certificate.RawDataMemory.Span.SequenceEqual(authorities[0].RawDataMemory.Span));
+        var isValid = chain.Build(certificate);
+        var isOfAnchor = chain.ChainElements.Skip(1).Any(element => element.Certificate.RawDataMemory.Span.SequenceEqual(authorities[0].RawDataMemory.Span));
+        if (!isValid || !isOfAnchor)
+        {
+            faults.Add((!isOfAnchor, CertificateFault.Describe(certificate, chain)));
+        }
+
+        return isValid && isOfAnchor;
     }
 
     // Run this in the background, because the code that processes changes of the store must not wait for connections to end.
@@ -122,7 +145,11 @@ internal sealed class ClientTrust : IDisposable
     private void Review(DataConnection connection)
     {
         var anchor = connection.ClientAnchor;
-        if (anchor is not null ? !_module.Mtls.Anchors.Contains(anchor) : _module.Mtls.IsEnforced && !connection.IsHsm)
+        if (connection.HasMoved && !_module.Cluster.AllowsLocalSocket)
+        {
+            connection.End(LocalSockets.Forbidden.Text);
+        }
+        else if (anchor is not null ? !_module.Mtls.Anchors.Contains(anchor) : _module.Mtls.IsEnforced && !connection.IsHsm)
         {
             connection.End(
                 anchor is not null

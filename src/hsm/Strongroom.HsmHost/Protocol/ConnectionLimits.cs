@@ -17,6 +17,9 @@ internal sealed record ConnectionLimits
     /// </summary>
     public int Handshakes { get; init; } = 256;
 
+    /// <summary>The maximum number of connections to the port of the metrics.</summary>
+    public int MetricsConnections { get; init; } = 32;
+
     /// <summary>
     /// The maximum number of requests of a connection that run outside its reading loop. A long frame counts as several requests, see
     /// <see cref="BytesPerRequest"/>.
@@ -27,6 +30,12 @@ internal sealed record ConnectionLimits
     public int BytesPerRequest { get; init; } = 32 << 10;
 
     // ---- Times ----
+
+    /// <summary>
+    /// A connection can be closed to make room after this time without input, and a handshake at this age. Without this time, a burst of
+    /// new clients would end each other's handshakes.
+    /// </summary>
+    public TimeSpan IdleAfter { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The time limit for the TLS handshake.</summary>
     public TimeSpan HandshakeWithin { get; init; } = TimeSpan.FromSeconds(10);

@@ -54,6 +54,13 @@ internal sealed class DataConnection : IAsyncDisposable
     /// <summary>Whether the client presented the cluster's own certificate. Then it is another HSM, which can only compare heads.</summary>
     public bool IsHsm { get; }
 
+    public Hsm.Sessions.CallingInstance? Caller => _peer.Caller;
+
+    public bool HasMoved => _peer.HasMoved;
+
+    /// <summary>Whether requests run outside the reading loop. Any thread can ask.</summary>
+    public bool HasRunningRequests => !_deferred.NextEndAsync().IsCompleted;
+
     /// <summary>Accepts no more requests, answers the running ones, and then ends the connection.</summary>
     public void End(string cause)
     {

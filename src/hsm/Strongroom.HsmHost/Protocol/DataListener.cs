@@ -19,6 +19,8 @@ internal sealed class DataListener : IAsyncDisposable
     private readonly TimeProvider _clock;
     private readonly Socket _listener;
     private readonly ClientTrust _clients;
+    private readonly Admission _admission;
+    private readonly LogThrottle _failedHandshakes = new();
     private readonly CancellationTokenSource _stopping = new(),
         _aborting = new();
     private readonly Task _serving;
@@ -43,11 +45,11 @@ internal sealed class DataListener : IAsyncDisposable
         _presented = new(certificate, chain, hsm.Module.Mode);
         _listener = TcpPort.Listen(endPoint, KeepAlive);
         _clients = new ClientTrust(hsm.Module, clock);
-        var admission = new Admission(hsm.Limits, hsm.Counters, _logger);
+        _admission = new Admission(hsm.Limits, hsm.Counters, _logger);
         _serving = Task.Run(() =>
             AcceptLoop.ServeAsync(
                 _listener.AcceptAsync,
-                (socket, stopping) => admission.AdmitAsync(socket, place => ServeAsync(socket, place, stopping)),
+                ServeAsync,
                 maxConnections: int.MaxValue, // Admission refuses at once, so that the client can try another HSM.
                 failure => Log.ConnectionClosed(_logger, endPoint.ToString(), failure.Message),
                 _stopping.Token
@@ -75,10 +77,17 @@ internal sealed class DataListener : IAsyncDisposable
         _aborting.Dispose();
     }
 
-    private async Task ServeAsync(Socket accepted, Admission.Place place, CancellationToken stopping)
+    private async Task ServeAsync(Socket accepted, CancellationToken stopping)
     {
+        using var place = _admission.Admit(accepted);
+        if (place is null)
+        {
+            return;
+        }
+
         var presented = _presented;
         using var socket = new ClientSocket(accepted, presented.Tls, _clients.AsksForCertificate);
+        place.Socket = socket;
         await using var atStop = stopping.Register(socket.EndInput);
         await using var atAbort = _aborting.Token.Register(socket.Abort);
         if (await ShakeHandsAsync(socket, presented) is not { } client)
@@ -86,8 +95,8 @@ internal sealed class DataListener : IAsyncDisposable
             return;
         }
 
-        place.Opened();
         await using var connection = new DataConnection(socket, client, _hsm, _clock, _logger, stopping);
+        place.Opened(connection);
         _clients.Add(connection);
         try
         {
@@ -105,13 +114,23 @@ internal sealed class DataListener : IAsyncDisposable
         await using var atDeadline = deadline.Token.Register(socket.Abort);
         try
         {
-            return _clients.Identify(await socket.AcceptAsync(), presented.Key) ?? throw new IOException("no certificate under a registered trust anchor");
+            return _clients.Identify(await socket.AcceptAsync(), presented.Key);
+        }
+        catch (IOException e) when (e is TlsException || deadline.IsCancellationRequested)
+        {
+            _hsm.Counters.CountFailedHandshake();
+            if (_failedHandshakes.TryPass())
+            {
+                Log.HandshakeFailed(_logger, socket.Address.ToString(), deadline.IsCancellationRequested ? "no handshake within the deadline" : e.Message);
+            }
         }
         catch (IOException e)
         {
-            Log.HandshakeFailed(_logger, socket.Address.ToString(), deadline.IsCancellationRequested ? "no handshake within the deadline" : e.Message);
-            return null;
+            // Load balancers check the port in this way.
+            Log.ConnectionEnded(_logger, socket.Address.ToString(), e.Message);
         }
+
+        return null;
     }
 
     private void KeepAlive(Socket socket)

@@ -1,20 +1,29 @@
+using Strongroom.Files;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>The counters of the data listener. The module has its own counters.</summary>
-internal sealed class ListenerCounters
+internal sealed class ListenerCounters(ConnectionLimits limits)
 {
     private long _connections;
     private ulong _accepted;
     private ulong _moved;
-    private ulong _turnedAway;
+    private ulong _failedHandshakes;
     private ulong _malformed;
     private ulong _requests;
     private ulong _refused;
 
     /// <summary>The number of open connections.</summary>
     public long Connections => Interlocked.Read(ref _connections);
+
+    /// <summary>Counts all connections, including those in a handshake.</summary>
+    public LimitCounters ConnectionLimit { get; } = new("connections", limits.Connections);
+
+    public LimitCounters HandshakeLimit { get; } = new("handshakes", limits.Handshakes);
+
+    /// <summary>The connections to the port of the metrics.</summary>
+    public OpenConnections OfMetrics { get; } = new(limits.MetricsConnections);
 
     public void Opened()
     {
@@ -26,7 +35,7 @@ internal sealed class ListenerCounters
 
     public void CountMoved() => Interlocked.Increment(ref _moved);
 
-    public void CountTurnedAway() => Interlocked.Increment(ref _turnedAway);
+    public void CountFailedHandshake() => Interlocked.Increment(ref _failedHandshakes);
 
     public void CountMalformed() => Interlocked.Increment(ref _malformed);
 
@@ -40,9 +49,13 @@ internal sealed class ListenerCounters
             new("strongroom_connections", (ulong)Math.Max(0, Connections), IsGauge: true),
             new("strongroom_connections_accepted_total", Volatile.Read(ref _accepted)),
             new("strongroom_connections_moved_total", Volatile.Read(ref _moved)),
-            new("strongroom_connections_turned_away_total", Volatile.Read(ref _turnedAway)),
+            new("strongroom_connections_turned_away_total", ConnectionLimit.Read().Refused + HandshakeLimit.Read().Refused),
+            new("strongroom_handshakes_failed_total", Volatile.Read(ref _failedHandshakes)),
             new("strongroom_malformed_frames_total", Volatile.Read(ref _malformed)),
             new("strongroom_requests_total", Volatile.Read(ref _requests)),
             new("strongroom_refusals_total", Volatile.Read(ref _refused)),
+            .. ConnectionLimit.Read().ToCounters(),
+            .. HandshakeLimit.Read().ToCounters(),
+            .. LimitUse.Of("metrics-connections", OfMetrics.Read()).ToCounters(),
         ];
 }

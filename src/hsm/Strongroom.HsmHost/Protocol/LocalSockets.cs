@@ -3,6 +3,8 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>The two functions that move a connection from TLS to a Unix socket. The connection keeps its instance and its client certificate.</summary>
 internal static class LocalSockets
 {
+    public static readonly Cause Forbidden = new(Rv.FunctionRejected, "the cluster forbids local sockets (setting local-socket)");
+
     private const int SecretSize = 32;
     private static readonly Cause Elsewhere = new(Rv.FunctionRejected, "the client is not connected directly from this HSM's network namespace");
     private static readonly Cause AskedBefore = new(Rv.FunctionRejected, "this connection has already asked for a local socket");
@@ -11,6 +13,11 @@ internal static class LocalSockets
 
     public static Outcome<ConnectLocalSocketReply> Connect(Exchange exchange, ConnectLocalSocketRequest request)
     {
+        if (!exchange.Module.Cluster.AllowsLocalSocket)
+        {
+            return Forbidden;
+        }
+
         if (exchange.Module.Logins.MayUseLocalSocket(exchange.Caller) is { IsOk: false } refused)
         {
             return refused.Cause;
@@ -39,6 +46,14 @@ internal static class LocalSockets
         if (!exchange.Peer.Socket.TryMoveAfterWrite())
         {
             return NotConnected;
+        }
+
+        // The setting may have changed since ConnectLocalSocket. The barrier ensures that either this check or ClientTrust notices that.
+        exchange.Peer.HasMoved = true;
+        Interlocked.MemoryBarrier();
+        if (!exchange.Module.Cluster.AllowsLocalSocket)
+        {
+            exchange.Peer.Ending = Forbidden.Text;
         }
 
         exchange.Peer.Counters.CountMoved();

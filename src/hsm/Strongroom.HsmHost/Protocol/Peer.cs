@@ -28,6 +28,9 @@ internal sealed class Peer(ServingHsm hsm, ClientSocket socket)
 
     public bool HasAskedForLocalSocket { get; set; }
 
+    /// <summary>Whether the HSM has agreed to move the connection to its local socket.</summary>
+    public bool HasMoved { get; set; }
+
     /// <summary>The trust anchor under which the client's certificate is valid. Null if the client presented no valid certificate.</summary>
     public ClientTrustAnchor? ClientAnchor { get; set; }
 

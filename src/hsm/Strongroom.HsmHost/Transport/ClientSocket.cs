@@ -19,6 +19,7 @@ internal sealed class ClientSocket : IDisposable
     private readonly CancellationTokenSource _closed = new();
     private volatile LocalSocket? _local;
     private Carrier _carrier;
+    private long _waitingSince = long.MaxValue;
 
     public ClientSocket(Socket socket, TlsContext context, bool asksForCertificate)
     {
@@ -42,6 +43,9 @@ internal sealed class ClientSocket : IDisposable
     public string? Place => LocalSocket.PlaceOf(_tcp, Address);
 
     public bool IsLocal => _carrier == Carrier.Local;
+
+    /// <summary>When the current <see cref="WaitAsync"/> began, as <see cref="Environment.TickCount64"/>. The maximum value if there is none.</summary>
+    public long WaitingSince => Volatile.Read(ref _waitingSince);
 
     /// <summary>Cancelled when the client has closed the connection, or after <see cref="Abort"/>.</summary>
     public CancellationToken Closed { get; }
@@ -78,6 +82,7 @@ internal sealed class ClientSocket : IDisposable
     /// <summary>Waits until <see cref="Read"/> may find data. Returns false if nothing more is read.</summary>
     public async ValueTask<bool> WaitAsync()
     {
+        Volatile.Write(ref _waitingSince, Environment.TickCount64);
         if (IsLocal)
         {
             await _wait.InputAsync();
@@ -92,6 +97,7 @@ internal sealed class ClientSocket : IDisposable
             await Task.Yield();
         }
 
+        Volatile.Write(ref _waitingSince, long.MaxValue);
         return !_wait.IsInputEnded;
     }
 

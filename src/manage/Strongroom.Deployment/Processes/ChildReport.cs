@@ -1,3 +1,5 @@
+using Strongroom.Metrics;
+
 namespace Strongroom.Deployment.Processes;
 
 /// <summary>The state of a program as the supervisor sees it, or of a part of <c>strongroom serve</c> as that process sees it.</summary>
@@ -14,4 +16,7 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
 
     /// <summary>The version of the process that has sent this report. Null if that version is 0.1.0.</summary>
     public string? SenderVersion { get; init; }
+
+    /// <summary>The limits of all listeners of the servers. Only the report of the KMS has them.</summary>
+    public LimitUse[]? Limits { get; init; }
 }

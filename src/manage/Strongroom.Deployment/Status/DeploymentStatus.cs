@@ -6,6 +6,7 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Kms.Machines;
+using Strongroom.Metrics;
 
 namespace Strongroom.Deployment.Status;
 
@@ -30,6 +31,9 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
 
     /// <summary>The version of this machine's process for the servers. Null if it reports no server.</summary>
     public string? ServersVersion { get; init; }
+
+    /// <summary>The limits on the connections to this machine's servers.</summary>
+    public LimitUse[] ServerLimits { get; init; } = [];
 
     /// <summary>The enrolled KMS servers of other machines, with the version that each last started with.</summary>
     public ServerVersion[] OtherServers { get; init; } = [];

@@ -114,6 +114,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Endpoint = endpoint,
             Kms = kms,
             ServersVersion = reports.Values.Select(report => report.SenderVersion ?? InstalledPrograms.UnreportedVersion).FirstOrDefault(),
+            ServerLimits = [.. reports.Values.SelectMany(report => report.Limits ?? [])],
             OtherServers = kms is { IsServing: true } ? ReadOtherServers(status) : [],
             Backups = BackupCheck.Run(layout, _time.GetUtcNow(), status.Hsms),
             Settings = new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster =>

@@ -41,6 +41,9 @@ internal sealed record PrintedStatus(
     /// <summary>The settings that are invalid, not committed, in conflict, or not in effect.</summary>
     public string[] SettingWarnings { get; init; } = [];
 
+    /// <summary>The limits on connections, handshakes and instances that are nearly reached.</summary>
+    public string[] LimitWarnings { get; init; } = [];
+
     /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
     public Deployment.Machines.MachinesStatus? Machines { get; init; }
 
@@ -61,6 +64,7 @@ internal sealed record PrintedStatus(
         {
             ServersVersion = status.ServersVersion,
             Machines = status.Machines,
+            LimitWarnings = [.. NearLimits.Find(status).Select(finding => finding.Text)],
             SettingWarnings = [.. status.Settings.Select(finding => finding.Text)],
             VersionWarnings = [.. OlderPrograms.Find(status, InstalledPrograms.Version).Select(finding => finding.Text)],
         };

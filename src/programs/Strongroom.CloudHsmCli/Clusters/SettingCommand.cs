@@ -34,6 +34,7 @@ internal static class SettingCommand
             "--approve-rights",
             "whether new credentials and rights in the KMS need the approvals for changes of users. One person can always withdraw them"
         ),
+        Switch("--local-socket", "whether programs on an HSM's machine can use an unencrypted Unix socket instead of TLS"),
         Switch(
             "--strict-fips",
             "in FIPS mode: whether the HSMs also check hashes that callers computed, and refuse the other uses that docs/security/fips.md lists"
@@ -74,6 +75,11 @@ internal static class SettingCommand
             await RequireProvidersAsync(cluster, call.Cancel);
         }
 
+        if (changes.Contains(new("local-socket", "off")))
+        {
+            await RequireKnownAsync(cluster, "local-socket", call.Cancel);
+        }
+
         await ApprovalFile.ShowAsync(call, cluster);
         await cluster.Client.ChangeSettingsAsync(changes, call.Cancel);
         return await DescribeAsync(cluster, call.Cancel);
@@ -92,6 +98,20 @@ internal static class SettingCommand
             throw new CommandRefusedException(
                 $"{obstacle.Name} {obstacle.Value ?? "does not answer"}, so nothing was changed. Every HSM must run with a FIPS provider: docs/security/fips.md"
             );
+        }
+    }
+
+    // An HSM stops at a setting that it does not know. Some HSMs that read record format 10 don't know this one.
+    private static async Task RequireKnownAsync(ClusterLink cluster, string name, CancellationToken cancel)
+    {
+        var hsms = await EveryHsm.AskAsync(
+            cluster,
+            async (hsm, _, within) => (await hsm.ListSettingsAsync(within)).Any(setting => setting.Name == name) ? "" : $"does not know {name}",
+            cancel
+        );
+        if (hsms.FirstOrDefault(hsm => hsm.Value is not "") is { } obstacle)
+        {
+            throw new CommandRefusedException($"{obstacle.Name} {obstacle.Value ?? "does not answer"}, so nothing was changed. Upgrade and start every HSM.");
         }
     }
 

@@ -22,10 +22,7 @@ internal static class RequestLimits
     public const int Values = 10_000;
 
     /// <summary>Maximum number of simultaneous connections. At this limit, a new connection replaces the oldest idle one.</summary>
-    public const int Connections = 4096;
-
-    /// <summary>Maximum number of further connections that were replaced, but have not ended yet.</summary>
-    public const int ClosingConnections = 1024;
+    public const int Connections = 10_240;
 
     /// <summary>Maximum size of all headers of a request together, in bytes. A session token can have 2,000.</summary>
     public const int Headers = 16 * 1024;

@@ -50,7 +50,8 @@ public sealed class ApiServer : IAsyncDisposable
         var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
         var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null, logged);
         var proxies = new ListedProxies(identities.Records, loggers.CreateLogger("api"));
-        return new ApiServer(LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers, proxies), handler, certificate is null ? "http" : "https");
+        var server = LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers, proxies, calls?.Watch(new("endpoint")));
+        return new ApiServer(server, handler, certificate is null ? "http" : "https");
     }
 
     public async ValueTask DisposeAsync()

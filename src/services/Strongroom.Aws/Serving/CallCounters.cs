@@ -9,9 +9,16 @@ public sealed class CallCounters
 {
     private readonly ConcurrentDictionary<(string Api, string Operation), Cell> _cells = new();
     private readonly ConcurrentDictionary<(string Api, string Operation, string Code), Tally> _errors = new();
+    private readonly ConcurrentDictionary<string, ListenerLoad> _listeners = new();
+
+    /// <summary>The listeners that have served since the process started.</summary>
+    public IEnumerable<ListenerLoad> Listeners => _listeners.Values.OrderBy(listener => listener.Name, StringComparer.Ordinal);
 
     /// <summary>The number of all calls that were refused or have failed.</summary>
     public long Errors => _errors.Values.Sum(tally => (long)tally.Count);
+
+    /// <summary>Adds a listener. If its name is known, returns the earlier one, so that its counters continue.</summary>
+    public ListenerLoad Watch(ListenerLoad listener) => _listeners.GetOrAdd(listener.Name, listener);
 
     public IEnumerable<Counter> Read()
     {

@@ -23,10 +23,17 @@ public sealed class LazyWebServer : IAsyncDisposable
     /// <summary>Takes connections from now on.</summary>
     /// <param name="tls">Null: plain HTTP.</param>
     /// <exception cref="System.Net.Sockets.SocketException">The address can't be bound.</exception>
-    public static LazyWebServer Start(IPEndPoint endPoint, TlsServer? tls, RequestDelegate answer, ILoggerFactory loggers, ListedProxies? proxies = null)
+    public static LazyWebServer Start(
+        IPEndPoint endPoint,
+        TlsServer? tls,
+        RequestDelegate answer,
+        ILoggerFactory loggers,
+        ListedProxies? proxies = null,
+        ListenerLoad? load = null
+    )
     {
         var first = new FirstConnection(endPoint);
-        return new LazyWebServer(first, ServeAsync(first, tls, answer, loggers, proxies));
+        return new LazyWebServer(first, ServeAsync(first, tls, answer, loggers, proxies, load));
     }
 
     public async ValueTask DisposeAsync()
@@ -46,7 +53,8 @@ public sealed class LazyWebServer : IAsyncDisposable
         TlsServer? tls,
         RequestDelegate answer,
         ILoggerFactory loggers,
-        ListedProxies? proxies
+        ListedProxies? proxies,
+        ListenerLoad? load
     )
     {
         if (await first.WaitAsync() is not { } socket)
@@ -57,7 +65,7 @@ public sealed class LazyWebServer : IAsyncDisposable
         WebApplication? application = null;
         try
         {
-            application = WebServer.Create(first.EndPoint, tls, answer, loggers, socket, proxies is null ? null : proxies.ServeAsync);
+            application = WebServer.Create(first.EndPoint, tls, answer, loggers, socket, proxies is null ? null : proxies.ServeAsync, load);
             await application.StartAsync();
         }
 #pragma warning disable CA1031 // Nobody waits for this task but the end of the server.

@@ -17,6 +17,9 @@ internal static partial class Log
     [LoggerMessage(1110, LogLevel.Warning, "a connection was refused, because all {Limit} connections have a request in progress")]
     public static partial void ConnectionRefused(this ILogger log, int limit);
 
+    [LoggerMessage(1111, LogLevel.Warning, "{Server}: {Address}: TLS handshake failed: {Cause}")]
+    public static partial void HandshakeFailed(this ILogger log, string server, System.Net.EndPoint? address, string cause);
+
     [LoggerMessage(1101, LogLevel.Error, "the web server could not start; AWS clients are refused until the supervisor is restarted")]
     public static partial void StartFailed(this ILogger log, Exception failure);
 

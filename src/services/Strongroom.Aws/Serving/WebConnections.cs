@@ -3,27 +3,42 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Serving;
 
 /// <summary>Applies <see cref="OpenConnections"/> to a web server. A connection is idle unless a request is being answered.</summary>
-internal sealed class WebConnections(int max, ILogger log)
+internal sealed class WebConnections(ListenerLoad load, ILogger log)
 {
-    private readonly OpenConnections _open = new(max);
+    private readonly LogThrottle _refusals = new(),
+        _handshakes = new();
 
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var served = new Served(connection);
-        using var admitted = _open.Admit(served.Close);
+        using var admitted = load.Connections.Admit(served.Close);
         if (admitted is null)
         {
-            log.ConnectionRefused(max);
+            if (_refusals.TryPass())
+            {
+                log.ConnectionRefused(load.Max);
+            }
+
             return;
         }
 
         served.Admitted = admitted;
         connection.Features.Set(served);
         await next(connection);
+    }
+
+    public void NoteFailedHandshake(ConnectionContext connection, string cause)
+    {
+        load.CountFailedHandshake();
+        if (_handshakes.TryPass())
+        {
+            log.HandshakeFailed(load.Name, connection.RemoteEndPoint, cause);
+        }
     }
 
     public static async Task AnswerAsync(HttpContext http, RequestDelegate answer)

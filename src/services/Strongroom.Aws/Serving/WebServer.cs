@@ -19,26 +19,19 @@ public static class WebServer
     /// <param name="tls">Null: plain HTTP.</param>
     /// <param name="socket">A socket that is already bound to <paramref name="endPoint"/>. Null: the server binds its own.</param>
     /// <param name="connections">Sees each connection before TLS and HTTP do. Null: none.</param>
+    /// <param name="load">Limits and counts the connections. Null: the default limit applies, and nobody reads the counters.</param>
     public static WebApplication Create(
         IPEndPoint endPoint,
         TlsServer? tls,
         RequestDelegate answer,
         ILoggerFactory loggers,
         Socket? socket = null,
-        Func<ConnectionContext, ConnectionDelegate, Task>? connections = null
-    ) => Create(endPoint, tls, answer, loggers, socket, connections, RequestLimits.Connections);
-
-    internal static WebApplication Create(
-        IPEndPoint endPoint,
-        TlsServer? tls,
-        RequestDelegate answer,
-        ILoggerFactory loggers,
-        Socket? socket,
-        Func<ConnectionContext, ConnectionDelegate, Task>? connections,
-        int maxConnections
+        Func<ConnectionContext, ConnectionDelegate, Task>? connections = null,
+        ListenerLoad? load = null
     )
     {
-        var open = new WebConnections(maxConnections, loggers.CreateLogger("api"));
+        load ??= new(endPoint.ToString());
+        var open = new WebConnections(load, loggers.CreateLogger("api"));
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
         builder.Services.Configure<SocketTransportOptions>(options =>
@@ -63,9 +56,11 @@ public static class WebServer
                 options.AddServerHeader = false;
                 options.Limits.MaxRequestBodySize = RequestLimits.ReadBody;
                 options.Limits.MaxRequestBufferSize = RequestLimits.Unread;
-                options.Limits.MaxConcurrentConnections = maxConnections + RequestLimits.ClosingConnections;
                 options.Limits.MaxRequestHeadersTotalSize = RequestLimits.Headers;
                 options.Limits.RequestHeadersTimeout = RequestLimits.HeadersWithin;
+
+                // Leaves room for connections that were replaced, but have not ended yet.
+                options.Limits.MaxConcurrentConnections = load.Max + Math.Max(64, load.Max / 10);
                 options.Listen(endPoint, listen =>
                 {
                     listen.Protocols = HttpProtocols.Http1;
@@ -77,7 +72,7 @@ public static class WebServer
                     listen.Use(next => connection => open.ServeAsync(connection, next));
                     if (tls is not null)
                     {
-                        listen.Use(next => connection => tls.ServeAsync(connection, next));
+                        listen.Use(next => connection => tls.ServeAsync(connection, next, open.NoteFailedHandshake));
                     }
                 });
             });

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Cryptography;
@@ -20,40 +19,38 @@ public sealed class TlsServer
     // Time limit for sending the last alert.
     private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
-    private readonly Func<SslStreamCertificateContext> _certificate;
-    private readonly TlsOptions _options;
-
-    // Replaced as a whole. The garbage collector frees the old context after its last connection has ended.
-    private volatile Served _served;
+    private readonly ServedContext _context;
 
     /// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
-    /// <param name="acceptsClient">See <see cref="TlsOptions.AcceptsClient"/>. Null: clients need no certificate.</param>
+    /// <param name="refuseClient">See <see cref="TlsOptions.RefuseClient"/>. Null: clients need no certificate.</param>
     /// <exception cref="CryptographicException">The certificate or its key can't be used.</exception>
-    public TlsServer(Func<SslStreamCertificateContext> certificate, Func<IReadOnlyList<byte[]>, bool>? acceptsClient = null)
-    {
-        _certificate = certificate;
-        _options = new()
-        {
-            AllowsTls12 = true,
-            AllowsResumption = acceptsClient is null,
-            AcceptsClient = acceptsClient,
-        };
-        _served = Load(certificate());
-    }
+    public TlsServer(Func<SslStreamCertificateContext> certificate, Func<IReadOnlyList<byte[]>, string?>? refuseClient = null) =>
+        _context = new(
+            certificate,
+            new()
+            {
+                AllowsTls12 = true,
+                AllowsResumption = refuseClient is null,
+                RefuseClient = refuseClient,
+            }
+        );
 
     internal Func<bool> ShouldYield { get; init; } = static () => Stages.ShouldYield;
 
-    // A context's ticket key can decrypt recorded sessions of TLS 1.2, so contexts are replaced.
-    internal TimeSpan ContextLifetime { get; init; } = TimeSpan.FromHours(1);
+    internal TimeSpan ContextLifetime
+    {
+        init => _context.Lifetime = value;
+    }
 
     /// <summary>Does the handshake and serves the connection.</summary>
-    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
+    /// <param name="failed">Gets the cause of a failed handshake. It is not called for a client that only disconnects.</param>
+    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Action<ConnectionContext, string> failed)
     {
         var network = connection.Transport;
-        using var session = new TlsSession(CurrentContext());
+        using var session = new TlsSession(_context.Current);
         try
         {
-            if (await AcceptAsync(session, network))
+            if (await AcceptAsync(session, network, cause => failed(connection, cause)))
             {
                 await ServePlaintextAsync(session, connection, next);
                 session.Close();
@@ -87,7 +84,7 @@ public sealed class TlsServer
         }
     }
 
-    private static async Task<bool> AcceptAsync(TlsSession session, IDuplexPipe network)
+    private static async Task<bool> AcceptAsync(TlsSession session, IDuplexPipe network, Action<string> failed)
     {
         using var deadline = new CancellationTokenSource(HandshakeWithin);
         try
@@ -104,8 +101,14 @@ public sealed class TlsServer
                 }
             }
         }
-        catch (IOException)
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
+            failed("no handshake within the deadline");
+            return false;
+        }
+        catch (TlsException refused)
+        {
+            failed(refused.Message);
             deadline.CancelAfter(Linger);
             await FlushAsync(session, network, deadline.Token);
 
@@ -120,22 +123,6 @@ public sealed class TlsServer
         session.Send(network.Output);
         return network.Output.FlushAsync(cancel);
     }
-
-    private TlsContext CurrentContext()
-    {
-        var (current, served) = (_certificate(), _served);
-        if (served.Certificate != current || Stopwatch.GetElapsedTime(served.LoadedAt) > ContextLifetime)
-        {
-            _served = served = Load(current);
-        }
-
-        return served.Context;
-    }
-
-    private Served Load(SslStreamCertificateContext certificate) =>
-        new(certificate, new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, _options), Stopwatch.GetTimestamp());
-
-    private sealed record Served(SslStreamCertificateContext Certificate, TlsContext Context, long LoadedAt);
 
     private sealed record Plaintext(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

@@ -38,6 +38,9 @@ internal sealed class MetricsServer(
         time
     );
 
+    // Only Prometheus and load balancers connect here.
+    private readonly ListenerLoad _load = calls.Watch(new("metrics", 4096));
+
     /// <summary>Serves until it is cancelled. Its own failures do not end it.</summary>
     public Task RunAsync(CancellationToken stop) =>
         LastingServer.RunAsync(
@@ -49,7 +52,7 @@ internal sealed class MetricsServer(
                     return false;
                 }
 
-                await using var server = LazyWebServer.Start(new IPEndPoint(known, EndpointRecord.MetricsPort), null, AnswerAsync, loggers);
+                await using var server = LazyWebServer.Start(new IPEndPoint(known, EndpointRecord.MetricsPort), null, AnswerAsync, loggers, load: _load);
                 while (IsStill(known))
                 {
                     await Task.Delay(Interval, time, cancel);
@@ -136,6 +139,7 @@ internal sealed class MetricsServer(
                 .. await control.AskAsync(ControlRequests.ReadBackupMetrics, CancellationToken.None),
                 .. await _certificates.AskAsync(),
                 .. calls.Read(),
+                .. calls.Listeners.SelectMany(listener => listener.Read()),
             ],
             calls.ReadLatencies(),
             ServersHelp.Of

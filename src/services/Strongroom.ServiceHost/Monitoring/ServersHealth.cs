@@ -9,7 +9,15 @@ using Strongroom.Xks;
 namespace Strongroom.ServiceHost.Monitoring;
 
 /// <summary>Checks whether the servers of this process work. <c>strongroom status</c>, the metrics and load balancers use the results.</summary>
-internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer vault, KmipServer kmip, Func<string?> findLoopTrouble, TimeProvider time)
+internal sealed class ServersHealth(
+    KmsServer kms,
+    XksServer xks,
+    VaultServer vault,
+    KmipServer kmip,
+    CallCounters calls,
+    Func<string?> findLoopTrouble,
+    TimeProvider time
+)
 {
     // Commands wait five seconds for a report, and two commands may ask at the same time.
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(2);
@@ -44,7 +52,10 @@ internal sealed class ServersHealth(KmsServer kms, XksServer xks, VaultServer va
         );
         return
         [
-            Report(ChildReport.KmsName, await ofKms),
+            Report(ChildReport.KmsName, await ofKms) with
+            {
+                Limits = [.. calls.Listeners.SelectMany(listener => listener.ReadLimits())],
+            },
             .. Report("external key stores", xks.State.Now, await ofXks),
             .. Report("Vault's clients", vault.State.Now, await ofVault ?? vault.FindTroubleOfSecrets()),
             .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients()),

@@ -1,4 +1,6 @@
 using System.Collections.Frozen;
+using Strongroom.Aws.Serving;
+using Strongroom.Metrics;
 
 namespace Strongroom.ServiceHost.Monitoring;
 
@@ -18,7 +20,10 @@ internal static class ServersHelp
             "Calls by API, operation and result: ok, refused (the client's fault), failed (the server's fault) or left (the client did not wait).",
         ["strongroom_call_errors_total"] = "Refused and failed calls by API, operation and error code.",
         ["strongroom_call_seconds"] = "Time from a call's headers to the end of its answer, by API and operation.",
-    }.ToFrozenDictionary();
+        [ListenerLoad.FailedHandshakesMetric] = "TLS handshakes that have failed, by server. The log has the reasons.",
+    }
+        .Concat(LimitUse.Help)
+        .ToFrozenDictionary();
 
     /// <exception cref="KeyNotFoundException">The metric is not in the table.</exception>
     public static string Of(string name) => Texts[name];

@@ -24,6 +24,15 @@ public sealed class ClusterSettingsTests
         Assert.Equal(settings, ClusterSettings.Read(settings.Write()));
     }
 
+    [Fact]
+    public void Local_socket_is_stored_and_needs_the_newest_format_only_when_it_is_forbidden()
+    {
+        ClusterSettings allowed = ClusterSettings.Default with { WrapWithTrusted = true },
+            forbidden = allowed with { LocalSocket = false };
+        Assert.Equal(-1, allowed.Write().AsSpan().IndexOf("local-socket"u8));
+        Assert.Equal((false, true), (allowed.NeedsForm, ClusterSettings.Read(forbidden.Write()).NeedsForm));
+    }
+
     [Theory]
     [InlineData("8203A0")] // format 3
     [InlineData("8202A163" + "6E6577" + "626F6E")] // {"new": "on"}
@@ -54,11 +63,12 @@ public sealed class ClusterSettingsTests
                 ("kms-retention", "30d"),
                 ("short-wrap-tags", "off"),
                 ("approve-rights", "off"),
+                ("local-socket", "on"),
             ],
             hsm.Module.Cluster.ListSettings(alice.Caller).Value
         );
         Assert.Equal(
-            [("wrap-with-trusted", "off"), ("revocation-within", "1s"), ("auto-join", "off"), ("approve-rights", "off")],
+            [("wrap-with-trusted", "off"), ("revocation-within", "1s"), ("auto-join", "off"), ("approve-rights", "off"), ("local-socket", "on")],
             hsm.Module.Cluster.ListSettings(hsm.Nobody().Caller).Value
         );
 

@@ -73,7 +73,8 @@ public sealed class FloodTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncLife
                 Bounded(before);
             }
 
-            Assert.True(await hsm.MetricAsync("strongroom_connections_turned_away_total") > Flood / 2);
+            var evicted = await hsm.MetricAsync("strongroom_limit_evictions_total{limit=\"handshakes\"}");
+            Assert.True(evicted + await hsm.MetricAsync("strongroom_connections_turned_away_total") > Flood / 2);
         }
         finally
         {

@@ -205,11 +205,12 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
                 }
             }
 
-            await Waiting.UntilAsync(() => hsm.Process.Log.Contains("256 handshakes are under way", StringComparison.Ordinal));
+            await Waiting.UntilAsync(() => hsm.Process.Log.Contains("there are 256 handshakes", StringComparison.Ordinal));
 
-            // 256 connection slots are occupied for 10 seconds; the client goes on trying until one is free.
+            // The client goes on trying until the oldest handshake is old enough to be closed.
             await using var client = new HsmClient(hsm.Options with { ReachWithin = TimeSpan.FromMinutes(2) });
             Assert.Equal([7], (await client.EchoAsync(new byte[] { 7 }, TestContext.Current.CancellationToken)).ToArray());
+            Assert.NotEqual(0, await hsm.MetricAsync("strongroom_limit_evictions_total{limit=\"handshakes\"}"));
         }
         finally
         {

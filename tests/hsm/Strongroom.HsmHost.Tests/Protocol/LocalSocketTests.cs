@@ -132,6 +132,20 @@ public sealed class LocalSocketTests(TestHsm hsm) : IClassFixture<TestHsm>, IDis
         Assert.True(isClosed);
     }
 
+    [Fact]
+    public async Task Forbidding_local_sockets_ends_moved_connections_and_keeps_the_others_on_TLS()
+    {
+        using var moved = await MovedAsync();
+        using var other = await LoggedInAsync();
+        await using var admin = new HsmClient(hsm.Options);
+        await admin.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
+        await admin.ChangeSettingsAsync([new("local-socket", "off")], Cancel);
+        var (isClosed, answer) = (await moved.IsClosedAsync(), await ConnectAsync(other, PlaceOf(other)));
+        await admin.ChangeSettingsAsync([new("local-socket", "on")], Cancel);
+        Assert.Equal((true, Rv.FunctionRejected), (isClosed, answer));
+        Assert.Equal(Rv.Ok, await ConnectAsync(other, PlaceOf(other)));
+    }
+
     public void Dispose() => _listener.Dispose();
 
     private static string[] PlaceOf(RawConnection raw)

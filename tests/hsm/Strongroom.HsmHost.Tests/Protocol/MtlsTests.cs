@@ -47,17 +47,17 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
         await DisconnectedAsync(plain);
         await using (var stranger = Client(strangers.Issue()))
         {
-            await RefusedAsync(stranger);
+            await RefusedAsync(stranger, "the client certificate CN=client is not from a trusted CA");
         }
 
         await using (var expired = Client(customers.Issue(valid: false)))
         {
-            await RefusedAsync(expired);
+            await RefusedAsync(expired, "the client certificate CN=client has expired at");
         }
 
         await using (var server = Client(customers.Issue(usage: "1.3.6.1.5.5.7.3.1")))
         {
-            await RefusedAsync(server);
+            await RefusedAsync(server, "the client certificate CN=client is not for clients");
         }
 
         // Removing an anchor closes the connections that rely on it. The last anchor can't be removed while certificates are enforced.
@@ -161,6 +161,20 @@ public sealed class MtlsTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     // A client that is refused goes on trying until it is told to stop.
+    // The log has at most one line a second, so the client tries until its own line appears.
+    private async Task RefusedAsync(HsmClient client, string cause)
+    {
+        await Waiting.UntilAsync(
+            async () =>
+            {
+                await RefusedAsync(client);
+                return hsm.Process.Log.Contains($"TLS handshake failed: {cause}", StringComparison.Ordinal);
+            },
+            cause
+        );
+        Assert.NotEqual(0, await hsm.MetricAsync("strongroom_handshakes_failed_total"));
+    }
+
     private static async Task RefusedAsync(HsmClient client)
     {
         using var enough = new CancellationTokenSource(TimeSpan.FromSeconds(1));

@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.Tests.Tls;
 
@@ -52,6 +52,9 @@ public sealed class ConnectionLimitTests
         }
 
         Assert.Equal(expected, string.Join(", ", events));
+        Assert.Equal((Count("closed"), Count("refused")), (open.Read().Evicted, open.Read().Refused));
+
+        ulong Count(string kind) => (ulong)events.Count(one => one.StartsWith(kind, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -90,6 +93,7 @@ public sealed class ConnectionLimitTests
         var waiting = AskAsync(busy, "/wait");
         await _waits.Task.WaitAsync(Cancel);
         Assert.False(await CallAsync(server));
+        Assert.Equal([new("test-connections", Used: 1, Max: 1, Evicted: 0, Refused: 1)], server.Load.ReadLimits());
         _released.SetResult();
         Assert.True(await waiting);
     }

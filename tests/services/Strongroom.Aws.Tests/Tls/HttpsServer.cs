@@ -28,14 +28,21 @@ internal sealed class HttpsServer : IAsyncDisposable, ILoggerFactory, ILogger
         _certificate = new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
         var chain = SslStreamCertificateContext.Create(_certificate, null, offline: true);
         var tls = createTls(() => chain);
-        _application = WebServer.Create(new IPEndPoint(IPAddress.Loopback, 0), tls, answer, this, null, CountAsync, maxConnections);
+        Load = new("test", maxConnections);
+        _application = WebServer.Create(new IPEndPoint(IPAddress.Loopback, 0), tls, answer, this, null, CountAsync, Load);
     }
 
     public int Port => new Uri(_application.Urls.Single()).Port;
 
     public int EndedConnections => Volatile.Read(ref _ended);
 
+    public ListenerLoad Load { get; }
+
+    public string CertificatePem => _certificate.ExportCertificatePem();
+
     public ConcurrentQueue<string> Errors { get; } = [];
+
+    public ConcurrentQueue<string> Lines { get; } = [];
 
     /// <param name="isBusy">Whether the server acts as if other work always waited for a thread.</param>
     public static Task<HttpsServer> StartAsync(bool isBusy, RequestDelegate answer) =>
@@ -96,6 +103,7 @@ internal sealed class HttpsServer : IAsyncDisposable, ILoggerFactory, ILogger
     // Warnings without an exception are about a slow machine.
     void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
+        Lines.Enqueue(formatter(state, exception));
         if (logLevel >= (exception is null ? LogLevel.Error : LogLevel.Warning))
         {
             Errors.Enqueue($"{formatter(state, exception)} {exception}");

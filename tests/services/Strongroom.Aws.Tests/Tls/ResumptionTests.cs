@@ -26,7 +26,7 @@ public sealed class ResumptionTests
     public async Task Session_resumes_unless_its_ticket_key_is_old_or_clients_need_certificates(string version, int keyHours, bool checksClients, string second)
     {
         await using var server = await HttpsServer.StartAsync(
-            certificate => new TlsServer(certificate, checksClients ? _ => true : null) { ContextLifetime = TimeSpan.FromHours(keyHours) },
+            certificate => new TlsServer(certificate, checksClients ? _ => null : null) { ContextLifetime = TimeSpan.FromHours(keyHours) },
             _ => Task.CompletedTask
         );
         using var client = Process.Start(

@@ -1,4 +1,6 @@
-namespace Strongroom.Aws.Serving;
+using System.Net.Sockets;
+
+namespace Strongroom.Files;
 
 /// <summary>
 /// Limits the connections of one listener. At the limit, the connection that has been idle for the longest time is closed to make room
@@ -13,6 +15,31 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
     private readonly LinkedList<Connection> _idle = [];
     private readonly Dictionary<string, int> _ofAddress = [];
     private int _count;
+    private ulong _evicted;
+    private ulong _refused;
+
+    /// <summary>The number of connections, their limit, and how many were closed or refused because of a limit.</summary>
+    public (int Count, int Max, ulong Evicted, ulong Refused) Read()
+    {
+        lock (_gate)
+        {
+            return (_count, max, _evicted, _refused);
+        }
+    }
+
+    /// <summary>Returns an action for <see cref="Admit"/>. The socket's pending read then returns as if the client had left.</summary>
+    public static Action EndReading(Socket socket) =>
+        () =>
+        {
+            try
+            {
+                socket.Shutdown(SocketShutdown.Receive);
+            }
+            catch (Exception ended) when (ended is SocketException or ObjectDisposedException)
+            {
+                // The connection has already ended.
+            }
+        };
 
     /// <summary>Adds an idle connection. Returns null if it exceeds a limit and no connection within that limit is idle.</summary>
     /// <param name="close">Closes this connection. Called at most once, possibly after the connection has ended. Must not throw.</param>
@@ -28,9 +55,11 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
                 oldest = _idle.FirstOrDefault(idle => !isAddressFull || idle.Address == address);
                 if (oldest is null)
                 {
+                    _refused++;
                     return null;
                 }
 
+                _evicted++;
                 oldest.Dispose();
             }
 

@@ -1,0 +1,36 @@
+using System.Diagnostics;
+using System.Net.Security;
+using Strongroom.Tls;
+
+namespace Strongroom.Aws.Tls;
+
+/// <summary>The context of libssl that the connections of one listener share. It is replaced when the certificate is renewed.</summary>
+/// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
+/// <exception cref="System.Security.Cryptography.CryptographicException">The certificate or its key can't be used.</exception>
+public sealed class ServedContext(Func<SslStreamCertificateContext> certificate, TlsOptions options)
+{
+    // Replaced as a whole. The garbage collector frees the old context after its last connection has ended.
+    private volatile Served _served = Load(certificate(), options);
+
+    /// <summary>A context's ticket key can decrypt recorded sessions of TLS 1.2, so a context is replaced at this age.</summary>
+    internal TimeSpan Lifetime { get; set; } = TimeSpan.FromHours(1);
+
+    public TlsContext Current
+    {
+        get
+        {
+            var (current, served) = (certificate(), _served);
+            if (served.Certificate != current || Stopwatch.GetElapsedTime(served.LoadedAt) > Lifetime)
+            {
+                _served = served = Load(current, options);
+            }
+
+            return served.Context;
+        }
+    }
+
+    private static Served Load(SslStreamCertificateContext certificate, TlsOptions options) =>
+        new(certificate, new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, options), Stopwatch.GetTimestamp());
+
+    private sealed record Served(SslStreamCertificateContext Certificate, TlsContext Context, long LoadedAt);
+}

@@ -1,0 +1,50 @@
+namespace Strongroom.Metrics;
+
+/// <summary>How much of a limit is in use. HSMs and servers report all their limits on clients in this form, so the same alerts cover them.</summary>
+/// <param name="Name">What the limit counts, such as "connections".</param>
+/// <param name="Evicted">How many idle entries were dropped to make room.</param>
+/// <param name="Refused">How many new entries were refused, because none was idle.</param>
+public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted, ulong Refused)
+{
+    private const string UsedMetric = "strongroom_limit_used",
+        MaxMetric = "strongroom_limit_max",
+        EvictedMetric = "strongroom_limit_evictions_total",
+        RefusedMetric = "strongroom_limit_refusals_total",
+        Label = "{limit=\"";
+
+    /// <summary>The explanations of the metrics.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> Help =>
+        [
+            new(UsedMetric, "Connections, handshakes or instances that count towards a limit."),
+            new(MaxMetric, "The value of a limit."),
+            new(EvictedMetric, "Idle connections, handshakes or instances that were dropped to make room at a limit."),
+            new(RefusedMetric, "New connections or instances that were refused at a limit, because nothing was idle."),
+        ];
+
+    public static LimitUse Of(string name, (int Count, int Max, ulong Evicted, ulong Refused) read) =>
+        new(name, (ulong)read.Count, (ulong)read.Max, read.Evicted, read.Refused);
+
+    /// <summary>Finds the limits among an HSM's metrics.</summary>
+    public static IEnumerable<LimitUse> FindIn(IReadOnlyDictionary<string, ulong> counters) =>
+        from used in counters
+        where used.Key.StartsWith(UsedMetric + Label, StringComparison.Ordinal)
+        let label = used.Key[UsedMetric.Length..]
+        where counters.ContainsKey(MaxMetric + label)
+        select new LimitUse(
+            label[Label.Length..^2],
+            used.Value,
+            counters[MaxMetric + label],
+            counters.GetValueOrDefault(EvictedMetric + label),
+            counters.GetValueOrDefault(RefusedMetric + label)
+        );
+
+    public Counter[] ToCounters() =>
+        [
+            new(Labelled(UsedMetric), Used, IsGauge: true),
+            new(Labelled(MaxMetric), Max, IsGauge: true),
+            new(Labelled(EvictedMetric), Evicted),
+            new(Labelled(RefusedMetric), Refused),
+        ];
+
+    private string Labelled(string metric) => $"{metric}{Label}{Name}\"}}";
+}

@@ -1,0 +1,16 @@
+namespace Strongroom.Files;
+
+/// <summary>Allows one log line a second, so that strangers can't fill the disk. Thread-safe.</summary>
+public sealed class LogThrottle
+{
+    private const long MillisecondsBetweenLines = 1000;
+
+    private long _next;
+
+    /// <summary>Returns true if the caller may write a line now.</summary>
+    public bool TryPass()
+    {
+        var (now, next) = (Environment.TickCount64, Interlocked.Read(ref _next));
+        return now >= next && Interlocked.CompareExchange(ref _next, now + MillisecondsBetweenLines, next) == next;
+    }
+}

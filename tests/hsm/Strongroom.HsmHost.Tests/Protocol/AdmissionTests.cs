@@ -1,0 +1,93 @@
+using System.Net.Sockets;
+using Strongroom.Client;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>The HSM at its limits on connections.</summary>
+[SystemTest(Needs.Processes)]
+public sealed class AdmissionTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposable
+{
+    private static readonly ConnectionLimits Limits = new();
+    private readonly List<IDisposable> _open = [];
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _open.ForEach(connection => connection.Dispose());
+
+    [Fact]
+    public async Task Full_HSM_closes_the_oldest_connections_whose_clients_lose_nothing()
+    {
+        await using (var admin = new HsmClient(hsm.Options))
+        {
+            await admin.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
+            await admin.CreateUserAsync("app", Role.CryptoUser, "userpassword"u8.ToArray(), Cancel);
+        }
+
+        await hsm.WaitForConnectionsAsync(0);
+        using var shared = new InstanceKeyPair();
+        var (alone, first, second, empty) = (await AttachAsync(), await AttachAsync(shared), await AttachAsync(shared), await AttachAsync());
+        await CreateSessionObjectAsync(alone);
+        await CreateSessionObjectAsync(first);
+
+        // Each connection must be idle for a measurably shorter time than the one before it.
+        foreach (var raw in new[] { first, second, empty })
+        {
+            await RealTime.PassAsync(50);
+            await EchoAsync(raw);
+        }
+
+        await Parallel.ForAsync(4, Limits.Connections, Cancel, async (_, _) => await AttachAsync());
+        Assert.Equal(Limits.Connections, await LimitAsync("used", "connections"));
+        await RealTime.PassAsync((int)Limits.IdleAfter.TotalMilliseconds);
+
+        await AttachAsync();
+        await AttachAsync();
+
+        Assert.True(await first.IsClosedAsync() && await empty.IsClosedAsync());
+        await EchoAsync(alone);
+        await EchoAsync(second);
+        Assert.Equal((2, 0), (await LimitAsync("evictions_total", "connections"), await LimitAsync("refusals_total", "connections")));
+    }
+
+    [Fact]
+    public async Task Metrics_are_served_beside_silent_connections()
+    {
+        for (var i = 0; i < Limits.MetricsConnections + 8; i++)
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            _open.Add(socket);
+            await socket.ConnectAsync(hsm.EndPoint.Address, 9223, Cancel);
+        }
+
+        Assert.NotEqual(0, await LimitAsync("evictions_total", "metrics-connections"));
+    }
+
+    private static async Task EchoAsync(RawConnection raw)
+    {
+        await raw.SendAsync<EchoRequest, EchoReply>(9, new(new byte[1]));
+        Assert.Equal(0UL, (await raw.ReceiveAsync()).Rv);
+    }
+
+    private static async Task CreateSessionObjectAsync(RawConnection raw)
+    {
+        await raw.SendAsync<LoginRequest, LoginReply>(3, new((ulong)UserType.User, "app:userpassword"u8.ToArray()));
+        Assert.Equal(0UL, (await raw.ReceiveAsync()).Rv);
+        await raw.SendAsync<CreateObjectRequest, CreateObjectReply>(4, new(3, 1, [new(0, new byte[8], null)])); // CKA_CLASS is CKO_DATA.
+        Assert.Equal(0UL, (await raw.ReceiveAsync()).Rv);
+    }
+
+    private Task<long> LimitAsync(string metric, string limit) => hsm.MetricAsync($"strongroom_limit_{metric}{{limit=\"{limit}\"}}");
+
+    private async Task<RawConnection> AttachAsync(InstanceKeyPair? key = null)
+    {
+        var raw = await RawConnection.OpenAsync(hsm.EndPoint, key);
+        lock (_open)
+        {
+            _open.Add(raw);
+        }
+
+        Assert.Equal(0UL, (await raw.AttachAsync(raw.Key.Sign(await raw.HelloAsync()))).Rv);
+        return raw;
+    }
+}
