@@ -1,7 +1,7 @@
 namespace Strongroom.Metrics;
 
 /// <summary>How much of a limit is in use. HSMs and servers report all their limits on clients in this form, so the same alerts cover them.</summary>
-/// <param name="Name">What the limit counts, such as "connections".</param>
+/// <param name="Name">The counted things, such as "connections".</param>
 /// <param name="Evicted">How many idle entries were dropped to make room.</param>
 /// <param name="Refused">How many new entries were refused, because none was idle.</param>
 public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted, ulong Refused)
