@@ -18,7 +18,7 @@ public sealed class ComputePoolTests(TestHsm hsm) : IClassFixture<TestHsm>
     public async Task Ping_passes_only_slow_signatures(string? curve, bool isInParts, bool passes)
     {
         using var user = await RawUser.CreateAsync(hsm);
-        var (generation, signing) = curve is null ? (Ckm.RsaPkcsKeyPairGen, Ckm.Sha256RsaPkcs) : (Ckm.EcKeyPairGen, Ckm.EcdsaSha256);
+        var (generation, signing) = curve is null ? (Ckm.RsaPkcsKeyPairGen, Ckm.Sha256RsaPkcs) : (Ckm.EcKeyPairGen, Ckm.EcdsaSha384);
         WireAttribute[] shape = curve is null ? [new(Cka.ModulusBits, BitConverter.GetBytes(2048UL))] : [new(Cka.EcParams, Convert.FromHexString(curve))];
         var pair = await user.AskAsync<GenerateKeyPairRequest, GenerateKeyPairReply>(
             new(RawUser.Session, user.NextCreation(), new(generation, 0), shape, [RawUser.Flag(Cka.Sign, true)])
