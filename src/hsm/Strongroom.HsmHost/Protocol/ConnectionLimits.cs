@@ -8,8 +8,8 @@ internal sealed record ConnectionLimits
 {
     // ---- Numbers ----
 
-    /// <summary>The maximum number of connections. It is the same as in CloudHSM.</summary>
-    public int Connections { get; init; } = 2048;
+    /// <summary>The maximum number of connections. It is the same as in CloudHSM. Tests lower it with a switch in the runtime configuration.</summary>
+    public int Connections { get; init; } = AppContext.TryGetSwitch("Strongroom.FewConnections", out var areFew) && areFew ? 16 : 2048;
 
     /// <summary>
     /// The maximum number of unfinished TLS handshakes. Each handshake needs a signature, so a flood of them must not use all processor

@@ -10,7 +10,8 @@ internal sealed class NextProgram : IDisposable
 {
     private readonly TestFolder _folder = new();
 
-    public NextProgram()
+    /// <param name="change">The switch to set. Another one gives a program with another change.</param>
+    public NextProgram(string change = "Strongroom.NextRecordForm")
     {
         var programs = AppContext.BaseDirectory;
         string[] patterns = ["strongroom-hsm*", "*.dll", "*.so"];
@@ -29,7 +30,7 @@ internal sealed class NextProgram : IDisposable
 
         var configuration = _folder.File("strongroom-hsm.runtimeconfig.json");
         var runtime = JsonNode.Parse(File.ReadAllText(configuration))!;
-        runtime["runtimeOptions"]!["configProperties"]!["Strongroom.NextRecordForm"] = true;
+        runtime["runtimeOptions"]!["configProperties"]![change] = true;
         File.WriteAllText(configuration, runtime.ToJsonString());
     }
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Strongroom.Client;
+using Strongroom.HsmHost.Membership;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -18,6 +19,9 @@ public sealed class AdmissionTests(TestHsm hsm) : IClassFixture<TestHsm>, IDispo
     [Fact]
     public async Task Full_HSM_closes_the_oldest_connections_whose_clients_lose_nothing()
     {
+        using var small = new NextProgram("Strongroom.FewConnections");
+        hsm.Program = [small.Executable];
+        await hsm.RestartAsync();
         await using (var admin = new HsmClient(hsm.Options))
         {
             await admin.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
@@ -37,8 +41,9 @@ public sealed class AdmissionTests(TestHsm hsm) : IClassFixture<TestHsm>, IDispo
             await EchoAsync(raw);
         }
 
-        await Parallel.ForAsync(4, Limits.Connections, Cancel, async (_, _) => await AttachAsync());
-        Assert.Equal(Limits.Connections, await LimitAsync("used", "connections"));
+        var max = await LimitAsync("max", "connections");
+        await Parallel.ForAsync(4, max, Cancel, async (_, _) => await AttachAsync());
+        Assert.Equal(max, await LimitAsync("used", "connections"));
         await RealTime.PassAsync((int)Limits.IdleAfter.TotalMilliseconds);
 
         await AttachAsync();
@@ -48,6 +53,10 @@ public sealed class AdmissionTests(TestHsm hsm) : IClassFixture<TestHsm>, IDispo
         await EchoAsync(alone);
         await EchoAsync(second);
         Assert.Equal((2, 0), (await LimitAsync("evictions_total", "connections"), await LimitAsync("refusals_total", "connections")));
+
+        // The program's files are about to be deleted.
+        hsm.Program = [];
+        await hsm.RestartAsync();
     }
 
     [Fact]
