@@ -74,7 +74,7 @@ internal sealed record ConnectionLimits
     /// </summary>
     public int SmallFrame { get; init; } = 64 << 10;
 
-    /// <summary>How much the HSM reads ahead and collects for one write on a local socket. The C library has the same SR_LOCAL_BATCH_BYTES.</summary>
+    /// <summary>How much the HSM reads ahead and collects for one write on a local socket. The C library has the same BATCH_BYTES.</summary>
     public int LocalBatch { get; init; } = 160 << 10;
 
     /// <summary>The memory quota for all frames longer than <see cref="SmallFrame"/>. A frame needs none if it was read ahead as a whole.</summary>
