@@ -109,10 +109,10 @@ public sealed partial class HsmClient : IAsyncDisposable
                     throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: false, e);
                 }
 
-                // Ask the home a second time before leaving it, because its session objects would be lost.
+                // The home gets a second chance, because it usually catches up within milliseconds.
                 if (++behind % 2 == 0)
                 {
-                    _pool.LeaveHome(moves);
+                    _pool.NoteBehind(moves);
                 }
 
                 await Task.Delay(HomeSearch.FirstPause.Length, cancel).ConfigureAwait(false);

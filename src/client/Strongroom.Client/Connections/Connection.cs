@@ -367,6 +367,12 @@ internal sealed class Connection : IAsyncDisposable
             return;
         }
 
+        // An unanswered request must not reach the HSM after its repetition on another connection.
+        if (Calls > 0 || UnansweredBytes > 0)
+        {
+            (_stream as TlsSocketStream)?.Reset();
+        }
+
         _closed.Cancel();
         Fail(_ => true, cause);
     }

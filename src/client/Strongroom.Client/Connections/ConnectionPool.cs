@@ -16,6 +16,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     private readonly HomeState _state = new();
     private readonly SilenceWatch _watch;
     private readonly SilenceCheck _check;
+    private readonly LagCheck _lag;
     private readonly Scouts _scouts;
     private readonly Home _home;
     private readonly HomeSearch _search;
@@ -37,6 +38,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         _watch = new SilenceWatch(connection => _check!.ExamineAsync(connection));
         _scouts = new Scouts(options, Connector, _hsms, _watch, _disposed.Token);
         _check = new SilenceCheck(options.Patience, Connector, _hsms, _state, _watch, _scouts, _disposed.Token);
+        _lag = new LagCheck(options.Patience, Connector, _hsms, _disposed.Token);
         _home = new Home(options.ListInterval, Connector, _hsms, _state, _scouts, _ownsConnector);
         _search = new HomeSearch(options, Connector, _hsms, _state, _home, _watch);
         _awaySession = (Connector.NextId() * 2) + 1;
@@ -75,9 +77,21 @@ internal sealed class ConnectionPool : IAsyncDisposable
             : CallStatelessAtHomeAsync<TRequest, TReply>(id, request, giveUp, cancel);
     }
 
-    /// <summary>
-    /// Makes another HSM home, if there is one, because the current home does not catch up with the changes that this client has seen.
-    /// </summary>
+    /// <summary>Leaves a home that does not catch up with the cluster. If the home has session state, <see cref="LagCheck"/> decides.</summary>
+    /// <param name="moves">See <see cref="LeaveHome"/>.</param>
+    public void NoteBehind(int moves)
+    {
+        if (_state.Exists && _hsms.Home is { } home)
+        {
+            _lag.Begin(home);
+        }
+        else
+        {
+            LeaveHome(moves);
+        }
+    }
+
+    /// <summary>Makes another HSM home, if there is one.</summary>
     /// <param name="moves">The value of <see cref="Moves"/> before the call. If several calls fail together, only the first one changes the
     /// home.</param>
     public void LeaveHome(int moves)
@@ -184,6 +198,10 @@ internal sealed class ConnectionPool : IAsyncDisposable
             {
                 // The home has moved during the call, and the login at the former home may have been closed.
             }
+            catch (HsmUnreachableException) when (connection.Hsm != _hsms.Home && !_options.TriesAgain)
+            {
+                // Even without retries, a failure of the former home must not fail a call that the new home can serve.
+            }
         }
     }
 
@@ -192,11 +210,19 @@ internal sealed class ConnectionPool : IAsyncDisposable
         where TReply : IWireFields<TReply>
     {
         Connection? connection = null;
+        SemaphoreSlim? attaching = null;
         _state.Enter();
         try
         {
             var mayRepeat = _options.TriesAgain && ProtocolRepeats.MayRepeat(TRequest.Function);
             connection = await GetAsync(LaneOf(request), mayRepeat, giveUp, cancel).ConfigureAwait(false);
+            if (request is LogoutRequest or CloseAllSessionsRequest)
+            {
+                // A new connection must not present the ticket to this HSM meanwhile, because that would restore the login.
+                await connection.Visit!.Attaching.WaitAsync(cancel).ConfigureAwait(false);
+                attaching = connection.Visit.Attaching;
+            }
+
             var reply = await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home).ConfigureAwait(false);
             _state.Note(request, reply);
             NoteLogin(request, reply, connection);
@@ -214,6 +240,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         finally
         {
+            attaching?.Release();
             _state.Leave();
         }
     }

@@ -17,6 +17,9 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     // The failure that the running search would report. Calls that wait for the search report it too.
     private volatile Exception? _failure;
 
+    // Whether the home did not answer the last attempt to connect, but may still be running. Guarded by Home.Changing.
+    private bool _isHomeUnreached;
+
     /// <summary>Returns an attached connection to the home.</summary>
     public async Task<Connection> ConnectAsync(Deadline giveUp, CancellationToken cancel)
     {
@@ -96,6 +99,13 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                     }
                 }
 
+                if (hsm != hsms.Home && _isHomeUnreached && state.Exists && await TryHomeAgainAsync(cancel).ConfigureAwait(false) is { } kept)
+                {
+                    connection.Retire();
+                    (hsm, connection) = (kept.Hsm!, kept);
+                }
+
+                _isHomeUnreached = false;
                 home.Settle(connection);
                 hsm.Connections.Add(connection);
                 return (connection, null);
@@ -104,6 +114,10 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
             {
                 failure = failure is null || Weight(e) > Weight(failure) ? e : failure;
                 _failure = failure;
+                if (hsm == hsms.Home)
+                {
+                    _isHomeUnreached = e is HsmUnreachableException && !Connector.IsPortClosed(e);
+                }
             }
 
             tried.Add(hsm);
@@ -111,6 +125,22 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         }
 
         return (null, failure);
+    }
+
+    // Called when another HSM has answered. This machine's network may have returned only after the last attempt at the home.
+    private async Task<Connection?> TryHomeAgainAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var connection = await connector.OpenAsync(hsms.Home!, connector.Hellos.Timeout(FirstHandshakeWithin), cancel).ConfigureAwait(false);
+            watch.Add(connection);
+            hsms.Reached(connection.Hsm!, connection.Visit!.Hsm);
+            return connection;
+        }
+        catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
+        {
+            return null;
+        }
     }
 
     // A busy home may be slow to accept a connection. If it has state, it gets more time and several attempts.

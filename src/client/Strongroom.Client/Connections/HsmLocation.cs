@@ -45,7 +45,10 @@ internal sealed class HsmLocation(IPEndPoint first)
     {
         try
         {
-            var found = await Dns.GetHostAddressesAsync(host).ConfigureAwait(false);
+            // On Linux, the asynchronous look-up blocks a thread of the pool. A silent name server would then delay the calls on open connections.
+            var found = await Task
+                .Factory.StartNew(() => Dns.GetHostAddresses(host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .ConfigureAwait(false);
             var at = Array.IndexOf(found, _last.Address);
             if (found.Length > 0 && (at < 0 || isDown))
             {

@@ -11,7 +11,7 @@ internal sealed class HsmVisit(string hsm, InstanceLogin login)
     /// <summary>The HSM's id.</summary>
     public string Hsm => hsm;
 
-    /// <summary>Held while a new connection presents the ticket, or closes the old sessions before that.</summary>
+    /// <summary>Held while a new connection presents the ticket, or closes the old sessions before that. Also held during a logout.</summary>
     public SemaphoreSlim Attaching { get; } = new(1, 1);
 
     /// <summary>The number of the login that the HSM may have. Null if it has none. Guarded by the lock of <see cref="InstanceLogin"/>.</summary>

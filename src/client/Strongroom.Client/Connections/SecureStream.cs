@@ -36,7 +36,7 @@ internal static class SecureStream
         try
         {
             await socket.ConnectAsync(hsm, deadline).ConfigureAwait(false);
-            secure = new SslStream(new NetworkStream(socket, ownsSocket: true));
+            secure = new TlsSocketStream(socket);
             await secure
                 .AuthenticateAsClientAsync(
                     new SslClientAuthenticationOptions

@@ -40,6 +40,9 @@ internal sealed class SilenceCheck(
         try
         {
             var acceptsConnections = false;
+
+            // The silence before another HSM answered does not count, because this machine's network may have failed.
+            TimeSpan? excused = null;
             for (var pause = FirstPause; IsSilent(); pause = pause.Next)
             {
                 var within = connector.Hellos.Timeout(AnswerWithin);
@@ -50,14 +53,15 @@ internal sealed class SilenceCheck(
                 }
                 else if (await connector.ProbeAsync(hsm, within, disposed).ConfigureAwait(false) is { } failure)
                 {
-                    // If the other HSM was slow too, this machine is busy. Then the next round asks again and waits longer.
-                    if (
-                        await FindOtherAsync(hsm, within).ConfigureAwait(false) is { } other
-                        && connector.Hellos.Timeout(AnswerWithin) < 2 * within
-                        && IsSilent()
-                    )
+                    if (await FindOtherAsync(hsm, within).ConfigureAwait(false) is not { } other)
                     {
-                        await LeaveAsync(connection, failure, other).ConfigureAwait(false);
+                        excused = null;
+                    }
+                    else if (connector.Hellos.Timeout(AnswerWithin) < 2 * within && IsSilent())
+                    {
+                        // Skipped if the other HSM was slow too, because this machine is busy. Then the next round waits longer.
+                        excused ??= connection.Silence;
+                        await LeaveAsync(connection, failure, other, isOverdue: connection.Silence - excused >= patience).ConfigureAwait(false);
                     }
                 }
                 else
@@ -84,12 +88,12 @@ internal sealed class SilenceCheck(
         }
     }
 
-    private async Task LeaveAsync(Connection silent, Exception failure, KnownHsm other)
+    private async Task LeaveAsync(Connection silent, Exception failure, KnownHsm other, bool isOverdue)
     {
         const string Cause = "the HSM no longer answers";
         var hsm = silent.Hsm!;
         var connections = watch.Connections.Where(connection => connection.Hsm == hsm);
-        if (hsm != hsms.Home || !state.Exists || Connector.IsPortClosed(failure) || silent.Silence >= patience)
+        if (hsm != hsms.Home || !state.Exists || Connector.IsPortClosed(failure) || isOverdue)
         {
             hsms.Lose(hsm);
             connections.ToList().ForEach(connection => connection.GiveUp(Cause));

@@ -109,6 +109,7 @@ public sealed class FailoverTests : IDisposable
         _hsms[0].ForgetConnections();
         await EchoAsync(client);
         Assert.Equal((2, 0), (_hsms[0].Count(Function.Echo), _hsms[0].Count(Function.CloseAllSessions)));
+        await Waiting.UntilAsync(() => _hsms[0].WasReset);
     }
 
     [Fact]

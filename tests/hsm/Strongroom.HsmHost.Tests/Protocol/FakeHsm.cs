@@ -52,6 +52,17 @@ internal sealed class FakeHsm : IDisposable
     /// <summary>Its answer to Perform. 0: success.</summary>
     public ulong Refusal { get; set; }
 
+    /// <summary>Called before it executes a request.</summary>
+    public Action<Function>? Receiving { get; set; }
+
+    /// <summary>Runs between the execution of a Logout and its reply.</summary>
+    public Func<Task> AfterLogout { get; set; } = () => Task.CompletedTask;
+
+    public bool IsLoggedIn => _isLoggedIn;
+
+    /// <summary>Whether a client has closed a connection with a TCP reset.</summary>
+    public bool WasReset { get; private set; }
+
     public bool RefusesTickets { get; set; }
 
     /// <summary>Whether it closes each new connection at once.</summary>
@@ -146,6 +157,7 @@ internal sealed class FakeHsm : IDisposable
             catch (Exception e) when (e is IOException or System.Security.Authentication.AuthenticationException or ObjectDisposedException)
             {
                 // The client has left.
+                WasReset |= e.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionReset };
             }
         }
     }
@@ -177,6 +189,7 @@ internal sealed class FakeHsm : IDisposable
             }
 
             var head = reader.Request(frame);
+            Receiving?.Invoke(head.Function);
             var echo = head.Function == Function.Echo ? reader.Fields<EchoRequest>().Data : default;
             if (head.Function == Function.Echo && echo.IsEmpty)
             {
@@ -203,12 +216,18 @@ internal sealed class FakeHsm : IDisposable
                 return;
             }
 
-            _ = SendAsync(Answer(head, reader, echo), isWork: !echo.IsEmpty || head.Function is Function.Perform or Function.UseKeyToken);
+            var isWork = !echo.IsEmpty || head.Function is Function.Perform or Function.UseKeyToken;
+            _ = SendAsync(
+                Answer(head, reader, echo),
+                isWork ? Work
+                    : head.Function == Function.Logout ? AfterLogout
+                    : null
+            );
         }
 
-        async Task SendAsync(ReadOnlyMemory<byte> reply, bool isWork)
+        async Task SendAsync(ReadOnlyMemory<byte> reply, Func<Task>? before)
         {
-            await (isWork ? Work() : Task.CompletedTask);
+            await (before?.Invoke() ?? Task.CompletedTask);
             await TakeAsync(Delay);
             await writing.WaitAsync();
             await stream.WriteAsync(reply);
@@ -235,6 +254,9 @@ internal sealed class FakeHsm : IDisposable
                 return Reply(new LoginReply(new byte[1], 3600));
             case Function.RenewTicket:
                 return Reply(new RenewTicketReply(new byte[1], 3600));
+            case Function.Logout:
+                _isLoggedIn = false;
+                return Reply(new LogoutReply());
             case Function.CloseAllSessions:
                 _isLoggedIn = false;
                 return Reply(new CloseAllSessionsReply());

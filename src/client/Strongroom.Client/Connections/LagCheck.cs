@@ -1,0 +1,80 @@
+namespace Strongroom.Client.Connections;
+
+/// <summary>
+/// Decides whether to leave a home that has session state and is behind. If the store is slow or unavailable, all HSMs are behind, and
+/// leaving would cost the state for nothing. So another HSM must serve while the home does not, both before and after a pause.
+/// </summary>
+internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms hsms, CancellationToken disposed)
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan PauseAfterCheck = TimeSpan.FromSeconds(1);
+
+    // 1 while a check runs.
+    private int _isRunning;
+
+    /// <summary>Starts a check in the background, unless one is running.</summary>
+    public void Begin(KnownHsm home)
+    {
+        if (Interlocked.Exchange(ref _isRunning, 1) == 0)
+        {
+            _ = Task.Run(() => CheckAsync(home), CancellationToken.None);
+        }
+    }
+
+    private async Task CheckAsync(KnownHsm home)
+    {
+        try
+        {
+            if (await LagsAsync(home).ConfigureAwait(false))
+            {
+                await Task.Delay(patience, disposed).ConfigureAwait(false);
+                if (await LagsAsync(home).ConfigureAwait(false) && hsms.Home == home)
+                {
+                    hsms.Lose(home);
+                }
+            }
+
+            await Task.Delay(PauseAfterCheck, disposed).ConfigureAwait(false);
+        }
+        catch (Exception)
+        {
+            // Nobody awaits this task. The next call that finds the home behind starts another check.
+        }
+
+        Volatile.Write(ref _isRunning, 0);
+    }
+
+    // The home is asked last, because the store may return during the check.
+    private async Task<bool> LagsAsync(KnownHsm home)
+    {
+        for (List<KnownHsm> asked = [home]; hsms.Next(asked) is { } other; asked.Add(other))
+        {
+            if (await PingAsync(other).ConfigureAwait(false) is null)
+            {
+                return await PingAsync(home).ConfigureAwait(false) is HsmBehindException or { InnerException: HsmBehindException };
+            }
+        }
+
+        return false;
+    }
+
+    // Returns null if the HSM serves, and else the failure. An HSM that refuses the ticket also serves, because the program can log in again.
+    private async Task<Exception?> PingAsync(KnownHsm hsm)
+    {
+        Connection? opened = null;
+        try
+        {
+            var connection = hsm.Connections.Pick() ?? (opened = await connector.OpenAsync(hsm, AnswerWithin, disposed).ConfigureAwait(false));
+            await connector.PingAsync(connection, AnswerWithin, disposed).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e) when (e is HsmBehindException or HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
+        {
+            return e;
+        }
+        finally
+        {
+            opened?.Retire();
+        }
+    }
+}
