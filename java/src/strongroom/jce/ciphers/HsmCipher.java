@@ -197,7 +197,7 @@ abstract class HsmCipher extends CipherSpi {
 
     @Override
     protected final byte[] engineUpdate(byte[] input, int offset, int length) {
-        return update(input, offset, length, due(length, true));
+        return update(input, offset, length, due(length, !isInByteBuffer));
     }
 
     @Override

@@ -113,6 +113,9 @@ final class CipherTests {
         for (int i = 0; i < 6; i++) {
             same(32, i < 3 ? padded.update(bytes(32), 0, 32, output) : padded.update(ByteBuffer.wrap(bytes(32)), ByteBuffer.wrap(output)));
         }
+        for (int i = 0; i < 3; i++) {
+            same(32, padded.update(ByteBuffer.wrap(bytes(32)), ByteBuffer.allocateDirect(output.length)));
+        }
         same(16, padded.doFinal(output, 0));
     }
 
