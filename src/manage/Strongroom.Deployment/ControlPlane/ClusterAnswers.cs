@@ -51,7 +51,8 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time)
         return new(
             store is null ? null : Etcd.EtcdAccess.ReplaceFiles(store, lent.Lend),
             members is null ? null : lent.Lend(members),
-            KmsSeeding.IsForTests(layout, kms)
+            KmsSeeding.IsForTests(layout, kms),
+            _clusters.Hsms(cluster).Select(hsm => hsm.Zone).Distinct().ToArray() is [var zone] ? zone : null
         );
     }
 

@@ -95,7 +95,8 @@ public sealed record ClusterZones(bool IsActive, string[] Zones);
 
 /// <param name="Store">The location of the records in etcd. Null if they are in SQLite.</param>
 /// <param name="MembersFile">The file with the present members of etcd.</param>
-public sealed record KmsPlace(string? Store, string? MembersFile, bool IsForTests);
+/// <param name="Zone">The zone of this machine's HSMs. Null if it has none, or if they are in several zones.</param>
+public sealed record KmsPlace(string? Store, string? MembersFile, bool IsForTests, string? Zone = null);
 
 public sealed record HsmLoad(string Hsm, ulong Operations, ulong UptimeSeconds);
 

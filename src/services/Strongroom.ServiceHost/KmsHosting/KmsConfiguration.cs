@@ -28,6 +28,7 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
         {
             InstanceKey = files.InstanceKey(),
             Application = "strongroom-kms",
+            Zone = place.Zone,
             Connections = Math.Max(1, Environment.ProcessorCount / 4),
             AsymmetricKmsConnections = Math.Min(16, Environment.ProcessorCount),
 
