@@ -6,7 +6,7 @@
 #include "base/protocol.g.h"
 #include "check.h"
 
-// A busy machine makes the library send pings, which are no round trips of the job.
+// A busy machine makes the library send pings, which are not counted.
 static uint64_t requests(uint64_t function) { return hsm.control->counts[function]; }
 
 static uint64_t round_trips(void) {

@@ -121,7 +121,7 @@ void sr_hsm_measure(struct sr_hsm *hsm, uint64_t took, unsigned ahead, uint64_t 
 }
 
 void sr_hsm_lose(struct sr_hsm *hsm, uint64_t now) {
-  // The process may have been idle or paused since the last failure. A third failure in a row is no coincidence.
+  // The process may have been idle or paused since the last failure. After two failures, that is not assumed.
   if (hsm->failures == 0 || (hsm->failures == 1 && now > hsm->failed_at + 2 * SR_HOME_PATIENCE))
     hsm->failing_since = now;
   hsm->failures++;

@@ -48,7 +48,7 @@ struct sr_hsm {
   int connect_result;      // enum sr_io of the last one that failed
   char connect_error[192];
 
-  // What it knows of this instance.
+  // The HSM's knowledge of this instance.
   bool was_used;                        // it has had calls or a ticket
   bool needs_reset;                     // it may have sessions or a login that have ended
   uint64_t closed[SR_CLOSED_SESSIONS];  // sessions whose end it learns with the next call

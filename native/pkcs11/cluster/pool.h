@@ -19,7 +19,7 @@ struct sr_lease {
   bool is_movable;  // the call could have gone to another HSM
   unsigned ahead;   // movable calls that the HSM had before this one
   uint64_t begun;   // nanoseconds
-  // What the HSM must be told before the request.
+  // The sessions that the HSM must open and close before the request.
   bool opens_session;
   uint64_t closed[SR_CLOSED_SESSIONS];
   unsigned closed_count;

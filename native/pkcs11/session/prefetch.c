@@ -121,7 +121,7 @@ static bool is_valid(const struct sr_fetched *f, const struct sr_cluster *cluste
 }
 
 // A request names at most four times as many objects as the program has read of the previous one. So a program that
-// reads found objects in another order does not make the HSM work in vain.
+// reads found objects in another order causes little extra work.
 static CK_RV fetch(struct sr_prefetch *p, struct sr_caller *caller, uint64_t object, bool keeps_batch) {
   if (p->fetched != NULL && !keeps_batch)
     p->batch = p->fetched->reads < MAX_BATCH / 4 ? 4 * p->fetched->reads : MAX_BATCH;

@@ -39,7 +39,7 @@ internal sealed class Freshness(SealedStore store, ClusterView state, BootClock 
         }
     }
 
-    /// <summary>How much longer the present view may be used. An HSM that is alone always has the newest view.</summary>
+    /// <summary>How much longer the present view may be used. A cluster's only HSM always has the newest view.</summary>
     public TimeSpan Remaining =>
         state.Settings.RevocationWithin - (state.Membership.IsAlone ? TimeSpan.Zero : clock.Now - new TimeSpan(Volatile.Read(ref _readAt)));
 
