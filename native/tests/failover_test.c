@@ -125,6 +125,8 @@ static void Session_keys_and_multi_part_operations_end_with_their_HSM(void) {
               CKR_OPERATION_NOT_INITIALIZED);  // the next HSM does not know the operation
   CHECK_EQUAL(C_Sign(h, data, 32, out, &length), CKR_OPERATION_NOT_INITIALIZED);
   CHECK_EQUAL(C_SignInit(h, &ecdsa, session_key), CKR_KEY_HANDLE_INVALID);
+  CHECK_EQUAL(sr_instance_cluster(sr_instance_enter(), slot)->sessions_with_state, 0);
+  sr_instance_leave();
   CHECK_EQUAL(sign(h, 1), CKR_OK);
   CHECK_EQUAL(C_DigestInit(other, &sha256), CKR_OK);
   CHECK_EQUAL(C_DigestUpdate(other, data, sizeof data), CKR_OK);

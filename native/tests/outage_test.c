@@ -159,6 +159,39 @@ static void Closing_and_finalising_work_while_the_HSM_is_unavailable(void) {
   finalize();
 }
 
+static void HSM_learns_of_endings_that_it_has_missed_before_the_next_call(void) {
+  initialize();
+  CK_SESSION_HANDLE first = log_in_and_sign(), second = open_session();
+  hsm.control->makes_session_keys = 1;
+  CHECK_EQUAL(C_GenerateKey(second, &generate_aes, NULL, 0, &(CK_OBJECT_HANDLE){0}), CKR_OK);
+  go_down();
+  CHECK_EQUAL(sign(first, 1), CKR_DEVICE_ERROR);
+  CHECK_EQUAL(C_CloseSession(second), CKR_OK);
+  hsm.control->refuse = 0;
+  CHECK_EQUAL(sign(first, 1), CKR_OK);
+  CHECK_EQUAL(hsm.control->open_sessions, 1);
+  go_down();
+  CHECK_EQUAL(sign(first, 1), CKR_DEVICE_ERROR);
+  CHECK_EQUAL(C_CloseSession(first), CKR_OK);
+  uint64_t ends = hsm.control->counts[SR_FUNCTION_CLOSE_ALL_SESSIONS];
+  hsm.control->refuse = 0;
+  open_session();
+  CHECK_EQUAL(hsm.control->counts[SR_FUNCTION_CLOSE_ALL_SESSIONS], ends + 1);
+  finalize();
+}
+
+static void Operation_in_parts_survives_a_firewall_that_forgets_its_idle_connection(void) {
+  CK_BYTE iv[16] = {1}, data[16] = {0}, out[32];
+  initialize();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  CHECK_EQUAL(C_EncryptInit(h, &(CK_MECHANISM){CKM_AES_CBC_PAD, iv, sizeof iv}, 1), CKR_OK);
+  CHECK_EQUAL(C_EncryptUpdate(h, data, sizeof data, out, &(CK_ULONG){sizeof out}), CKR_OK);
+  hsm.control->forgotten = hsm.control->connections;
+  usleep(2100000);
+  CHECK_EQUAL(C_EncryptFinal(h, out, &(CK_ULONG){sizeof out}), CKR_OK);
+  finalize();
+}
+
 static _Atomic int failed, over;
 
 static void *sign_until_over(void *unused) {
@@ -224,9 +257,11 @@ int main(void) {
   RUN_IN_REAL_TIME(Unreachable_token_is_not_present_and_the_log_has_the_reason);
   RUN_IN_REAL_TIME(Session_gets_device_errors_while_its_HSM_is_away_and_works_when_it_returns);
   RUN_IN_REAL_TIME(Closing_and_finalising_work_while_the_HSM_is_unavailable);
+  RUN_IN_REAL_TIME(HSM_learns_of_endings_that_it_has_missed_before_the_next_call);
   mock_stop(&hsm);
   mock_retry_seconds = 50;  // so that no call fails in the next tests, even if handshakes take long on a busy machine
   start_hsm();
+  RUN_IN_REAL_TIME(Operation_in_parts_survives_a_firewall_that_forgets_its_idle_connection);
   RUN(Ended_login_is_logged_with_its_cause);
   RUN(Changed_PIN_renews_the_ticket_immediately);
   RUN(HSM_with_a_new_address_is_found_in_the_configuration_while_calls_wait);

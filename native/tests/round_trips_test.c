@@ -42,6 +42,17 @@ static void HSM_learns_of_each_closed_session_when_many_close_together(void) {
   finalize();
 }
 
+static void Sessions_that_the_HSM_does_not_know_count_towards_its_limit(void) {
+  CK_SESSION_HANDLE h;
+  unsigned count = 1;
+  initialize();
+  open_and_log_in();
+  while (count < 5000 && C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &h) == CKR_OK) count++;
+  CHECK_EQUAL(count, 4096);
+  CHECK_EQUAL(C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &h), CKR_SESSION_COUNT);
+  finalize();
+}
+
 static void Session_with_a_session_key_is_closed_at_once(void) {
   initialize();
   open_and_log_in();
@@ -178,6 +189,7 @@ int main(void) {
   start_hsm();
   RUN(Opening_signing_and_closing_is_one_round_trip);
   RUN(HSM_learns_of_each_closed_session_when_many_close_together);
+  RUN(Sessions_that_the_HSM_does_not_know_count_towards_its_limit);
   RUN(Session_with_a_session_key_is_closed_at_once);
   RUN(Admin_cannot_log_in_beside_a_read_only_session_that_the_HSM_does_not_know);
   RUN(Signing_10_MiB_in_parts_of_8_KiB_takes_23_round_trips);

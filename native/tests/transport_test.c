@@ -51,6 +51,11 @@ static void Multi_part_operation_ends_with_its_connection(void) {
   atomic_store(&hsm.control->fault_function, SR_FUNCTION_FINISH);
   atomic_store(&hsm.control->fault, MOCK_CLOSE);
   CHECK_EQUAL(C_SignFinal(h, out, &length), CKR_OPERATION_NOT_INITIALIZED);
+  CHECK_EQUAL(sign(h, 1), CKR_OK);  // although the operation is still open in the HSM
+  CHECK_EQUAL(C_SignInit(h, &ecdsa_sha256, 1), CKR_OK);
+  CHECK_EQUAL(C_SignUpdate(h, data, sizeof data), CKR_OK);
+  atomic_store(&hsm.control->fault, MOCK_CLOSE);
+  CHECK_EQUAL(C_SignFinal(h, out, &length), CKR_OPERATION_NOT_INITIALIZED);
   CHECK_EQUAL(C_SignInit(h, &ecdsa_sha256, 1), CKR_OK);
   CHECK_EQUAL(C_SignUpdate(h, data, sizeof data), CKR_OK);
   CHECK_EQUAL(C_SignFinal(h, out, &length), CKR_OK);

@@ -13,8 +13,9 @@ static void end_login(struct sr_cluster *cluster) {
   struct sr_call call;
   sr_close_all_sessions_reply reply;
   sr_cluster_drop_ticket(cluster);
-  sr_exchange_close_all_sessions(SR_NO_SESSION(cluster), &call, &(sr_close_all_sessions_request){0}, &reply);
+  CK_RV rv = sr_exchange_close_all_sessions(SR_NO_SESSION(cluster), &call, &(sr_close_all_sessions_request){0}, &reply);
   sr_call_end(&call);
+  if (rv != CKR_OK) sr_cluster_reconnect_home(cluster, true);
   atomic_fetch_add(&cluster->login_count, 1);
   sr_pool_sweep(cluster);
 }
@@ -22,7 +23,7 @@ static void end_login(struct sr_cluster *cluster) {
 // Closing the slot's last session ends the login (section 5.6.7). The library must tell the HSM explicitly to end the
 // login, because after a restart the HSM knows only the sessions that were used since. While this function checks
 // whether the session is the last one, no other thread can open one. If the HSM can't be told, the session is closed
-// here anyway, and the HSM closes it when the instance ends.
+// here anyway, and the HSM learns of it before the next call.
 static void close_in_hsm(const struct sr_caller *closed, bool may_be_last) {
   struct sr_cluster *cluster = closed->cluster;
   bool last = false;
@@ -37,7 +38,8 @@ static void close_in_hsm(const struct sr_caller *closed, bool may_be_last) {
     struct sr_call call;
     sr_close_session_request request = {.session = closed->session};
     sr_close_session_reply reply;
-    sr_exchange_close_session(SR_NO_SESSION(cluster), &call, &request, &reply);
+    if (sr_exchange_close_session(SR_NO_SESSION(cluster), &call, &request, &reply) != CKR_OK)
+      sr_pool_close_later(cluster, closed->session);
     sr_call_end(&call);
   }
   sr_verdicts_drop_session_objects(&cluster->verdicts);
@@ -53,6 +55,9 @@ static bool forget(struct sr_instance *instance, struct sr_session *s) {
 
 // If the home would certainly accept the session, it learns of it with the session's first request.
 static CK_RV open_in_hsm(struct sr_session *s) {
+  enum { HSM_SESSIONS = 4096 };  // SessionLimits.SessionsPerInstance
+  if (s->cluster->has_deferred_open && s->cluster->sessions > HSM_SESSIONS)
+    return sr_refuse(CKR_SESSION_COUNT, "a process has at most %d sessions in one slot", HSM_SESSIONS);
   if (sr_pool_may_defer_open(s->cluster)) {
     s->cluster->has_deferred_open = true;
     return CKR_OK;
@@ -186,7 +191,7 @@ static CK_RV login(struct sr_session *s, CK_USER_TYPE type, const uint8_t *pin, 
   if (rv == CKR_OK && type != CKU_CONTEXT_SPECIFIC) {
     begin_login(cluster, type, &reply.ticket, reply.lifetime);
     // If another HSM became home during the call, it may not know of the login yet.
-    if (home != sr_cluster_home(cluster)) sr_cluster_show_ticket(cluster);
+    if (home != sr_cluster_home(cluster)) sr_cluster_reconnect_home(cluster, false);
     sr_pool_move_locally(cluster);
   }
   sr_call_end(&call);

@@ -89,11 +89,19 @@ void sr_cluster_went_down(struct sr_cluster *cluster, const char *cause) {
 
 uint64_t sr_cluster_home(const struct sr_cluster *cluster) { return atomic_load(&cluster->home_count); }
 
-void sr_caller_set_state(struct sr_caller *caller, bool has_state) {
-  if (caller->has_state == has_state || caller->session == 0) return;
-  caller->has_state = has_state;
-  if (has_state) caller->cluster->sessions_with_state++;
-  else caller->cluster->sessions_with_state--;
+void sr_caller_note_state(struct sr_caller *caller) {
+  if (caller->session == 0 || (caller->has_state && caller->home == caller->cluster->home_count)) return;
+  caller->has_state = true;
+  caller->home = caller->cluster->home_count;
+  caller->cluster->sessions_with_state++;
+}
+
+void sr_caller_clear_state(struct sr_caller *caller) {
+  if (!caller->has_state) return;
+  caller->has_state = false;
+  pthread_mutex_lock(&caller->cluster->lock);
+  if (caller->home == caller->cluster->home_count) caller->cluster->sessions_with_state--;
+  pthread_mutex_unlock(&caller->cluster->lock);
 }
 
 void sr_cluster_take_list(struct sr_cluster *cluster, const sr_list_hsms_reply *reply) {
@@ -160,9 +168,9 @@ void sr_cluster_reset_others(struct sr_cluster *cluster) {
   pthread_mutex_unlock(&cluster->lock);
 }
 
-void sr_cluster_show_ticket(struct sr_cluster *cluster) {
+void sr_cluster_reconnect_home(struct sr_cluster *cluster, bool resets) {
   pthread_mutex_lock(&cluster->lock);
   struct sr_hsm *home = sr_hsms_find(&cluster->hsms, cluster->hsms.home);
-  if (home != NULL) sr_hsm_retire(home, false);
+  if (home != NULL) sr_hsm_retire(home, resets);
   pthread_mutex_unlock(&cluster->lock);
 }

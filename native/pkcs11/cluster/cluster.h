@@ -89,7 +89,8 @@ struct sr_caller {
   struct sr_cluster *cluster;
   uint64_t session;  // its id in the protocol; 0: the call belongs to no session
   uint64_t told;     // the bits of the HSMs that know the session
-  bool has_state;    // it counts in the cluster's `sessions_with_state`
+  bool has_state;    // it counts in the cluster's `sessions_with_state`, as long as this is the home count:
+  uint64_t home;
 };
 #define SR_NO_SESSION(of_cluster) (&(struct sr_caller){.cluster = (of_cluster)})
 
@@ -108,7 +109,9 @@ uint64_t sr_cluster_next_creation(struct sr_cluster *cluster);
 
 // The returned number changes whenever another HSM becomes home.
 uint64_t sr_cluster_home(const struct sr_cluster *cluster);
-void sr_caller_set_state(struct sr_caller *caller, bool has_state);
+// The first function needs the cluster's lock, and the second one takes it.
+void sr_caller_note_state(struct sr_caller *caller);
+void sr_caller_clear_state(struct sr_caller *caller);
 void sr_cluster_take_list(struct sr_cluster *cluster, const sr_list_hsms_reply *reply);
 uint64_t sr_cluster_down_since(struct sr_cluster *cluster);
 void sr_cluster_went_down(struct sr_cluster *cluster, const char *cause);
@@ -128,7 +131,7 @@ void sr_cluster_outdate_ticket(struct sr_cluster *cluster);
 // Resets each other HSM before its next call, so that no call runs there under a previous login. A new login and a
 // dropped ticket do this too.
 void sr_cluster_reset_others(struct sr_cluster *cluster);
-// Makes the home see the ticket before the next call.
-void sr_cluster_show_ticket(struct sr_cluster *cluster);
+// Makes the home see the ticket before the next call. `resets`: it first ends all sessions and the login.
+void sr_cluster_reconnect_home(struct sr_cluster *cluster, bool resets);
 
 #endif

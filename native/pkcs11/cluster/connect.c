@@ -233,6 +233,8 @@ static void note_id(struct steps *s) {
 enum sr_io sr_connect(struct sr_cluster *cluster, struct sr_connection *c, struct sr_attempt *attempt) {
   struct steps s = {.cluster = cluster, .connection = c, .attempt = attempt, .wait.limit = attempt->silence};
   enum sr_io io = greet(&s);
+  if (io == SR_IO_OK && attempt->linked_id[0] != '\0' && strcmp(attempt->id, attempt->linked_id) != 0)
+    io = fail(&s, SR_IO_CLOSED, "Hello", "the address leads to several HSMs");
   if (io == SR_IO_OK && attempt->resets && strcmp(attempt->id, attempt->home_id) != 0) io = reset(&s);
   if (io == SR_IO_OK) io = attach(&s, true);
   if (io == SR_IO_OK) note_id(&s);

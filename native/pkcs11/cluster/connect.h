@@ -13,6 +13,7 @@ struct sr_attempt {
   uint64_t silence;        // milliseconds that the HSM may be silent
   bool resets;             // first end this instance's sessions and login there
   bool is_for_home;        // if not, the HSM must accept the ticket, and a refusal does not end the login
+  char linked_id[33];      // that of the open links to this address, or empty. A load balancer may lead to another HSM
   char home_id[33];        // an HSM with this id is never reset, because it may have several addresses
 
   char id[33];

@@ -14,10 +14,34 @@ static const uint64_t patience[] = {[SR_LANE_ANY] = 15000,
 
 CK_RV sr_malformed_reply(void) { return sr_refuse(CKR_DEVICE_ERROR, "the HSM's reply does not follow the protocol"); }
 
+static void new_echo(struct sr_cluster *cluster, struct sr_call *call) {
+  sr_cluster_new_call(cluster, call);
+  sr_write_echo(&call->frame, call->id, call->epoch, call->sequence,
+                &(sr_echo_request){.data = {call->body_inline, 0, true}});
+}
+
+// Firewalls forget idle connections. An echo finds that out before a request is sent that can't be repeated.
+static bool is_alive(struct sr_cluster *cluster, struct sr_link *link) {
+  enum { LONG_IDLE = 2000 };  // milliseconds
+  if (!sr_link_is_quiet(link, LONG_IDLE)) return true;
+  struct sr_call call;
+  new_echo(cluster, &call);
+  call.patience = patience[SR_LANE_FAST];
+  call.is_repeatable = true;
+  sr_link_exchange(link, &call);
+  sr_call_end(&call);
+  return call.outcome == SR_ANSWERED;
+}
+
 // Makes one attempt. Then the call has its outcome. The HSM learns of opened and closed sessions in the same write.
 static void attempt(struct sr_caller *caller, struct sr_call *call, uint64_t where, bool leaves_state,
                     struct sr_lease *lease) {
   if (!sr_pool_borrow(caller, where, lease, call)) return;
+  if (!call->is_repeatable && !is_alive(caller->cluster, &lease->place->link)) {
+    sr_call_fail(call, SR_UNSENT, sr_io_cause(SR_IO_TIMEOUT));
+    sr_pool_return(caller, lease, call, false);
+    return;
+  }
   uint8_t room[24 * (SR_CLOSED_SESSIONS + 1)];
   sr_writer notices;
   sr_writer_init(&notices, room, sizeof room);
@@ -43,9 +67,7 @@ bool sr_dispatch_once(struct sr_cluster *cluster, struct sr_call *call, uint64_t
 
 bool sr_serves(struct sr_cluster *cluster, uint64_t hsm) {
   struct sr_call call;
-  sr_cluster_new_call(cluster, &call);
-  sr_write_echo(&call.frame, call.id, call.epoch, call.sequence,
-                &(sr_echo_request){.data = {call.body_inline, 0, true}});
+  new_echo(cluster, &call);
   bool serves = sr_dispatch_once(cluster, &call, hsm);
   if (!serves && call.outcome == SR_UNSENT) serves = sr_dispatch_once(cluster, &call, hsm);  // its idle link had ended
   if (!serves && (call.outcome == SR_ANSWERED || call.outcome == SR_LOST)) sr_avoid(cluster, hsm, call.cause);

@@ -71,7 +71,7 @@ static bool is_alive(const struct sr_hsm *hsm, uint64_t silence, uint64_t now) {
 static enum sr_advice decide(struct sr_cluster *cluster, struct sr_hsm *hsm, bool answers, bool is_long) {
   if (hsm == NULL) return SR_BREAK;
   if (answers && is_long) sr_hsm_retire(hsm, false);  // the firewall has probably forgotten all links
-  if (answers || hsm->failures == 0) return answers && is_long ? SR_BREAK : SR_WAIT_ON;
+  if (answers || hsm->failures == 0) return answers && is_long ? SR_REPLACE : SR_WAIT_ON;
   if (cluster->hsms.count == 1) return SR_WAIT_ON;
   return sr_hsms_must_keep(&cluster->hsms, hsm, cluster->sessions_with_state > 0, sr_now()) ? SR_RELEASE_MOVABLE
                                                                                             : SR_BREAK;

@@ -115,7 +115,10 @@ static void open_link(struct sr_cluster *cluster, struct sr_hsm *hsm, struct sr_
                                .address = hsm->address,
                                .resets = hsm->needs_reset,
                                .is_for_home = !is_further && (s->is_for_home || hsm == home)};
-  if (is_further) attempt.peer = hsm->peer;
+  if (is_further) {
+    attempt.peer = hsm->peer;
+    strcpy(attempt.linked_id, hsm->id);
+  }
   if (home != NULL && home != hsm) strcpy(attempt.home_id, home->id);
 
   hsm->is_connecting = true;
@@ -227,13 +230,14 @@ static bool reread_addresses(struct sr_cluster *cluster) {
   return has_changed;
 }
 
-// `resets`: the former home may still have state.
+// `resets`: the former home may still have state or a login.
 static void move_home(struct sr_cluster *cluster, const struct sr_hsm *to, bool resets) {
   struct sr_hsms *hsms = &cluster->hsms;
   for (struct sr_hsm *hsm = hsms->all; hsm < hsms->all + hsms->count; hsm++)
     if (hsm != to && (hsm->number == hsms->home || hsms->home == 0)) sr_hsm_retire(hsm, resets && hsms->home != 0);
   if (hsms->home != 0) cluster->home_count++;
   hsms->home = to->number;
+  cluster->sessions_with_state = 0;
   cluster->lacks_prefetch = false;
 }
 
@@ -314,7 +318,7 @@ void sr_pool_return(struct sr_caller *caller, struct sr_lease *lease, const stru
   if (hsm != NULL && is_served && lease->is_movable) sr_hsm_measure(hsm, took, lease->ahead, now);
   for (unsigned i = 0; hsm != NULL && !is_served && i < lease->closed_count; i++) note_closed(hsm, lease->closed[i]);
   // Under the lock, so that the home can't move before the session counts.
-  if (leaves_state && is_served && lease->is_home) sr_caller_set_state(caller, true);
+  if (leaves_state && is_served && lease->is_home) sr_caller_note_state(caller);
   bool was_down = call->outcome == SR_ANSWERED && cluster->down_since != 0;
   if (was_down) cluster->down_since = 0;
   lease->place->users--;
@@ -331,7 +335,7 @@ void sr_pool_prefer(struct sr_cluster *cluster, uint64_t number) {
   for (unsigned i = 0; i < cluster->link_count; i++)
     if (cluster->links[i].hsm == cluster->hsms.home) calls += cluster->links[i].users;
   if (hsm != NULL && home != NULL && hsm != home && calls == home->in_flight && cluster->sessions_with_state == 0)
-    move_home(cluster, hsm, false);
+    move_home(cluster, hsm, cluster->ticket_size == 0);  // a logout may be on its way
   pthread_mutex_unlock(&cluster->lock);
 }
 
@@ -375,4 +379,11 @@ bool sr_pool_defer_close(const struct sr_caller *caller) {
   }
   pthread_mutex_unlock(&cluster->lock);
   return is_deferred;
+}
+
+void sr_pool_close_later(struct sr_cluster *cluster, uint64_t session) {
+  pthread_mutex_lock(&cluster->lock);
+  struct sr_hsm *home = sr_hsms_find(&cluster->hsms, cluster->hsms.home);
+  if (home != NULL) note_closed(home, session);
+  pthread_mutex_unlock(&cluster->lock);
 }

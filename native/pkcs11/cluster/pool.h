@@ -42,5 +42,7 @@ void sr_pool_move_locally(struct sr_cluster *cluster);
 bool sr_pool_may_defer_open(struct sr_cluster *cluster);
 // Tells the HSMs that know the session of its end, with their next calls. Returns false if the home must be told now.
 bool sr_pool_defer_close(const struct sr_caller *caller);
+// Tells the home with its next call, because it could not be told now.
+void sr_pool_close_later(struct sr_cluster *cluster, uint64_t session);
 
 #endif

@@ -14,7 +14,7 @@ static void clear(struct sr_session *s) {
   sr_handles_forget(&s->handles);
   for (unsigned i = 0; i < SR_OPERATIONS; i++) sr_operation_end(&s->operations[i]);
   sr_prefetch_end(&s->prefetch);
-  sr_caller_set_state(&s->caller, false);
+  sr_caller_clear_state(&s->caller);
   s->object_count = 0;
   s->is_bound = false;
   s->number = s->id = 0;
@@ -99,7 +99,7 @@ void sr_session_unlock(struct sr_session *s) {
     forget_former_home(s);
     bool has_state = s->object_count > 0 || s->is_bound;
     for (unsigned i = 0; i < SR_OPERATIONS; i++) has_state |= needs_home(&s->operations[i]);
-    sr_caller_set_state(&s->caller, has_state);
+    if (!has_state) sr_caller_clear_state(&s->caller);
   }
   pthread_mutex_unlock(&s->lock);
 }

@@ -104,6 +104,12 @@ CK_RV sr_stream_whole(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_
   if (signature != NULL) request.signature = *signature;
   bool needs_home = sr_is_session_object(o->key) || !o->verdict.cacheable;
   CK_RV rv = (needs_home ? sr_exchange_perform : sr_exchange_perform_anywhere)(&s->caller, &call, &request, &reply);
+  if (rv == CKR_OPERATION_ACTIVE) {
+    // No operation is open here. The one in the HSM is open because its end was lost.
+    sr_call_end(&call);
+    sr_stream_cancel(s, use);
+    rv = sr_exchange_perform(&s->caller, &call, &request, &reply);
+  }
   if (rv == CKR_OK) {
     rv = give_iv(o, &reply.iv);
     if (rv == CKR_OK) rv = append(result, &call, &reply.data);

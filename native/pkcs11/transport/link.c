@@ -8,10 +8,11 @@ enum { BATCH_CALLS = 64, BATCH_BYTES = 160 << 10 };  // of one write; a Unix soc
 // Milliseconds.
 enum {
   IDLE_AFTER = 100,
-  FIRST_PING = 150,   // a little less than a tick
-  LAST_PING = 1000,   // the pause between pings doubles up to this, while only pings are answered
-  REPLACE = 3000,     // silence after which a firewall has probably forgotten the connection
-  REPLY_TIME = 60000  // how long a call waits at least for an HSM that answers pings
+  FIRST_PING = 150,      // a little less than a tick
+  LAST_PING = 1000,      // the pause between pings doubles up to this, while only pings are answered
+  REPLACE = 3000,        // silence after which a firewall has probably forgotten the connection
+  LAST_REPLACE = 15000,  // the same for calls that can't be repeated
+  REPLY_TIME = 60000     // how long a call waits at least for an HSM that answers pings
 };
 
 static void append(struct sr_calls *calls, struct sr_call *call) {
@@ -127,11 +128,13 @@ static enum sr_io ping(struct sr_link *link) {
   return is_added ? SR_IO_OK : SR_IO_MEMORY;
 }
 
-// Ends the optional calls whose patience is over, and the movable ones if that is wanted. The link stays open.
-static void release_calls(struct sr_link *link, bool movable) {
+// Ends the optional calls whose patience is over, and those that the advice names. The link stays open.
+static void release_calls(struct sr_link *link, enum sr_advice advice) {
   for (struct sr_call **place = &link->sent.first; *place != NULL;) {
     bool is_over = (*place)->is_optional && link->silence / SR_MILLISECOND >= (*place)->patience;
-    if (!is_over && !(movable && (*place)->is_movable)) {
+    bool is_named =
+        advice == SR_REPLACE ? (*place)->is_repeatable : advice == SR_RELEASE_MOVABLE && (*place)->is_movable;
+    if (!is_over && !is_named) {
       place = &(*place)->next;
       continue;
     }
@@ -142,23 +145,27 @@ static void release_calls(struct sr_link *link, bool movable) {
 }
 
 // HSMs of earlier releases answer a ping only after all earlier requests, so a busy link can look dead. The allowed
-// silence therefore doubles with each attempt. A link with a call that can't be repeated is not replaced early.
+// silence therefore doubles with each attempt.
 static enum sr_io follow_advice(struct sr_link *link) {
   uint64_t silence = link->silence / SR_MILLISECOND, begun = sr_now_ns();
-  bool is_long = true;
-  release_calls(link, false);
+  bool is_long = true, has_repeatable = false, has_others = false;
+  release_calls(link, SR_WAIT_ON);
   if (link->sent.first == NULL) return SR_IO_OK;
   for (const struct sr_call *call = link->sent.first; call != NULL; call = call->next) {
     if (silence >= call->patience) return SR_IO_TIMEOUT;
-    is_long &= call->is_repeatable && silence >> (call->attempts < 8 ? call->attempts - 1 : 7) >= REPLACE;
+    has_repeatable |= call->is_repeatable;
+    has_others |= !call->is_repeatable;
+    is_long &= !call->is_repeatable || silence >> (call->attempts < 8 ? call->attempts - 1 : 7) >= REPLACE;
   }
+  is_long &= has_repeatable || silence >= LAST_REPLACE;
   unlock(link);
   enum sr_advice advice = link->advise(link, silence, is_long);
   if (sr_connection_has_input(&link->connection)) advice = SR_WAIT_ON;
   pthread_mutex_lock(&link->lock);
   link->silence += sr_waited_since(begun);
-  if (advice == SR_RELEASE_MOVABLE) release_calls(link, true);
-  return advice == SR_BREAK ? SR_IO_TIMEOUT : SR_IO_OK;
+  if (advice == SR_BREAK || (advice == SR_REPLACE && (!has_others || silence >= LAST_REPLACE))) return SR_IO_TIMEOUT;
+  release_calls(link, advice);
+  return SR_IO_OK;
 }
 
 static enum sr_io check_times(struct sr_link *link) {
@@ -261,6 +268,13 @@ static void write_requests(struct sr_link *link) {
 static bool is_idle(const struct sr_link *link) {
   return !link->has_reader && !link->has_writer && link->sent.first == NULL &&
          sr_now_ns() - link->heard_at >= IDLE_AFTER * SR_MILLISECOND;
+}
+
+bool sr_link_is_quiet(struct sr_link *link, uint64_t milliseconds) {
+  pthread_mutex_lock(&link->lock);
+  bool is_quiet = sr_now_ns() - link->heard_at >= milliseconds * SR_MILLISECOND;
+  pthread_mutex_unlock(&link->lock);
+  return is_quiet;
 }
 
 void sr_link_exchange(struct sr_link *link, struct sr_call *call) {

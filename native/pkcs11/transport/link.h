@@ -27,6 +27,7 @@
 enum sr_advice {
   SR_WAIT_ON,
   SR_RELEASE_MOVABLE,  // calls that any HSM can answer end with SR_LOST; the others wait on
+  SR_REPLACE,          // calls that can be repeated end with SR_LOST; the others wait on for a while
   SR_BREAK,
 };
 
@@ -62,6 +63,8 @@ void sr_link_destroy(struct sr_link *link);
 // Must be called after the connection was opened, before the first call.
 void sr_link_start(struct sr_link *link, sr_adviser *advise);
 
+// Whether nothing has arrived for so many milliseconds.
+bool sr_link_is_quiet(struct sr_link *link, uint64_t milliseconds);
 // Sends the call's frame, and returns when the call has its outcome.
 void sr_link_exchange(struct sr_link *link, struct sr_call *call);
 

@@ -181,6 +181,8 @@ void mock_start_operation(sr_writer *w, struct request *q) {
     prepare(w, q);
   } else if (q->function == SR_FUNCTION_BEGIN) {
     begin(w, q);
+  } else if (find_operation(q) != NULL) {
+    mock_refuse(w, q, CKR_OPERATION_ACTIVE, "an operation is open");
   } else if (q->key == KEY_WITH_ENDING_LOGIN && atomic_fetch_xor(&mock_control->login_has_ended, 1) == 0) {
     mock_refuse(w, q, CKR_USER_NOT_LOGGED_IN, "the login has ended");
   } else {

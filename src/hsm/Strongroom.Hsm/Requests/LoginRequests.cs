@@ -76,7 +76,8 @@ public sealed class LoginRequests
     }
 
     /// <summary>Reports that a connection of the instance has ended. After the last one, the instance's state is kept for a minute.</summary>
-    public void Detach(CallingInstance caller) => _instances.Detach(caller);
+    /// <param name="isCutOff">Whether the HSM has ended the connection. Then session objects are kept for longer.</param>
+    public void Detach(CallingInstance caller, bool isCutOff = false) => _instances.Detach(caller, isCutOff);
 
     /// <summary>C_Login with "user:password". The password hash takes tens of milliseconds by design.</summary>
     public ValueTask<Outcome<Ticket>> LoginAsync(CallingInstance caller, LoginType type, ReadOnlyMemory<byte> pin, CancellationToken cancel) =>

@@ -5,7 +5,7 @@ namespace Strongroom.Hsm.Sessions;
 
 /// <summary>
 /// The instances that this HSM serves. An instance without connections is kept for a minute, or until a new instance needs its place. Then
-/// its whole state is deleted.
+/// its whole state is deleted. If the HSM itself has ended the connection, an instance with session objects or operations is kept for a day.
 /// </summary>
 /// <param name="clear">Deletes the state of an instance. It is called without the lock.</param>
 internal sealed class Instances(BootClock clock, Budget budget, Action<CallingInstance> clear)
@@ -15,7 +15,8 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
     private readonly Dictionary<InstanceKey, LinkedListNode<CallingInstance>> _callers = [];
 
     // The instances without connections. The first one has been without them for the longest time.
-    private readonly LinkedList<CallingInstance> _left = [];
+    private readonly LinkedList<CallingInstance> _left = [],
+        _cutOff = [];
     private ulong _evicted;
     private ulong _refused;
 
@@ -50,14 +51,14 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
             {
                 if (_callers.Count >= SessionLimits.Instances)
                 {
-                    if (_left.Count == 0)
+                    if (_left.Count + _cutOff.Count == 0)
                     {
                         _refused++;
                         return Refusals.TooManyInstances;
                     }
 
                     _evicted++;
-                    evicted = RemoveOldest();
+                    evicted = RemoveOldest(_left.Count > 0 ? _left : _cutOff);
                 }
 
                 _callers.Add(instance, place = new(new CallingInstance(instance, budget)));
@@ -75,19 +76,22 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
         return place.Value;
     }
 
-    public void Detach(CallingInstance caller)
+    public void Detach(CallingInstance caller) => Detach(caller, isCutOff: false);
+
+    /// <param name="isCutOff">Whether the HSM has ended the connection. An idle program notices that only at its next call.</param>
+    public void Detach(CallingInstance caller, bool isCutOff)
     {
         lock (_lock)
         {
             if (--caller.Connections == 0)
             {
                 caller.LeftAt = clock.Now;
-                _left.AddLast(_callers[caller.Instance]);
+                (isCutOff && caller.HasStateToLose ? _cutOff : _left).AddLast(_callers[caller.Instance]);
             }
         }
     }
 
-    /// <summary>Removes the instances that have had no connection for a minute.</summary>
+    /// <summary>Removes the instances that have had no connection for too long.</summary>
     public void Sweep()
     {
         while (RemoveExpired() is { } expired)
@@ -100,14 +104,17 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
     {
         lock (_lock)
         {
-            return _left.First is { } oldest && clock.Now - oldest.Value.LeftAt >= SessionLimits.Linger ? RemoveOldest() : null;
+            return RemoveAfter(_left, SessionLimits.Linger) ?? RemoveAfter(_cutOff, SessionLimits.CutOffLinger);
         }
+
+        CallingInstance? RemoveAfter(LinkedList<CallingInstance> list, TimeSpan time) =>
+            list.First is { } oldest && clock.Now - oldest.Value.LeftAt >= time ? RemoveOldest(list) : null;
     }
 
-    private CallingInstance RemoveOldest()
+    private CallingInstance RemoveOldest(LinkedList<CallingInstance> list)
     {
-        CallingInstance oldest = _left.First!.Value;
-        _left.RemoveFirst();
+        CallingInstance oldest = list.First!.Value;
+        list.RemoveFirst();
         _callers.Remove(oldest.Instance);
         return oldest;
     }

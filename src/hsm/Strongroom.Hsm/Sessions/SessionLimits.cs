@@ -26,4 +26,7 @@ internal static class SessionLimits
 
     /// <summary>How long an instance without connections is kept, so that a client that connects again finds its sessions.</summary>
     public static readonly TimeSpan Linger = TimeSpan.FromMinutes(1);
+
+    /// <summary>The same for an instance with session objects or operations whose last connection the HSM has ended.</summary>
+    public static readonly TimeSpan CutOffLinger = TimeSpan.FromDays(1);
 }

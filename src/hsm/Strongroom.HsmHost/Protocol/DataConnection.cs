@@ -104,7 +104,7 @@ internal sealed class DataConnection : IAsyncDisposable
         await _deferred.AllEndedAsync();
         if (_peer.Caller is { } caller)
         {
-            _hsm.Module.Logins.Detach(caller);
+            _hsm.Module.Logins.Detach(caller, isCutOff: _peer.Ending is not null);
         }
 
         _memory.GiveReceived();

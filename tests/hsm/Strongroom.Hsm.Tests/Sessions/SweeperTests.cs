@@ -30,4 +30,21 @@ public sealed class SweeperTests
         Assert.Equal([stored, kept], hsm.Find(staying).OrderBy(handle => handle != stored));
         Assert.All([stored, kept], key => Assert.True(hsm.Perform(staying, Use.Encrypt, TestCalls.AesCbcPad, key, [1]).IsOk));
     }
+
+    [Fact]
+    public async Task Session_keys_are_kept_for_a_day_when_the_HSM_has_ended_the_connection()
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        TestInstance idle = await hsm.UserAsync("alice");
+        await hsm.AesAsync(idle, AttributeType.Encrypt.Is(true));
+        hsm.Module.Logins.Detach(idle.Caller, isCutOff: true);
+
+        hsm.Clock.Advance(TimeSpan.FromHours(23));
+        hsm.Module.Parts.Instances.Sweep();
+        Assert.Equal(1, idle.Caller.Objects.Count);
+
+        hsm.Clock.Advance(TimeSpan.FromHours(1));
+        hsm.Module.Parts.Instances.Sweep();
+        await Waiting.UntilAsync(() => idle.Caller.Objects.Count == 0);
+    }
 }
