@@ -324,7 +324,7 @@
 #define SR_RETRY_OF_renew_key_tokens SR_RETRY_ALWAYS
 #define SR_RETRY_OF_schedule_key_end SR_RETRY_ALWAYS
 #define SR_RETRY_OF_cancel_key_end SR_RETRY_ALWAYS
-#define SR_RETRY_OF_keep_tokens_from SR_RETRY_UNSENT
+#define SR_RETRY_OF_keep_tokens_from SR_RETRY_ALWAYS
 #define SR_RETRY_OF_list_token_epochs SR_RETRY_ALWAYS
 #define SR_RETRY_OF_make_key_address SR_RETRY_ALWAYS
 #define SR_RETRY_OF_enrol_key_partner SR_RETRY_UNSENT

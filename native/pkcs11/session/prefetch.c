@@ -67,6 +67,7 @@ static void drop_fetched(struct sr_prefetch *p) {
 void sr_prefetch_end(struct sr_prefetch *p) {
   drop_fetched(p);
   free(p->found);
+  for (size_t i = 0; i < SR_HELD_BLOCKS; i++) free(p->held_blocks[i]);
   *p = (struct sr_prefetch){0};
 }
 
@@ -174,6 +175,14 @@ static CK_RV read_directly(struct sr_caller *caller, uint64_t object, CK_ATTRIBU
   return rv;
 }
 
+// pkcs11-tool 0.23 (Debian 12) reads a freed block when it exports an EC public key. With P-256, the block stays intact
+// if glibc's cache for blocks of an EVP_PKEY's size has room. A TLS handshake can fill that cache, so this empties it.
+static void protect_old_opensc(struct sr_prefetch *p, const CK_ATTRIBUTE *template, CK_ULONG count) {
+  enum { EVP_PKEY_SIZE = 152 };
+  if (count != 1 || template->type != CKA_EC_POINT || template->pValue == NULL || p->held_blocks[0] != NULL) return;
+  for (size_t i = 0; i < SR_HELD_BLOCKS; i++) p->held_blocks[i] = malloc(EVP_PKEY_SIZE);
+}
+
 // The HSM leaves out what it would refuse or must log. The direct request then gets the right answer.
 CK_RV sr_prefetch_read(struct sr_prefetch *p, struct sr_caller *caller, uint64_t object, CK_ATTRIBUTE *template,
                        CK_ULONG count) {
@@ -184,6 +193,7 @@ CK_RV sr_prefetch_read(struct sr_prefetch *p, struct sr_caller *caller, uint64_t
     CK_RV rv = fetch(p, caller, object, has_new_type);
     if (rv != CKR_OK) return rv;
   }
+  protect_old_opensc(p, template, count);
   sr_attribute_result results[SR_MAX_ATTRIBUTES];
   return has_all(find_object(p->fetched, object), template, count, results)
              ? sr_template_fill(template, count, results, count)

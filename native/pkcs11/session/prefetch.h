@@ -8,7 +8,7 @@
 
 #include "cluster/cluster.h"
 
-enum { SR_MAX_ATTRIBUTES = 128, SR_RARE_TYPES = 32 };
+enum { SR_MAX_ATTRIBUTES = 128, SR_RARE_TYPES = 32, SR_HELD_BLOCKS = 4 };
 
 // All zero is an empty one.
 struct sr_prefetch {
@@ -18,6 +18,7 @@ struct sr_prefetch {
   unsigned batch;                      // how many objects the next request names
   uint64_t rare_types[SR_RARE_TYPES];  // further types that the program has read
   unsigned rare_count;
+  void *held_blocks[SR_HELD_BLOCKS];  // see protect_old_opensc
 };
 
 // Adds a page of a search. Without memory, only single objects are prefetched.

@@ -36,8 +36,8 @@ public sealed record HsmClientOptions
     /// <summary>How long silence lasts before the client gives up a forgotten connection, or a home that has session state.</summary>
     internal TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often a client that makes calls asks the cluster for its list of HSMs.</summary>
-    internal TimeSpan ListInterval { get; init; } = TimeSpan.FromSeconds(30);
+    /// <summary>How often a client that makes calls asks the cluster for its list of HSMs. It can fail over only to HSMs that it knows.</summary>
+    public TimeSpan ListInterval { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The availability zone of this machine. HSMs in the same zone are preferred. Null: no preference.</summary>
     public string? Zone { get; init; }

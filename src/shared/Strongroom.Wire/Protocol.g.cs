@@ -335,7 +335,6 @@ public static class ProtocolRepeats
         Function.UnshareKey => false,
         Function.EnrolKmsServer => false,
         Function.WithdrawKmsServer => false,
-        Function.KeepTokensFrom => false,
         Function.EnrolKeyPartner => false,
         Function.WithdrawKeyPartner => false,
         Function.SetKeyEnd => false,

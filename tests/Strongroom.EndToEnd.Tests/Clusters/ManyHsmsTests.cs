@@ -96,9 +96,10 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
 
         IEnumerable<byte[]> PartsAndLoss()
         {
-            yield return new byte[100_000];
+            // The library collects smaller parts, and then needs no state in the HSM.
+            yield return new byte[600_000];
             own.Stop(home);
-            yield return new byte[100_000];
+            yield return new byte[600_000];
         }
     }
 

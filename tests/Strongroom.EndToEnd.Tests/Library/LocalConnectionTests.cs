@@ -16,13 +16,9 @@ public sealed class LocalConnectionTests(QuickstartDeployment deployment)
     public void Connection_moves_unless_the_option_forbids_it(int moves, params string[] options)
     {
         using var scratch = new Scratch();
-        using var token = Token.Of(
-            deployment.Module,
-            deployment.Pin,
-            "STRONGROOM_PKCS11_CONFIG",
-            LibraryConfiguration.Write(scratch, deployment, ["--key-types", "EC", .. options])
-        );
+        var configuration = LibraryConfiguration.Write(scratch, deployment, ["--key-types", "EC", .. options]);
         var before = deployment.Metric(Moved);
+        using var token = Token.Of(deployment.Module, deployment.Pin, "STRONGROOM_PKCS11_CONFIG", configuration);
         for (var count = 1; count <= 200; count++)
         {
             var data = RandomNumberGenerator.GetBytes(count * 1500);

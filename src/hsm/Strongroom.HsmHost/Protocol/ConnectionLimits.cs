@@ -1,3 +1,5 @@
+using Strongroom.Files;
+
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>
@@ -8,17 +10,21 @@ internal sealed record ConnectionLimits
 {
     // ---- Numbers ----
 
-    /// <summary>The maximum number of connections. It is the same as in CloudHSM. Tests lower it with a switch in the runtime configuration.</summary>
-    public int Connections { get; init; } = AppContext.TryGetSwitch("Strongroom.FewConnections", out var areFew) && areFew ? 16 : 2048;
+    /// <summary>
+    /// The maximum number of connections. It is the same as in CloudHSM, if the process can open enough files. An HSM that can't open its own
+    /// files stops. Tests lower the number with a switch in the runtime configuration.
+    /// </summary>
+    public int Connections { get; init; } =
+        AppContext.TryGetSwitch("Strongroom.FewConnections", out var areFew) && areFew ? 16 : Math.Min(2048, OpenFiles.Max / 2);
 
     /// <summary>
     /// The maximum number of unfinished TLS handshakes. Each handshake needs a signature, so a flood of them must not use all processor
     /// cores.
     /// </summary>
-    public int Handshakes { get; init; } = 256;
+    public int Handshakes { get; init; } = Math.Min(256, OpenFiles.Max / 8);
 
     /// <summary>The maximum number of connections to the port of the metrics.</summary>
-    public int MetricsConnections { get; init; } = 32;
+    public int MetricsConnections { get; init; } = Math.Min(32, OpenFiles.Max / 16);
 
     /// <summary>
     /// The maximum number of requests of a connection that run outside its reading loop. A long frame counts as several requests, see

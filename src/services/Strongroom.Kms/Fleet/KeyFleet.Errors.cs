@@ -64,8 +64,28 @@ internal sealed partial class KeyFleet
 
     private AwsException Miss(HsmUnreachableException unreachable)
     {
-        Search(areOthers);
+        Search(areOthers is null ? null : IsCutOffAsync);
         return KmsErrors.Unavailable(unreachable.Message);
+    }
+
+    // One lost answer is no reason to start again. The client follows the cluster's list by itself while any HSM answers.
+    private async Task<bool> IsCutOffAsync()
+    {
+        if (!await areOthers!())
+        {
+            return false;
+        }
+
+        try
+        {
+            using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(5));
+            await Hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), deadline.Token);
+            return false;
+        }
+        catch (Exception failed) when (failed is HsmUnreachableException or OperationCanceledException)
+        {
+            return true;
+        }
     }
 
     private void Search(Func<Task<bool>>? find)

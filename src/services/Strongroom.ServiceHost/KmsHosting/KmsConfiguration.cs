@@ -29,6 +29,7 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
             InstanceKey = files.InstanceKey(),
             Application = "strongroom-kms",
             Zone = place.Zone,
+            ListInterval = TimeSpan.FromSeconds(1),
             Connections = Math.Max(1, Environment.ProcessorCount / 4),
             AsymmetricKmsConnections = Math.Min(16, Environment.ProcessorCount),
 

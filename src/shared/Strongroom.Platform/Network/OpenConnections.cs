@@ -6,8 +6,14 @@ namespace Strongroom.Files;
 /// Limits the connections of one listener. At the limit, the connection that has been idle for the longest time is closed to make room
 /// (RFC 9112 9.5). So the connection pools of some clients can't lock out other clients.
 /// </summary>
+/// <remarks>
+/// All listeners of a process share its file descriptors. When they have two thirds together, each listener with more than a small share
+/// counts as full. So the process can still open its logs and reach the HSMs.
+/// </remarks>
 public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValue)
 {
+    private static int _countInProcess;
+
     // Guards all fields, including those of the connections. Not held while a connection is closed.
     private readonly Lock _gate = new();
 
@@ -50,7 +56,7 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
         lock (_gate)
         {
             var isAddressFull = _ofAddress.GetValueOrDefault(address) >= maxFromOneAddress;
-            if (isAddressFull || _count >= max)
+            if (isAddressFull || _count >= max || (_count > OpenFiles.Max / 64 && Volatile.Read(ref _countInProcess) >= OpenFiles.Max / 3 * 2))
             {
                 oldest = _idle.FirstOrDefault(idle => !isAddressFull || idle.Address == address);
                 if (oldest is null)
@@ -74,6 +80,7 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
     private void Count(string address, int change)
     {
         _count += change;
+        Interlocked.Add(ref _countInProcess, change);
         _ofAddress.Remove(address, out var before);
         if (before + change > 0)
         {

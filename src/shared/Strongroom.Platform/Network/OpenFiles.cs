@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 
-namespace Strongroom.Aws.Serving;
+namespace Strongroom.Files;
 
 /// <summary>The limit of this process on open files.</summary>
-internal static partial class OpenFiles
+public static partial class OpenFiles
 {
     private const int NumberOfFiles = 7; // RLIMIT_NOFILE, getrlimit(2).
 
