@@ -59,6 +59,20 @@ public sealed class AdmissionTests(TestHsm hsm) : IClassFixture<TestHsm>, IDispo
         await hsm.RestartAsync();
     }
 
+    [Theory]
+    [InlineData("1024:1024", 512)]
+    [InlineData("1024:4096", 2048)]
+    public async Task Connections_leave_descriptors_for_the_HSMs_own_files(string softAndHard, int expected)
+    {
+        hsm.Program = ["prlimit", $"--nofile={softAndHard}", HsmProcess.Executable];
+        await hsm.RestartAsync();
+        var max = await LimitAsync("max", "connections");
+        hsm.Program = [];
+        await hsm.RestartAsync();
+
+        Assert.Equal(expected, max);
+    }
+
     [Fact]
     public async Task Metrics_are_served_beside_silent_connections()
     {
