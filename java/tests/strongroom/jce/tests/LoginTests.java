@@ -209,13 +209,14 @@ final class LoginTests {
         refused(AccountLockedException.class, "locked", () -> provider.login(null, Hsm.pin(user, "java-password-2")));
     }
 
-    public static void A_busy_connection_moves_only_if_local_sockets_are_allowed() throws Exception {
+    public static void A_connection_moves_only_if_local_sockets_are_allowed() throws Exception {
         for (boolean allowed : new boolean[] {false, true}) {
+            String user = Hsm.SECOND.createUser(Hsm.PASSWORD);
+            String before = Hsm.SECOND.metric("strongroom_connections_moved_total");
             CloudHsmProvider provider = Hsm.provider(Hsm.SECOND.cluster("local-" + allowed).withOptions(OptionalParameters.LOCAL_SOCKET, allowed));
-            provider.login(null, Hsm.pin(Hsm.SECOND.createUser(Hsm.PASSWORD), Hsm.PASSWORD));
+            provider.login(null, Hsm.pin(user, Hsm.PASSWORD));
             Mac mac = Mac.getInstance("HmacSHA256", provider);
             mac.init(Hsm.secret(provider, "HmacSHA256"));
-            String before = Hsm.SECOND.metric("strongroom_connections_moved_total");
             for (int i = 0; i < 300; i++) {
                 mac.doFinal(bytes(16));
             }
