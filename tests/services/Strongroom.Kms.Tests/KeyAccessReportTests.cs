@@ -5,8 +5,8 @@ using Strongroom.Aws;
 
 namespace Strongroom.Kms.Tests;
 
-/// <summary>DescribeKeyAccess, compared with real calls.</summary>
-public sealed class KeyAccessReportTests(KmsWorld world)
+/// <summary>DescribeKeyAccess, compared with real calls. It has its own KMS, because each report examines all users, and other tests add hundreds.</summary>
+public sealed class KeyAccessReportTests(KmsWorld world) : IClassFixture<KmsWorld>
 {
     private static readonly string[] Operations = ["Encrypt", "DescribeKey", "ListResourceTags"];
 
