@@ -13,6 +13,7 @@ namespace Strongroom.Deployment.Clusters;
 public sealed class ClusterControl(Layout layout)
 {
     private static readonly TimeSpan OwnHsmWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan FirstHsmWithin = TimeSpan.FromMilliseconds(500);
 
     /// <summary>If set, queries for an HSM's state wait for a busy HSM. Otherwise an HSM counts as unreachable when it misses one query.</summary>
     internal HsmLiveness? Liveness { get; init; }
@@ -158,11 +159,18 @@ public sealed class ClusterControl(Layout layout)
 
         // Wait for busy HSMs only if no other HSM serves.
         ClusterControl[] rounds = Liveness is null ? [this] : [new(layout), this];
-        foreach (var (hsm, asked) in rounds.SelectMany(round => round.Ask(hsms.Length > 1 ? hsms : [], cancel)))
+        foreach (var round in hsms.Length > 1 ? rounds : [])
         {
-            if ((await asked).State is HsmState.Active or HsmState.Initialized)
+            var asked = round.Ask(hsms, cancel).ToDictionary(one => one.Asked, one => one.Hsm);
+
+            // The first HSM is preferred, unless it hangs.
+            await Task.WhenAny(asked.Keys.First(), Task.Delay(FirstHsmWithin, cancel));
+            await foreach (var answer in Task.WhenEach(asked.Keys))
             {
-                return hsm;
+                if ((await answer).State is HsmState.Active or HsmState.Initialized)
+                {
+                    return asked[answer];
+                }
             }
         }
 

@@ -35,11 +35,7 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time)
             return ListedClusters.Contains(layout, id) ? new(IsActive: false, []) : null;
         }
 
-        var described = await _clusters.DescribeAsync(cluster, cancel);
-        var hsmsHere = described.Hsms.Where(hsm => hsm.State == CloudHsmState.Active).ToArray();
-        var serving = hsmsHere.Length > 0 ? hsmsHere : await _clusters.DescribeElsewhereAsync(cluster, cancel);
-        string[] zones = [.. serving.Where(hsm => hsm.State == CloudHsmState.Active).Select(hsm => hsm.Zone)];
-        return new(zones.Length > 0 && described.State is CloudHsmState.Active or CloudHsmState.Degraded, zones);
+        return await new ServingZones(layout, cluster).FindAsync(cancel);
     }
 
     private KmsPlace PlaceKms()

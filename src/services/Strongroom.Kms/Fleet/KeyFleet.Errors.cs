@@ -53,6 +53,7 @@ internal sealed partial class KeyFleet
             HsmRefusedException refusal => Fail(refusal),
             HsmUnreachableException unreachable => Miss(unreachable),
             HsmNotTrustedException foreign => Distrust(foreign),
+            ObjectDisposedException => KmsErrors.Unavailable("this server is connecting to the HSMs again"),
             _ => null,
         };
 

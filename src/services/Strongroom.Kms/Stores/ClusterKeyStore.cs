@@ -146,7 +146,7 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
             _isLost = true;
             throw new AwsException("KMSInvalidStateException", $"{subject} can't be used: {KmsUserLogin.CertificateRefused(refusal)}");
         }
-        catch (Exception lost) when (lost is HsmUnreachableException or HsmNotTrustedException)
+        catch (Exception lost) when (lost is HsmUnreachableException or HsmNotTrustedException or ObjectDisposedException)
         {
             _isLost = true;
             throw KmsErrors.Unavailable(lost.Message);

@@ -17,6 +17,8 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
     private static readonly TimeSpan CallsEndWithin = TimeSpan.FromSeconds(1);
     private readonly ConcurrentDictionary<KeyName, Connection> _connections = new();
     private readonly ConcurrentDictionary<Task, bool> _closing = new();
+
+    // Never disposed, because calls may still use it. It has no handle and no timer.
     private readonly CancellationTokenSource _ending = new();
 
     private sealed record Connection(KeyStoreRecord Record, Lazy<Task<IKeyStore>> Store)
@@ -103,7 +105,6 @@ internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, I
         }
 
         await Task.WhenAll(_closing.Keys).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _ending.Dispose();
     }
 
     private static bool IsSame(KeyStoreRecord one, KeyStoreRecord? other) =>
