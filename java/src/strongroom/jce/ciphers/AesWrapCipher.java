@@ -17,7 +17,7 @@ public final class AesWrapCipher extends HsmCipher {
 
     @Override
     String refusal(boolean forKeys) {
-        return forKeys ? null : "AESWrap works only in WRAP_MODE and UNWRAP_MODE";
+        return null;
     }
 
     @Override
@@ -35,6 +35,7 @@ public final class AesWrapCipher extends HsmCipher {
 
     @Override
     int outputSize(int length) {
-        return encrypts ? length - length % 8 + 16 : Math.max(length - 8, 0);
+        int size = pending.size() + length;
+        return encrypts ? size - size % 8 + 16 : Math.max(size - 8, 0);
     }
 }

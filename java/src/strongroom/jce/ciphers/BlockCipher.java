@@ -25,18 +25,27 @@ public final class BlockCipher extends HsmCipher {
         CTR
     }
 
+    /** Named as in a transformation. ISO 10126 is the padding of XML Encryption: random bytes, and then their number. */
+    public enum Padding {
+        NoPadding,
+        PKCS5Padding,
+        ISO10126Padding
+    }
+
     private final KeyKind kind;
     private final Mode mode;
+    private final Padding padding;
     private final boolean isPadded;
     private final int block;
     private byte[] iv;
     private byte[] nextIv;
 
-    public BlockCipher(Keys keys, KeyKind kind, Mode mode, boolean isPadded) {
+    public BlockCipher(Keys keys, KeyKind kind, Mode mode, Padding padding) {
         super(keys, kind, mode == Mode.ECB ? null : IvParameterSpec.class);
         this.kind = kind;
         this.mode = mode;
-        this.isPadded = isPadded;
+        this.padding = padding;
+        isPadded = padding != Padding.NoPadding;
         block = kind == KeyKind.AES ? 16 : 8;
     }
 
@@ -51,8 +60,7 @@ public final class BlockCipher extends HsmCipher {
             return;
         }
         if (parameters == null && encrypts) {
-            iv = new byte[block];
-            (random == null ? new SecureRandom() : random).nextBytes(iv);
+            iv = randomBytes(random, block);
         } else if (parameters != null && ((IvParameterSpec) parameters).getIV().length == block) {
             iv = ((IvParameterSpec) parameters).getIV();
         } else {
@@ -111,10 +119,10 @@ public final class BlockCipher extends HsmCipher {
         if (input.length == 0 && !addsPadding) {
             return Bytes.EMPTY;
         }
-        if (isPadded && mode == Mode.CBC) {
+        if (padding == Padding.PKCS5Padding && mode == Mode.CBC) {
             return transform(Mechanism.withIv(kind == KeyKind.AES ? CKM_AES_CBC_PAD : CKM_DES3_CBC_PAD, nextIv), input);
         }
-        // PKCS#11 has no ECB with padding.
+        // PKCS#11 has no ECB with padding, and no ISO 10126.
         return !isPadded ? transform(mechanism(), input) : encrypts ? encryptPadded(input) : withoutPadding(transform(mechanism(), input));
     }
 
@@ -143,10 +151,19 @@ public final class BlockCipher extends HsmCipher {
         return encrypts ? key.encrypt(mechanism, input) : key.decrypt(mechanism, input);
     }
 
+    private static byte[] randomBytes(SecureRandom random, int count) {
+        byte[] bytes = new byte[count];
+        (random == null ? new SecureRandom() : random).nextBytes(bytes);
+        return bytes;
+    }
+
     private byte[] encryptPadded(byte[] input) {
         int count = block - input.length % block;
         byte[] padded = Arrays.copyOf(input, input.length + count);
         Arrays.fill(padded, input.length, padded.length, (byte) count);
+        if (padding == Padding.ISO10126Padding) {
+            System.arraycopy(randomBytes(null, count - 1), 0, padded, input.length, count - 1);
+        }
         try {
             return transform(mechanism(), padded);
         } finally {
@@ -158,7 +175,7 @@ public final class BlockCipher extends HsmCipher {
     private byte[] withoutPadding(byte[] padded) throws BadPaddingException {
         int count = padded[padded.length - 1] & 0xFF;
         int wrong = (count - 1 | block - count) >> 31;
-        for (int i = 0; i < block; i++) {
+        for (int i = 0; padding == Padding.PKCS5Padding && i < block; i++) {
             wrong |= (i - count) >> 31 & (padded[padded.length - 1 - i] & 0xFF ^ count);
         }
         try {

@@ -29,6 +29,7 @@ import strongroom.jce.encoding.Buffer;
 import strongroom.jce.encoding.Bytes;
 import strongroom.jce.encoding.MessageParts;
 import strongroom.jce.keys.HsmKey;
+import strongroom.jce.keys.Imports;
 import strongroom.jce.keys.JavaKey;
 import strongroom.jce.keys.KeyKind;
 import strongroom.jce.keys.Keys;
@@ -238,12 +239,17 @@ abstract class HsmCipher extends CipherSpi {
     @Override
     protected final byte[] engineWrap(Key payload) throws InvalidKeyException {
         parts.end();
+        HsmKey imported = Imports.forWrapping(keys, payload);
         try {
-            byte[] wrapped = wrap(keys.usable(payload));
+            byte[] wrapped = wrap(imported != null ? imported : keys.usable(payload));
             parts.reset();
             return wrapped;
         } catch (InternalException | KeyUsageException e) {
             throw new InvalidKeyException("Cannot wrap the key: " + e.getMessage(), e);
+        } finally {
+            if (imported != null) {
+                imported.destroy();
+            }
         }
     }
 

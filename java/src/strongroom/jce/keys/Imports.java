@@ -18,6 +18,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
+import javax.crypto.SecretKey;
 import strongroom.jce.encoding.KeyEncodings;
 import strongroom.jce.encoding.Software;
 
@@ -42,6 +43,15 @@ public final class Imports {
         KeyKind kind = kindOf(key);
         long objectClass = kind.isSecret() ? CKO_SECRET_KEY : key instanceof PublicKey ? CKO_PUBLIC_KEY : CKO_PRIVATE_KEY;
         return of(keys, objectClass, kind, key.getEncoded(), further);
+    }
+
+    /** Imports a secret or private key of another provider, so that the HSM can wrap it. Returns null for all other keys. */
+    public static HsmKey forWrapping(Keys keys, Key key) throws InvalidKeyException {
+        if (key instanceof SecretKey && !(key instanceof JavaKey)) {
+            // The wrapped bytes don't depend on the key's algorithm, which the HSM may not know.
+            return of(keys, CKO_SECRET_KEY, KeyKind.GENERIC, key.getEncoded(), new KeyAttributesMap());
+        }
+        return key instanceof PrivateKey && !(key instanceof JavaKey) ? of(keys, key, new KeyAttributesMap()) : null;
     }
 
     /** Returns the key itself if it is in the HSM already. */

@@ -31,10 +31,13 @@ import strongroom.jce.store.HsmKeyStore;
 public final class Services {
     private final Provider provider;
     private final Keys keys;
+    private final Runnable requireConnected;
     private final List<Provider.Service> all = new ArrayList<>();
 
-    public Services(Provider provider, Keys keys) {
+    /** {@code requireConnected} throws after the provider was disconnected. Other providers may still use its keys. */
+    public Services(Provider provider, Keys keys, Runnable requireConnected) {
         this.provider = provider;
+        this.requireConnected = requireConnected;
         this.keys = keys;
         addKeys();
         addSignatures();
@@ -91,12 +94,13 @@ public final class Services {
     private void addCiphers() {
         for (KeyKind kind : new KeyKind[] {KeyKind.AES, KeyKind.DESEDE}) {
             for (BlockCipher.Mode mode : new BlockCipher.Mode[] {BlockCipher.Mode.ECB, BlockCipher.Mode.CBC}) {
-                add("Cipher", kind.algorithm + "/" + mode + "/NoPadding", () -> new BlockCipher(keys, kind, mode, false));
-                add("Cipher", kind.algorithm + "/" + mode + "/PKCS5Padding", () -> new BlockCipher(keys, kind, mode, true));
+                for (BlockCipher.Padding padding : BlockCipher.Padding.values()) {
+                    add("Cipher", kind.algorithm + "/" + mode + "/" + padding, () -> new BlockCipher(keys, kind, mode, padding));
+                }
             }
-            add("Cipher", kind.algorithm, () -> new BlockCipher(keys, kind, BlockCipher.Mode.ECB, true));
+            add("Cipher", kind.algorithm, () -> new BlockCipher(keys, kind, BlockCipher.Mode.ECB, BlockCipher.Padding.PKCS5Padding));
         }
-        add("Cipher", "AES/CTR/NoPadding", () -> new BlockCipher(keys, KeyKind.AES, BlockCipher.Mode.CTR, false));
+        add("Cipher", "AES/CTR/NoPadding", () -> new BlockCipher(keys, KeyKind.AES, BlockCipher.Mode.CTR, BlockCipher.Padding.NoPadding));
         add("Cipher", "AES/GCM/NoPadding", () -> new GcmCipher(keys));
         add("Cipher", "AESWrap/ECB/NoPadding", () -> new AesWrapCipher(keys, CKM_CLOUDHSM_AES_KEY_WRAP_NO_PAD), "AESWrap", "AES/KW/NoPadding");
         add("Cipher", "AESWrap/ECB/PKCS5Padding", () -> new AesWrapCipher(keys, CKM_CLOUDHSM_AES_KEY_WRAP_PKCS5_PAD));
@@ -128,6 +132,7 @@ public final class Services {
                 if (parameter != null) {
                     throw new InvalidParameterException(type + " " + algorithm + " takes no parameter");
                 }
+                requireConnected.run();
                 return creation.get();
             }
 

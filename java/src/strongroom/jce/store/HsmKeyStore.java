@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Date;
 import java.util.Enumeration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -158,10 +159,11 @@ public final class HsmKeyStore extends KeyStoreSpi {
         file.delete(alias);
     }
 
+    /** The file's entries come first. A TLS server without a configured alias takes the first key entry, and needs its certificate. */
     @Override
     public Enumeration<String> engineAliases() {
-        Set<String> aliases = new TreeSet<>(file.aliases());
-        keys.find(new Template()).forEach(key -> aliases.add(key.label()));
+        Set<String> aliases = new LinkedHashSet<>(new TreeSet<>(file.aliases()));
+        keys.find(new Template()).stream().map(HsmKey::label).sorted().forEach(aliases::add);
         aliases.remove("");
         return Collections.enumeration(aliases);
     }

@@ -39,6 +39,23 @@ final class CipherTests {
     private CipherTests() {}
 
     // The warning appears once in a process, so this test's name sorts before the other tests of AES-GCM.
+    public static void The_padding_of_XML_Encryption_agrees_with_the_JDK() throws Exception {
+        IvParameterSpec iv = new IvParameterSpec(bytes(16));
+        Key[] keys = {new SecretKeySpec(bytes(16), "AES"), Hsm.imported("AES", bytes(16))};
+        String[] providers = {"SunJCE", Hsm.NAME};
+        for (int size : new int[] {0, 1, 15, 16, 100}) {
+            for (int from = 0; from < 2; from++) {
+                byte[] encrypted = cipher("AES/CBC/ISO10126Padding", providers[from], Cipher.ENCRYPT_MODE, keys[from], iv).doFinal(bytes(size));
+                // Santuario names no provider.
+                Cipher decrypting = Cipher.getInstance("AES/CBC/ISO10126Padding");
+                decrypting.init(Cipher.DECRYPT_MODE, keys[1 - from], iv);
+                same(bytes(size), decrypting.doFinal(encrypted));
+            }
+        }
+        byte[] unpadded = cipher("AES/CBC/NoPadding", "SunJCE", Cipher.ENCRYPT_MODE, keys[0], iv).doFinal(new byte[16]);
+        refused(BadPaddingException.class, "padding", () -> cipher("AES/CBC/ISO10126Padding", Hsm.NAME, Cipher.DECRYPT_MODE, keys[1], iv).doFinal(unpadded));
+    }
+
     public static void An_ignored_iv_causes_one_warning() throws Exception {
         Logger log = Logger.getLogger("com.amazonaws.cloudhsm.jce");
         List<String> warnings = new ArrayList<>();

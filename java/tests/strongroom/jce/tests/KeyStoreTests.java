@@ -81,6 +81,9 @@ final class KeyStoreTests {
         byte[] signature = Hsm.sign(Signature.getInstance("SHA256withECDSA", other), entry.getPrivateKey(), bytes(9));
         check(Hsm.verify(Signature.getInstance("SHA256withECDSA"), chain[0].getPublicKey(), bytes(9), signature), "the stored key");
         check(Collections.list(loaded.aliases()).containsAll(Arrays.asList("Caf\u00e9:Private", "Trusted")), "both aliases");
+        // Tomcat takes the first key entry if no alias is configured.
+        Hsm.secret("AES", KeyAttribute.LABEL, "A key without a certificate");
+        check(loaded.getCertificate(loaded.aliases().nextElement()) != null, "an entry with a certificate first");
         same("Caf\u00e9:Private", loaded.getCertificateAlias(chain[0]));
         refused(KeyStoreException.class, "destroy()", () -> loaded.deleteEntry("Caf\u00e9:Private"));
         loaded.deleteEntry("Trusted");

@@ -141,6 +141,10 @@ final class LoginTests {
         refused(IllegalStateException.class, "system credentials", second::logout);
         refused(FailedLoginException.class, "", () -> Hsm.implicit(Hsm.CONFIGURATION, "java-password-2"));
         check(Files.exists(Paths.get("jce.log")), "the configured log");
+        second.disconnect();
+        second.disconnect();
+        refused(ProviderException.class, "disconnect()", () -> Hsm.secret(second, "AES"));
+        same(256, Hsm.sign(Signature.getInstance("SHA256withRSA", Hsm.NAME), Hsm.rsa.getPrivate(), bytes(9)).length);
     }
 
     public static void A_wrong_configuration_is_explained() throws Exception {

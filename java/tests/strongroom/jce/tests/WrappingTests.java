@@ -9,6 +9,7 @@ import com.amazonaws.cloudhsm.jce.provider.attributes.KeyAttribute;
 import com.amazonaws.cloudhsm.jce.provider.spec.GCMUnwrapKeySpec;
 import com.amazonaws.cloudhsm.jce.provider.spec.IvUnwrapKeySpec;
 import com.amazonaws.cloudhsm.jce.provider.spec.OAEPUnwrapKeySpec;
+import java.security.GeneralSecurityException;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
 import java.security.Key;
@@ -43,6 +44,23 @@ final class WrappingTests {
             // With PKCS#1, the HSM continues with a random key.
             if (!name.contains("PKCS1")) {
                 refused(InvalidKeyException.class, "Cannot unwrap", () -> cipher.unwrap(wrapped, "HmacSHA1", Cipher.SECRET_KEY));
+            }
+        }
+    }
+
+    public static void Key_wrap_agrees_with_the_JDK_for_data_and_for_its_keys() throws Exception {
+        Key software = new SecretKeySpec(bytes(16), "AES");
+        Key stored = Hsm.imported("AES", bytes(16));
+        boolean isJava8 = System.getProperty("java.version").startsWith("1.8");
+        for (String name : (isJava8 ? "AESWrap" : "AESWrap AES/KW/NoPadding AES/KWP/NoPadding").split(" ")) {
+            for (Key payload : new Key[] {new SecretKeySpec(bytes(32), "AES"), new SecretKeySpec(bytes(64), "ChaCha20")}) {
+                byte[] expected = CipherTests.cipher(name, "SunJCE", Cipher.WRAP_MODE, software, null).wrap(payload);
+                same(expected, CipherTests.cipher(name, Hsm.NAME, Cipher.WRAP_MODE, stored, null).wrap(payload));
+                same(expected, CipherTests.cipher(name, Hsm.NAME, Cipher.ENCRYPT_MODE, stored, null).doFinal(payload.getEncoded()));
+                Cipher decrypting = CipherTests.cipher(name, Hsm.NAME, Cipher.DECRYPT_MODE, stored, null);
+                same(payload.getEncoded(), decrypting.doFinal(expected));
+                expected[0] ^= 1;
+                refused(GeneralSecurityException.class, "", () -> decrypting.doFinal(expected));
             }
         }
     }

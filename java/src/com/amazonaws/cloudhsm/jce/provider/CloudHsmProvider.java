@@ -1,5 +1,6 @@
 package com.amazonaws.cloudhsm.jce.provider;
 
+import com.amazonaws.cloudhsm.jce.jni.exception.ProviderException;
 import com.amazonaws.cloudhsm.jce.jni.exception.ProviderInitializationException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +31,11 @@ public final class CloudHsmProvider extends AuthProvider {
      */
     private static final Map<Object, Keys> SHARED = new HashMap<>();
 
+    /** How many providers use each connection with an implicit login. Guarded by the lock of SHARED. */
+    private static final Map<Keys, Integer> USERS = new HashMap<>();
+
     private final transient Keys keys;
+    private transient volatile boolean isDisconnected;
     private final boolean hasImplicitLogin;
     private transient volatile CallbackHandler defaultHandler;
 
@@ -57,7 +62,7 @@ public final class CloudHsmProvider extends AuthProvider {
         char[] pin = Credentials.implicit();
         hasImplicitLogin = pin != null;
         keys = hasImplicitLogin ? shared(configuration, opening, pin) : new Keys(opening.open());
-        new Services(this, keys).all().forEach(this::putService);
+        new Services(this, keys, this::requireConnected).all().forEach(this::putService);
     }
 
     /** The subject is not used. */
@@ -89,14 +94,27 @@ public final class CloudHsmProvider extends AuthProvider {
     }
 
     /**
-     * Ends the login, the session keys and the threads, also for providers that share this implicit login. CloudHSM does not have
-     * this method. It is not named close(), because Spring would call that while other code still uses the shared login.
+     * Ends the login, the session keys and the threads. If providers share an implicit login, this happens when the last of them disconnects.
+     * CloudHSM does not have this method. It is not named close(), because Spring would call that while other code still uses the provider.
      */
     public void disconnect() {
         synchronized (SHARED) {
+            if (isDisconnected) {
+                return;
+            }
+            isDisconnected = true;
+            if (USERS.computeIfPresent(keys, (unused, count) -> count > 1 ? count - 1 : null) != null) {
+                return;
+            }
             SHARED.values().remove(keys);
         }
         keys.connection.close();
+    }
+
+    private void requireConnected() {
+        if (isDisconnected) {
+            throw new ProviderException("disconnect() was called. Create a new provider", null);
+        }
     }
 
     Keys hsmKeys() {
@@ -123,6 +141,7 @@ public final class CloudHsmProvider extends AuthProvider {
                     }
                     SHARED.put(configuration, keys);
                 }
+                USERS.merge(keys, 1, Integer::sum);
                 return keys;
             }
         } finally {
