@@ -1692,6 +1692,101 @@ bool sr_read_decapsulate_key(sr_reader *r, sr_arena *a, sr_decapsulate_key_reply
     return true;
 }
 
+bool sr_write_generate_unique_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_generate_unique_key_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 9u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GENERATE_UNIQUE_KEY);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->session);
+    sr_put_uint(w, r->creation);
+    put_sr_mechanism(w, &r->mechanism);
+    if (r->template.count > 128u) {
+        w->failed = true;
+        return false;
+    }
+    sr_put_array(w, r->template.count);
+    for (size_t i = 0; i < r->template.count; i++) {
+        put_sr_attribute(w, &r->template.items[i], true);
+    }
+    if (r->public_template.count > 128u) {
+        w->failed = true;
+        return false;
+    }
+    sr_put_array(w, r->public_template.count);
+    for (size_t i = 0; i < r->public_template.count; i++) {
+        put_sr_attribute(w, &r->public_template.items[i], true);
+    }
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_generate_unique_key(sr_reader *r, sr_arena *a, sr_generate_unique_key_reply *out)
+{
+    (void)a;
+    out->handle.present = false;
+    if (!sr_get_null(r)) {
+        if (!sr_get_uint(r, &out->handle.value)) {
+            return false;
+        }
+        out->handle.present = true;
+    }
+    return true;
+}
+
+bool sr_write_cancel_creation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_cancel_creation_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_CANCEL_CREATION);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->creation);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_cancel_creation(sr_reader *r, sr_arena *a, sr_cancel_creation_reply *out)
+{
+    (void)a;
+    out->handle.present = false;
+    if (!sr_get_null(r)) {
+        if (!sr_get_uint(r, &out->handle.value)) {
+            return false;
+        }
+        out->handle.present = true;
+    }
+    return true;
+}
+
+bool sr_write_derive_secret(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_derive_secret_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 8u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_DERIVE_SECRET);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->session);
+    put_sr_mechanism(w, &r->mechanism);
+    sr_put_uint(w, r->base_key);
+    sr_put_uint(w, r->length);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_derive_secret(sr_reader *r, sr_arena *a, sr_derive_secret_reply *out)
+{
+    (void)a;
+    if (!sr_get_bytes(r, &out->secret, 65536u)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_prepare(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_prepare_request *r)
 {
     size_t mark = sr_frame_begin(w);

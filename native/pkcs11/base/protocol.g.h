@@ -136,6 +136,9 @@
 #define SR_FUNCTION_DERIVE_KEY 54u
 #define SR_FUNCTION_ENCAPSULATE_KEY 55u
 #define SR_FUNCTION_DECAPSULATE_KEY 56u
+#define SR_FUNCTION_GENERATE_UNIQUE_KEY 57u
+#define SR_FUNCTION_CANCEL_CREATION 58u
+#define SR_FUNCTION_DERIVE_SECRET 59u
 #define SR_FUNCTION_PREPARE 60u
 #define SR_FUNCTION_PERFORM 61u
 #define SR_FUNCTION_PERFORM_FOR 66u
@@ -274,6 +277,9 @@
 #define SR_RETRY_OF_derive_key SR_RETRY_ALWAYS
 #define SR_RETRY_OF_encapsulate_key SR_RETRY_ALWAYS
 #define SR_RETRY_OF_decapsulate_key SR_RETRY_ALWAYS
+#define SR_RETRY_OF_generate_unique_key SR_RETRY_ALWAYS
+#define SR_RETRY_OF_cancel_creation SR_RETRY_ALWAYS
+#define SR_RETRY_OF_derive_secret SR_RETRY_ALWAYS
 #define SR_RETRY_OF_prepare SR_RETRY_ALWAYS
 #define SR_RETRY_OF_perform SR_RETRY_ALWAYS
 #define SR_RETRY_OF_perform_for SR_RETRY_ALWAYS
@@ -1099,6 +1105,49 @@ typedef struct sr_decapsulate_key_reply {
 } sr_decapsulate_key_reply;
 bool sr_write_decapsulate_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_decapsulate_key_request *r);
 bool sr_read_decapsulate_key(sr_reader *r, sr_arena *a, sr_decapsulate_key_reply *out);
+
+/* Generates a token key or a pair of token keys, unless the user owns a key with the same class, type and label. The check and the creation are one commit. If the connection closes before that commit, nothing is created. */
+typedef struct sr_generate_unique_key_request {
+    uint64_t session; /* session id */
+    uint64_t creation; /* as in CreateObject */
+    sr_mechanism mechanism;
+    struct { const struct sr_attribute *items; size_t count; bool present; } template; /* of the secret or private key */
+    struct { const struct sr_attribute *items; size_t count; bool present; } public_template; /* empty for a secret key */
+} sr_generate_unique_key_request;
+
+/* Answers GenerateUniqueKey. */
+typedef struct sr_generate_unique_key_reply {
+    struct { uint64_t value; bool present; } handle; /* of the secret or private key; absent if the label is in use */
+} sr_generate_unique_key_reply;
+bool sr_write_generate_unique_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_generate_unique_key_request *r);
+bool sr_read_generate_unique_key(sr_reader *r, sr_arena *a, sr_generate_unique_key_reply *out);
+
+/* Makes sure that this HSM does not store the token objects of a request from now on. That request then fails with CKR_FUNCTION_CANCELED. */
+typedef struct sr_cancel_creation_request {
+    uint64_t creation; /* the number of that request */
+} sr_cancel_creation_request;
+
+/* Answers CancelCreation. */
+typedef struct sr_cancel_creation_reply {
+    struct { uint64_t value; bool present; } handle; /* present if the object was already created; for a pair, the private key */
+} sr_cancel_creation_reply;
+bool sr_write_cancel_creation(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_cancel_creation_request *r);
+bool sr_read_cancel_creation(sr_reader *r, sr_arena *a, sr_cancel_creation_reply *out);
+
+/* Derives a generic secret and returns its value, without creating an object. It is permitted if DeriveKey could create a key with this value that is extractable and not sensitive. */
+typedef struct sr_derive_secret_request {
+    uint64_t session; /* session id */
+    sr_mechanism mechanism;
+    uint64_t base_key; /* handle */
+    uint64_t length; /* bytes */
+} sr_derive_secret_request;
+
+/* Answers DeriveSecret. */
+typedef struct sr_derive_secret_reply {
+    sr_bytes secret;
+} sr_derive_secret_reply;
+bool sr_write_derive_secret(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_derive_secret_request *r);
+bool sr_read_derive_secret(sr_reader *r, sr_arena *a, sr_derive_secret_reply *out);
 
 /* Checks whether an operation is allowed before it starts (C_SignInit and similar functions), and returns how long its output will be. For n bytes of input the length is `fixed` if that is not 0, else (n + `add`) rounded up to a multiple of `block`. */
 typedef struct sr_prepare_request {

@@ -170,6 +170,9 @@ public enum Function : ulong
     DeriveKey = 54,
     EncapsulateKey = 55,
     DecapsulateKey = 56,
+    GenerateUniqueKey = 57,
+    CancelCreation = 58,
+    DeriveSecret = 59,
     Prepare = 60,
     Perform = 61,
     PerformFor = 66,
@@ -2846,6 +2849,150 @@ public readonly record struct DecapsulateKeyReply(ulong Handle) : IWireFields<De
     public void Write(CborWriter writer)
     {
         Fields.Write(writer, Handle);
+    }
+}
+
+/// <summary>Generates a token key or a pair of token keys, unless the user owns a key with the same class, type and label. The check and the creation are one commit. If the connection closes before that commit, nothing is created.</summary>
+/// <param name="Session">session id</param>
+/// <param name="Creation">as in CreateObject</param>
+/// <param name="Template">of the secret or private key</param>
+/// <param name="PublicTemplate">empty for a secret key</param>
+public readonly record struct GenerateUniqueKeyRequest(ulong Session, ulong Creation, WireMechanism Mechanism, WireAttribute[] Template, WireAttribute[] PublicTemplate) : IWireRequest<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>
+{
+    public const int FieldCount = 5;
+
+    static int IWireFields<GenerateUniqueKeyRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>.Function => Function.GenerateUniqueKey;
+
+    public static GenerateUniqueKeyRequest Read(CborReader reader)
+    {
+        var @session = Fields.UInt(reader);
+        var @creation = Fields.UInt(reader);
+        var @mechanism = WireMechanism.Read(reader);
+        var @template = Fields.List(reader, 128, WireAttribute.Read, "GenerateUniqueKeyRequest.Template");
+        var @publicTemplate = Fields.List(reader, 128, WireAttribute.Read, "GenerateUniqueKeyRequest.PublicTemplate");
+        return new GenerateUniqueKeyRequest(@session, @creation, @mechanism, @template, @publicTemplate);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Session);
+        Fields.Write(writer, Creation);
+        Mechanism.Write(writer);
+        Fields.WriteList(writer, Template, static (w, item) => item.Write(w));
+        Fields.WriteList(writer, PublicTemplate, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Answers GenerateUniqueKey.</summary>
+/// <param name="Handle">of the secret or private key; absent if the label is in use</param>
+public readonly record struct GenerateUniqueKeyReply(ulong? Handle = null) : IWireFields<GenerateUniqueKeyReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GenerateUniqueKeyReply>.Count => FieldCount;
+
+    public static GenerateUniqueKeyReply Read(CborReader reader)
+    {
+        var @handle = Fields.OptionalUInt(reader);
+        return new GenerateUniqueKeyReply(@handle);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Handle);
+    }
+}
+
+/// <summary>Makes sure that this HSM does not store the token objects of a request from now on. That request then fails with CKR_FUNCTION_CANCELED.</summary>
+/// <param name="Creation">the number of that request</param>
+public readonly record struct CancelCreationRequest(ulong Creation) : IWireRequest<CancelCreationRequest, CancelCreationReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<CancelCreationRequest>.Count => FieldCount;
+
+    static Function IWireRequest<CancelCreationRequest, CancelCreationReply>.Function => Function.CancelCreation;
+
+    public static CancelCreationRequest Read(CborReader reader)
+    {
+        var @creation = Fields.UInt(reader);
+        return new CancelCreationRequest(@creation);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Creation);
+    }
+}
+
+/// <summary>Answers CancelCreation.</summary>
+/// <param name="Handle">present if the object was already created; for a pair, the private key</param>
+public readonly record struct CancelCreationReply(ulong? Handle = null) : IWireFields<CancelCreationReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<CancelCreationReply>.Count => FieldCount;
+
+    public static CancelCreationReply Read(CborReader reader)
+    {
+        var @handle = Fields.OptionalUInt(reader);
+        return new CancelCreationReply(@handle);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Handle);
+    }
+}
+
+/// <summary>Derives a generic secret and returns its value, without creating an object. It is permitted if DeriveKey could create a key with this value that is extractable and not sensitive.</summary>
+/// <param name="Session">session id</param>
+/// <param name="BaseKey">handle</param>
+/// <param name="Length">bytes</param>
+public readonly record struct DeriveSecretRequest(ulong Session, WireMechanism Mechanism, ulong BaseKey, ulong Length) : IWireRequest<DeriveSecretRequest, DeriveSecretReply>
+{
+    public const int FieldCount = 4;
+
+    static int IWireFields<DeriveSecretRequest>.Count => FieldCount;
+
+    static Function IWireRequest<DeriveSecretRequest, DeriveSecretReply>.Function => Function.DeriveSecret;
+
+    public static DeriveSecretRequest Read(CborReader reader)
+    {
+        var @session = Fields.UInt(reader);
+        var @mechanism = WireMechanism.Read(reader);
+        var @baseKey = Fields.UInt(reader);
+        var @length = Fields.UInt(reader);
+        return new DeriveSecretRequest(@session, @mechanism, @baseKey, @length);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Session);
+        Mechanism.Write(writer);
+        Fields.Write(writer, BaseKey);
+        Fields.Write(writer, Length);
+    }
+}
+
+/// <summary>Answers DeriveSecret.</summary>
+public readonly record struct DeriveSecretReply(ReadOnlyMemory<byte> Secret) : IWireFields<DeriveSecretReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<DeriveSecretReply>.Count => FieldCount;
+
+    public static DeriveSecretReply Read(CborReader reader)
+    {
+        var @secret = Fields.Bytes(reader, 65536, "DeriveSecretReply.Secret");
+        return new DeriveSecretReply(@secret);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Secret);
     }
 }
 

@@ -58,6 +58,33 @@ internal sealed partial class KeyMaker
             cancel
         );
 
+    /// <summary>Derives a generic secret and returns its value, in pinned memory that the caller must clear. No object is created.</summary>
+    public Outcome<byte[]> DeriveSecret(CallingInstance caller, MechanismCall call, ObjectHandle baseKey, ulong length)
+    {
+        if (Permissions.Check(logins.Current(caller), Permission.MakeObjects) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        RawAttribute[] raw =
+        [
+            new(AttributeType.Class, OpenAttributes.Number((ulong)ObjectClass.SecretKey)),
+            new(AttributeType.Sensitive, new byte[] { 0 }),
+            new(AttributeType.Extractable, new byte[] { 1 }),
+            new(AttributeType.ValueLen, OpenAttributes.Number(length)),
+        ];
+        Outcome<NewObject> made = MakeWith(Use.Derive, baseKey, caller, call, (mechanism, key) => Derive(caller, mechanism, call, key, raw));
+        if (!made.IsOk)
+        {
+            return made.Cause;
+        }
+
+        using NewObject secret = made.Value;
+        Outcome<byte[]> value = secret.Reveal(ring, sealedKeys);
+        secret.End(value.Cause);
+        return value;
+    }
+
     /// <summary>C_EncapsulateKey.</summary>
     public async ValueTask<Outcome<Encapsulation>> EncapsulateAsync(
         CallingInstance caller,

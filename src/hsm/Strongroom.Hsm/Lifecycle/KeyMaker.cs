@@ -44,7 +44,7 @@ internal sealed partial class KeyMaker(
     {
         if (keeper.TryRecall(caller, creation, out RecentCreations.Result earlier))
         {
-            return earlier;
+            return earlier.IsCancelled ? Refusals.CreationCancelled : earlier;
         }
 
         Login? login = logins.Current(caller);
@@ -77,9 +77,9 @@ internal sealed partial class KeyMaker(
                 .. made.Value.Select(one => (one.IsToken, one.BuilderFor(login.User, sealedKeys, shares.Value, terms))),
             ];
             Outcome<RecentCreations.Result> kept =
-                shares.Value.Length > 0 && parts.Any(part => !part.Token)
-                    ? Refusals.SessionKeyNotShared
-                    : await keeper.AddAsync(caller, session, creation, parts, shares.Value, cancel);
+                shares.Value.Length > 0 && parts.Any(part => !part.Token) ? Refusals.SessionKeyNotShared
+                : terms.IsUnique && parts.Any(part => !part.Token) ? Refusals.SessionKeyNotUnique
+                : await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
             Array.ForEach(made.Value, one => one.End(kept.Cause));
             return kept;
         }

@@ -90,6 +90,19 @@ internal sealed class NewObject : IDisposable
                 : item;
         };
 
+    /// <summary>Returns the value of a secret key in pinned memory, if its owner could read it after it was stored.</summary>
+    public Outcome<byte[]> Reveal(KeyRing ring, SealedKeys sealedKeys)
+    {
+        if (_material is not SecretKey key || !ring.OwnerMayRead(_shape with { Sealed = sealedKeys.Seal(_shape.Handle, key) }))
+        {
+            return Refusals.Secret;
+        }
+
+        byte[] value = GC.AllocateUninitializedArray<byte>(key.Value.Length, pinned: true);
+        key.Value.CopyTo(value);
+        return value;
+    }
+
     public void Dispose() => _material?.Release();
 
     private static Outcome<NewObject> Complete(CheckedTemplate template, KeyMaterial material, ObjectFlags origin = ObjectFlags.None)

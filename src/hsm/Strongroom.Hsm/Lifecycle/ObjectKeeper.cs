@@ -37,6 +37,7 @@ internal sealed class ObjectKeeper(
     /// <param name="creation">The number that the instance gave to this creation.</param>
     /// <param name="parts">One or two objects.</param>
     /// <param name="shares">Users with whom the objects are shared. All of them must exist when the objects are stored.</param>
+    /// <param name="isUnique">See <see cref="KeyTerms.IsUnique"/>. It applies to the last object.</param>
     /// <param name="cancel">Stops waiting. The objects may exist after this.</param>
     public async ValueTask<Outcome<RecentCreations.Result>> AddAsync(
         CallingInstance caller,
@@ -44,6 +45,7 @@ internal sealed class ObjectKeeper(
         CreationNumber creation,
         (bool Token, Build Build)[] parts,
         UserRecord[] shares,
+        bool isUnique,
         CancellationToken cancel
     )
     {
@@ -82,7 +84,7 @@ internal sealed class ObjectKeeper(
 
         if (stored.Count > 0)
         {
-            Outcome<RecentCreations.Result> committed = await StoreAsync(creationId, stored, result, login, shares, cancel);
+            Outcome<RecentCreations.Result> committed = await StoreAsync(caller, creationId, stored, result, login, shares, isUnique, cancel);
             if (!committed.IsOk || committed.Value != result)
             {
                 return committed;
@@ -91,6 +93,30 @@ internal sealed class ObjectKeeper(
 
         Outcome inInstance = KeepInInstance(caller, creationId, kept);
         return inInstance.IsOk ? result : inInstance.Cause;
+    }
+
+    /// <summary>Prevents that a request stores token objects from now on. Returns what it has already created, if anything.</summary>
+    public async ValueTask<Outcome<RecentCreations.Result>> CancelAsync(CallingInstance caller, CreationNumber creation, CancellationToken cancel)
+    {
+        if (Permissions.Check(logins.Current(caller), Permission.MakeObjects) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (!TryRecall(caller, creation, out _))
+        {
+            caller.Creations.Add(new CreationId(caller.Instance, creation), 0, ObjectHandle.None, TimeSpan.Zero, clock.Now.SinceBoot);
+        }
+
+        // The creation may be in a commit that has already begun.
+        return await committer.TryAsync<RecentCreations.Result>(
+            view =>
+            {
+                view.DependOnAll(ObjectRecord.Prefix);
+                return Proposal.Refuse<Outcome<RecentCreations.Result>>(TryRecall(caller, creation, out RecentCreations.Result made) ? made : default);
+            },
+            cancel
+        );
     }
 
     /// <summary>Destroys an object that the caller owns.</summary>
@@ -103,7 +129,7 @@ internal sealed class ObjectKeeper(
     )
     {
         var creationId = new CreationId(caller.Instance, creation);
-        if (TryRecall(caller, creation, out RecentCreations.Result earlier) && earlier.First == handle)
+        if (TryRecall(caller, creation, out RecentCreations.Result earlier) && !earlier.IsCancelled && earlier.First == handle)
         {
             return Outcome.Ok;
         }
@@ -265,11 +291,13 @@ internal sealed class ObjectKeeper(
     }
 
     private async ValueTask<Outcome<RecentCreations.Result>> StoreAsync(
+        CallingInstance caller,
         CreationId creationId,
         List<HsmObject> items,
         RecentCreations.Result result,
         Login login,
         UserRecord[] shares,
+        bool isUnique,
         CancellationToken cancel
     )
     {
@@ -292,6 +320,20 @@ internal sealed class ObjectKeeper(
                 if (items.Exists(item => objects.TryGet(item.Handle, out _)))
                 {
                     return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.CommitUnknown);
+                }
+
+                if (caller.Creations.TryGet(creationId, out earlier) && earlier.IsCancelled)
+                {
+                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.CreationCancelled);
+                }
+
+                if (isUnique)
+                {
+                    view.DependOnAll(ObjectRecord.Prefix);
+                    if (objects.HasNamesake(items[^1]))
+                    {
+                        return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.LabelInUse);
+                    }
                 }
 
                 bool isGood = IsGood(view, login);

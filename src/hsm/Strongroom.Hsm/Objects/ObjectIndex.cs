@@ -62,6 +62,15 @@ internal sealed class ObjectIndex
         }
     }
 
+    /// <summary>Like <see cref="Next"/>, for the objects with a label.</summary>
+    public int NextWithLabel(ReadOnlySpan<byte> label, ObjectHandle after, Span<ObjectHandle> candidates)
+    {
+        lock (_lock)
+        {
+            return _byLabel.Next(Hash(label), after, candidates);
+        }
+    }
+
     private void Take(HsmObject item)
     {
         _all.Remove(0, item.Handle);

@@ -45,6 +45,12 @@ internal sealed class RecentCreations(TimeSpan kept, int limit)
     /// <summary>The handles that a request returned: one, or the public and the private key of a pair.</summary>
     internal readonly record struct Result(ObjectHandle First, ObjectHandle Second)
     {
+        /// <summary>Whether the client cancelled the request before it created anything.</summary>
+        public bool IsCancelled => this == default;
+
+        /// <summary>The only object, or the private key of a pair.</summary>
+        public ObjectHandle Last => Second == ObjectHandle.None ? First : Second;
+
         public static Result Of(int part, ObjectHandle handle) => default(Result).With(part, handle);
 
         public Result With(int part, ObjectHandle handle) => part == 0 ? this with { First = handle } : this with { Second = handle };

@@ -41,6 +41,26 @@ internal sealed class TokenObjects
     /// <summary>Returns the index of the objects that a viewer can see, or null if there are none.</summary>
     public ObjectIndex? IndexOf(Viewer viewer) => _indexes.GetValueOrDefault(viewer);
 
+    /// <summary>Whether the owner of a new secret or private key has a key with the same class, type and label.</summary>
+    public bool HasNamesake(HsmObject key)
+    {
+        ReadOnlySpan<byte> label = key.Attributes.Get(AttributeType.Label);
+        ObjectIndex? owned = IndexOf(new Viewer(Viewer.Kind.Owner, key.Owner));
+        for (ObjectHandle handle = ObjectHandle.None; owned?.NextWithLabel(label, handle, new Span<ObjectHandle>(ref handle)) == 1; )
+        {
+            if (
+                TryGet(handle, out HsmObject? other)
+                && (other.Class, other.KeyType) == (key.Class, key.KeyType)
+                && other.Attributes.Get(AttributeType.Label).SequenceEqual(label)
+            )
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>Returns indexes that together contain every object once. Admins may list these objects.</summary>
     public IEnumerable<ObjectIndex> All() => _indexes.Where(index => index.Key.Who != Viewer.Kind.Shared).Select(index => index.Value);
 

@@ -409,5 +409,8 @@ public static class Refusals
     // The store.
     public static readonly Cause StoreFull = new(Rv.DeviceMemory, "the store is full; nothing was changed");
     public static readonly Cause StoreBusy = new(Rv.DeviceError, "the store is overloaded or does not answer; nothing was changed");
+    public static readonly Cause LabelInUse = new(Rv.AttributeValueInvalid, "the user already has a key of this type with this label");
+    public static readonly Cause SessionKeyNotUnique = new(Rv.TemplateInconsistent, "only token keys can have a unique label: set CKA_TOKEN");
+    public static readonly Cause CreationCancelled = new(Rv.FunctionCanceled, "the client has cancelled the request; nothing was created");
     public static readonly Cause CommitUnknown = new(Rv.DeviceError, "the store did not confirm whether the change was made: check, and try again");
 }

@@ -128,10 +128,12 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <summary>Returns a key whose secret components the caller may read, because it is not sensitive and is extractable.</summary>
     public Outcome<KeyLease> Reveal(HsmObject item, CallingInstance caller)
     {
-        bool readable =
-            logins.Current(caller) is { } login && Standings.Of(login, item) == Standing.Owner && item.IsRevealable && trusted.RefuseCopy(item) is null;
+        bool readable = logins.Current(caller) is { } login && Standings.Of(login, item) == Standing.Owner && OwnerMayRead(item);
         return readable ? Lease(item, caller, null) : Refusals.Secret;
     }
+
+    /// <summary>Whether the owner of a key may read its secret values.</summary>
+    public bool OwnerMayRead(HsmObject item) => item.IsRevealable && trusted.RefuseCopy(item) is null;
 
     /// <summary>Returns the public key of a key that the caller can see. It may have to be computed from the private key.</summary>
     public Outcome<ReadOnlyMemory<byte>> PublicHalf(HsmObject item, CallingInstance caller, AttributeType type)

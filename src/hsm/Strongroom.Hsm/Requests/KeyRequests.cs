@@ -165,6 +165,39 @@ public sealed class KeyRequests
             MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism)
         );
 
+    /// <summary>Derives a generic secret and returns its value, which the caller must clear. It is logged like a key that is derived and read.</summary>
+    public Outcome<byte[]> DeriveSecret(CallingInstance caller, SessionId session, MechanismCall mechanism, ObjectHandle baseKey, ulong length)
+    {
+        AuditSubject who = caller.Subject;
+        Outcome<byte[]> secret = _creations.Refusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length);
+        Note(AuditOperation.DeriveKey, baseKey);
+        if (MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism) is { } other)
+        {
+            Note(AuditOperation.DeriveKey, other);
+        }
+
+        if (secret.IsOk)
+        {
+            Note(AuditOperation.ReadSecretValue, baseKey);
+        }
+
+        return secret;
+
+        void Note(AuditOperation operation, ObjectHandle source) =>
+            _journal.Management(
+                caller,
+                new AuditEvent
+                {
+                    Operation = operation,
+                    Subject = who,
+                    Session = session,
+                    Mechanism = mechanism.Number,
+                    SecondKey = source,
+                    Result = secret.Rv,
+                }
+            );
+    }
+
     /// <summary>
     /// C_EncapsulateKey. Generates a shared secret. Returns it as a key, together with the ciphertext from which the other party recovers
     /// it.

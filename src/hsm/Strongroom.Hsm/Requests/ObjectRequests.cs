@@ -65,6 +65,11 @@ public sealed class ObjectRequests
             _maker.CopyAsync(caller, session, creation, source, template, cancel)
         );
 
+    /// <summary>Prevents that a request stores token objects from now on.</summary>
+    /// <returns>The object that it has already created, or the private key of the pair. <see cref="ObjectHandle.None"/> if there is none.</returns>
+    public async ValueTask<Outcome<ObjectHandle>> CancelAsync(CallingInstance caller, CreationNumber creation, CancellationToken cancel) =>
+        (await _keeper.CancelAsync(caller, creation, cancel)).Then<ObjectHandle>(made => made.Last);
+
     public async ValueTask<Outcome> DestroyAsync(
         CallingInstance caller,
         SessionId session,

@@ -35,6 +35,11 @@ internal static class Functions
         Immediate<GetObjectSizeRequest, GetObjectSizeReply>(Objects.GetSize, (exchange, request) => exchange.Awaits(request.Handle)),
         Deferred<GenerateKeyRequest, GenerateKeyReply>(Keys.GenerateAsync),
         Deferred<GenerateKeyPairRequest, GenerateKeyPairReply>(Keys.GeneratePairAsync),
+        Deferred<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>(Keys.GenerateUniqueAsync),
+        Deferred<CancelCreationRequest, CancelCreationReply>(Objects.CancelCreationAsync),
+        Immediate<DeriveSecretRequest, DeriveSecretReply>(Keys.DeriveSecret, (exchange, request) =>
+            exchange.Awaits(request.BaseKey) || exchange.Computes(request.BaseKey)
+        ),
         Immediate<WrapKeyRequest, WrapKeyReply>(Keys.Wrap, (exchange, request) => exchange.Awaits(request.WrappingKey, request.Key)),
         Deferred<UnwrapKeyRequest, UnwrapKeyReply>(Keys.UnwrapAsync),
         Deferred<DeriveKeyRequest, DeriveKeyReply>(Keys.DeriveAsync),

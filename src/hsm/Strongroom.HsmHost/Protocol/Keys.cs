@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Lifecycle;
 
 namespace Strongroom.HsmHost.Protocol;
 
@@ -32,6 +33,60 @@ internal static class Keys
             cancel
         );
         return made.IsOk ? new GenerateKeyPairReply(made.Value.Public.Value, made.Value.Private.Value) : made.Cause;
+    }
+
+    public static async ValueTask<Outcome<GenerateUniqueKeyReply>> GenerateUniqueAsync(
+        Exchange exchange,
+        GenerateUniqueKeyRequest request,
+        CancellationToken stopping
+    )
+    {
+        var (keys, session, creation) = (exchange.Module.Keys, new SessionId(request.Session), new CreationNumber(request.Creation));
+        var (mechanism, template, terms) = (Templates.From(request.Mechanism), Templates.From(request.Template), KeyTerms.None with { IsUnique = true });
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, exchange.Peer.Closed);
+        try
+        {
+            var made =
+                request.PublicTemplate.Length == 0
+                    ? await keys.GenerateAsync(exchange.Caller, session, creation, mechanism, template, terms, ended.Token)
+                    : (
+                        await keys.GeneratePairAsync(
+                            exchange.Caller,
+                            session,
+                            creation,
+                            mechanism,
+                            Templates.From(request.PublicTemplate),
+                            template,
+                            terms,
+                            ended.Token
+                        )
+                    ).Then<ObjectHandle>(pair => pair.Private);
+            return made.IsOk ? new GenerateUniqueKeyReply(made.Value.Value)
+                : made.Cause == Refusals.LabelInUse ? new GenerateUniqueKeyReply(null)
+                : made.Cause;
+        }
+        catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
+        {
+            return Refusals.CreationCancelled;
+        }
+    }
+
+    public static Outcome<DeriveSecretReply> DeriveSecret(Exchange exchange, DeriveSecretRequest request)
+    {
+        var secret = exchange.Module.Keys.DeriveSecret(
+            exchange.Caller,
+            new SessionId(request.Session),
+            Templates.From(request.Mechanism),
+            new ObjectHandle(request.BaseKey),
+            request.Length
+        );
+        if (!secret.IsOk)
+        {
+            return secret.Cause;
+        }
+
+        exchange.ClearAfterwards([secret.Value]);
+        return new DeriveSecretReply(secret.Value);
     }
 
     public static Outcome<WrapKeyReply> Wrap(Exchange exchange, WrapKeyRequest request)

@@ -33,6 +33,12 @@ internal static class Objects
         return made.IsOk ? new CopyObjectReply(made.Value.Value) : made.Cause;
     }
 
+    public static async ValueTask<Outcome<CancelCreationReply>> CancelCreationAsync(Exchange exchange, CancelCreationRequest request, CancellationToken cancel)
+    {
+        var made = await exchange.Module.Objects.CancelAsync(exchange.Caller, new CreationNumber(request.Creation), cancel);
+        return made.IsOk ? new CancelCreationReply(made.Value == ObjectHandle.None ? null : made.Value.Value) : made.Cause;
+    }
+
     public static async ValueTask<Outcome<DestroyObjectReply>> DestroyAsync(Exchange exchange, DestroyObjectRequest request, CancellationToken cancel) =>
         (
             await exchange.Module.Objects.DestroyAsync(

@@ -26,6 +26,9 @@ internal sealed class Peer(ServingHsm hsm, ClientSocket socket)
     /// <summary>Only functions that run on the reading loop can use the socket.</summary>
     public ClientSocket Socket => socket;
 
+    /// <summary>Cancelled when the connection has closed. Any thread can use it.</summary>
+    public CancellationToken Closed => socket.Closed;
+
     public bool HasAskedForLocalSocket { get; set; }
 
     /// <summary>Whether the HSM has agreed to move the connection to its local socket.</summary>

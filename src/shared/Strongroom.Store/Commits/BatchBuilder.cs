@@ -32,6 +32,8 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
         return state.Index.Find(path)?.Version;
     }
 
+    public void DependOnAll(string prefix) => _asked.UnionWith(_written.Where(path => path.StartsWith(prefix, StringComparison.Ordinal)));
+
     /// <summary>Evaluates a change. Then adds it to the batch, or postpones it. If it writes nothing, it is answered at once.</summary>
     public void Add(PendingChange pending)
     {

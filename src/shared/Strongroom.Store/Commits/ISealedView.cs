@@ -15,4 +15,7 @@ public interface ISealedView
     /// on the record.
     /// </summary>
     ulong? Version(string path);
+
+    /// <summary>Makes the change depend on all records whose path has this prefix, including those that don't exist yet.</summary>
+    void DependOnAll(string prefix);
 }

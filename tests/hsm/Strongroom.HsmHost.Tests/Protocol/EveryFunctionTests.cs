@@ -115,6 +115,11 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
             AskAsync<UnwrapKeyRequest, UnwrapKeyReply>(hsm, new(Session, creation, KeyWrap, key, new byte[40], Secret))
         ),
         (Function.DeriveKey, In, In, Key, (hsm, key, creation) => AskAsync<DeriveKeyRequest, DeriveKeyReply>(hsm, new(Session, creation, Ecdh, key, Secret))),
+        (Function.DeriveSecret, In, In, Key, (hsm, key, _) => AskAsync<DeriveSecretRequest, DeriveSecretReply>(hsm, new(Session, Ecdh, key, 32))),
+        (Function.GenerateUniqueKey, In, In, Ok, (hsm, _, creation) =>
+            AskAsync<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>(hsm, new(Session, creation, AesKeyGen, [.. Aes, new(0x1, new byte[] { 1 })], []))
+        ),
+        (Function.CancelCreation, In, In, Ok, (hsm, _, creation) => AskAsync<CancelCreationRequest, CancelCreationReply>(hsm, new(creation))),
         (Function.EncapsulateKey, In, In, Key, (hsm, key, creation) =>
             AskAsync<EncapsulateKeyRequest, EncapsulateKeyReply>(hsm, new(Session, creation, Kem, key, Secret))
         ),

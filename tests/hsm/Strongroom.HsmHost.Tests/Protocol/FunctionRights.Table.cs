@@ -68,7 +68,21 @@ internal static class FunctionRights
         Alone(null, "it returns a challenge, and ChangeMfa needs the approvals", BeginMfaRegistration),
         // Crypto users.
         Alone(Permission.UseKeys, KeysDecide, Prepare, Perform, PerformFor, Begin, Update, Finish, WrapKey, AttestKey),
-        Alone(Permission.MakeObjects, KeysDecide, CreateObject, CopyObject, GenerateKey, GenerateKeyPair, UnwrapKey, DeriveKey, EncapsulateKey, DecapsulateKey),
+        Alone(
+            Permission.MakeObjects,
+            KeysDecide,
+            CreateObject,
+            CopyObject,
+            GenerateKey,
+            GenerateKeyPair,
+            UnwrapKey,
+            DeriveKey,
+            EncapsulateKey,
+            DecapsulateKey,
+            GenerateUniqueKey,
+            CancelCreation,
+            DeriveSecret
+        ),
         Alone(Permission.DestroyObjects, KeysDecide, DestroyObject),
         Alone(Permission.ShareKeys, KeysDecide, ShareKey, UnshareKey),
         // KMS servers.
