@@ -6,6 +6,12 @@ if (args is ["bare", var certificate, var key, var bytes])
     return 0;
 }
 
+if (args is ["dotnet", var threads])
+{
+    await DotnetLoad.RunAsync(int.Parse(threads, System.Globalization.CultureInfo.InvariantCulture));
+    return 0;
+}
+
 // bench/run starts this program. It first builds everything and starts a deployment.
 if (args.Contains("--help") || Environment.GetEnvironmentVariable("STRONGROOM_PKCS11_MODULE") is null)
 {

@@ -19,6 +19,7 @@ public sealed class ReferenceTests
         ("shared", "Store.Etcd", "Store"),
         ("client", "Client", "Wire"),
         ("client", "AuditClient", "Audit Wire Client"),
+        ("client", "AspNetCore", "Client"),
         ("client", "Testing", ""),
         ("hsm", "Hsm", "Audit Crypto Metrics Store"),
         ("hsm", "HsmHost", "Audit Forwarding Crypto Metrics Store Store.Etcd Tls Wire Client Hsm"),

@@ -8,7 +8,7 @@ public sealed partial class HsmClient
         var segments = new List<WireAuditSegment>();
         while (true)
         {
-            var page = await CallAsync<ListAuditRequest, ListAuditReply>(new(segments.Count == 0 ? 0 : segments[^1].Number), cancel).ConfigureAwait(false);
+            var page = await CallAsync<ListAuditRequest, ListAuditReply>(new(segments.Count == 0 ? 0 : segments[^1].Number), cancel).InContext();
             segments.AddRange(page.Segments);
             if (!page.More || page.Segments.Length == 0)
             {

@@ -19,7 +19,7 @@ public sealed partial class HsmClient
 
     /// <summary>Returns all settings by name. Without a login, returns only the public ones.</summary>
     public async Task<IReadOnlyList<WireSetting>> ListSettingsAsync(CancellationToken cancel = default) =>
-        (await CallAsync<ListSettingsRequest, ListSettingsReply>(new(), cancel).ConfigureAwait(false)).Settings;
+        (await CallAsync<ListSettingsRequest, ListSettingsReply>(new(), cancel).InContext()).Settings;
 
     /// <summary>Changes the given settings: all of them or none. For admins.</summary>
     public Task ChangeSettingsAsync(IReadOnlyList<WireSetting> settings, CancellationToken cancel = default) =>
@@ -31,7 +31,7 @@ public sealed partial class HsmClient
         var users = new List<WireUser>();
         while (true)
         {
-            var page = await CallAsync<ListUsersRequest, ListUsersReply>(new(users.Count == 0 ? "" : users[^1].Name), cancel).ConfigureAwait(false);
+            var page = await CallAsync<ListUsersRequest, ListUsersReply>(new(users.Count == 0 ? "" : users[^1].Name), cancel).InContext();
             users.AddRange(page.Users);
             if (!page.More || page.Users.Length == 0)
             {
@@ -51,19 +51,19 @@ public sealed partial class HsmClient
     /// <summary>Deletes a crypto-user and gives its keys and other objects to another one.</summary>
     /// <returns>how many objects the new owner got</returns>
     public async Task<long> DeleteUserAsync(string name, string newOwner, CancellationToken cancel = default) =>
-        (long)(await CallAsync<DeleteKeyOwnerRequest, DeleteKeyOwnerReply>(new(name, newOwner), cancel).ConfigureAwait(false)).Objects;
+        (long)(await CallAsync<DeleteKeyOwnerRequest, DeleteKeyOwnerReply>(new(name, newOwner), cancel).InContext()).Objects;
 
     /// <summary>A challenge for the key that a user shall have as second factor: 32 bytes, which the key signs as a digest.</summary>
     public async Task<ReadOnlyMemory<byte>> BeginMfaRegistrationAsync(string name, Role role, CancellationToken cancel = default) =>
-        (await CallAsync<BeginMfaRegistrationRequest, BeginMfaRegistrationReply>(new(name, (ulong)role), cancel).ConfigureAwait(false)).Challenge;
+        (await CallAsync<BeginMfaRegistrationRequest, BeginMfaRegistrationReply>(new(name, (ulong)role), cancel).InContext()).Challenge;
 
     /// <summary>Turns a user's second factor on or off. Allowed for the user and for admins.</summary>
     public async Task ChangeMfaAsync(ChangeMfaRequest change, CancellationToken cancel = default)
     {
-        await CallAsync<ChangeMfaRequest, ChangeMfaReply>(change, cancel).ConfigureAwait(false);
+        await CallAsync<ChangeMfaRequest, ChangeMfaReply>(change, cancel).InContext();
 
         // If the caller changed its own second factor, its login continues, but the old ticket is no longer valid.
-        await RenewAsync(cancel).ConfigureAwait(false);
+        await RenewAsync(cancel).InContext();
     }
 
     /// <summary>Sets a user's password. Allowed for the user and for admins. All logins of the user end.</summary>

@@ -22,16 +22,16 @@ public sealed partial class HsmClient
 
     /// <summary>Returns the epochs of the KMS's key tokens, oldest first. For admins.</summary>
     public async Task<IReadOnlyList<WireTokenEpoch>> ListTokenEpochsAsync(CancellationToken cancel = default) =>
-        (await CallAsync<ListTokenEpochsRequest, ListTokenEpochsReply>(new(), cancel).ConfigureAwait(false)).Epochs;
+        (await CallAsync<ListTokenEpochsRequest, ListTokenEpochsReply>(new(), cancel).InContext()).Epochs;
 
     /// <summary>Returns the enrolled KMS servers. For admins.</summary>
     public async Task<IReadOnlyList<WireKmsServer>> ListKmsServersAsync(CancellationToken cancel = default) =>
-        (await CallAsync<ListKmsServersRequest, ListKmsServersReply>(new(), cancel).ConfigureAwait(false)).Servers;
+        (await CallAsync<ListKmsServersRequest, ListKmsServersReply>(new(), cancel).InContext()).Servers;
 
     /// <summary>Creates an address to which other clusters can send multi-Region KMS keys until the returned time. For admins.</summary>
     public async Task<(ReadOnlyMemory<byte> Address, DateTimeOffset Until)> MakeKeyAddressAsync(CancellationToken cancel = default)
     {
-        var made = await CallAsync<MakeKeyAddressRequest, MakeKeyAddressReply>(new(), cancel).ConfigureAwait(false);
+        var made = await CallAsync<MakeKeyAddressRequest, MakeKeyAddressReply>(new(), cancel).InContext();
         return (made.Address.ToArray(), DateTimeOffset.FromUnixTimeSeconds((long)made.Until));
     }
 

@@ -19,7 +19,7 @@ public sealed partial class HsmClient
         var pin = PinOf(user, password);
         try
         {
-            await CallAsync<LoginRequest, LoginReply>(new((ulong)role, pin), cancel).ConfigureAwait(false);
+            await CallAsync<LoginRequest, LoginReply>(new((ulong)role, pin), cancel).InContext();
         }
         finally
         {
@@ -29,7 +29,7 @@ public sealed partial class HsmClient
 
     /// <summary>Returns a challenge for the login of a user with a second factor. The user's key must sign these 32 bytes as a digest.</summary>
     public async Task<ReadOnlyMemory<byte>> BeginMfaLoginAsync(UserType role, string user, CancellationToken cancel = default) =>
-        (await CallAsync<BeginMfaLoginRequest, BeginMfaLoginReply>(new((ulong)role, user), cancel).ConfigureAwait(false)).Challenge;
+        (await CallAsync<BeginMfaLoginRequest, BeginMfaLoginReply>(new((ulong)role, user), cancel).InContext()).Challenge;
 
     /// <summary>Logs the instance in with a password and a signature.</summary>
     /// <param name="role">So for an admin, User for a crypto user.</param>
@@ -49,7 +49,7 @@ public sealed partial class HsmClient
         var pin = PinOf(user, password);
         try
         {
-            await CallAsync<LoginWithMfaRequest, LoginWithMfaReply>(new((ulong)role, pin, challenge, signature), cancel).ConfigureAwait(false);
+            await CallAsync<LoginWithMfaRequest, LoginWithMfaReply>(new((ulong)role, pin, challenge, signature), cancel).InContext();
         }
         finally
         {
@@ -60,7 +60,7 @@ public sealed partial class HsmClient
     // The first of two attempts has logged in, but its reply with the ticket was lost.
     private async Task<LoginReply> FetchLostTicketAsync(CancellationToken cancel)
     {
-        var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).ConfigureAwait(false);
+        var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).InContext();
         _pool.AdoptLogin(_pool.Connector.TicketOf(reply.Ticket, reply.Lifetime));
         return new(reply.Ticket, reply.Lifetime);
     }
@@ -82,7 +82,7 @@ public sealed partial class HsmClient
         var login = Login.Number;
         try
         {
-            await CallAsync<LogoutRequest, LogoutReply>(new(), cancel).ConfigureAwait(false);
+            await CallAsync<LogoutRequest, LogoutReply>(new(), cancel).InContext();
         }
         catch when (Login.Number == login)
         {
@@ -96,8 +96,8 @@ public sealed partial class HsmClient
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        await RenewAsync(cancel).ConfigureAwait(false);
-        return await SendAsync<TRequest, TReply>(request, cancel).ConfigureAwait(false);
+        await RenewAsync(cancel).InContext();
+        return await SendAsync<TRequest, TReply>(request, cancel).InContext();
     }
 
     // Requests a ticket that contains the user's newest credentials.
@@ -110,7 +110,7 @@ public sealed partial class HsmClient
 
         try
         {
-            var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).ConfigureAwait(false);
+            var reply = await SendAsync<RenewTicketRequest, RenewTicketReply>(new(), cancel).InContext();
             Login.Renew(ticket, _pool.Connector.TicketOf(reply.Ticket, reply.Lifetime));
         }
         catch (HsmRefusedException)

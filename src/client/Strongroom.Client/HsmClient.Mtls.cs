@@ -6,7 +6,7 @@ public sealed partial class HsmClient
     /// <param name="certificates">PEM: the issuing CA first, the root last.</param>
     /// <returns>The number of the trust anchor.</returns>
     public async Task<ulong> RegisterTrustAnchorAsync(string certificates, CancellationToken cancel = default) =>
-        (await CallAsync<RegisterTrustAnchorRequest, RegisterTrustAnchorReply>(new(certificates), cancel).ConfigureAwait(false)).Reference;
+        (await CallAsync<RegisterTrustAnchorRequest, RegisterTrustAnchorReply>(new(certificates), cancel).InContext()).Reference;
 
     /// <summary>Removes a CA that was registered for client certificates. Connections that depend on it end.</summary>
     public Task DeregisterTrustAnchorAsync(ulong reference, CancellationToken cancel = default) =>
@@ -14,11 +14,11 @@ public sealed partial class HsmClient
 
     /// <summary>Returns the registered CAs for client certificates. No login needed.</summary>
     public async Task<WireTrustAnchor[]> ListTrustAnchorsAsync(CancellationToken cancel = default) =>
-        (await CallAsync<ListTrustAnchorsRequest, ListTrustAnchorsReply>(new(), cancel).ConfigureAwait(false)).Anchors;
+        (await CallAsync<ListTrustAnchorsRequest, ListTrustAnchorsReply>(new(), cancel).InContext()).Anchors;
 
     /// <summary>Whether clients need a certificate.</summary>
     public async Task<bool> GetMtlsEnforcementAsync(CancellationToken cancel = default) =>
-        (await CallAsync<GetMtlsEnforcementRequest, GetMtlsEnforcementReply>(new(), cancel).ConfigureAwait(false)).Enforced;
+        (await CallAsync<GetMtlsEnforcementRequest, GetMtlsEnforcementReply>(new(), cancel).InContext()).Enforced;
 
     /// <summary>Sets whether clients need a certificate. Only the user named admin can do this, over a connection with a certificate.</summary>
     public Task SetMtlsEnforcementAsync(bool enforced, CancellationToken cancel = default)

@@ -4,7 +4,7 @@ public sealed partial class HsmClient
 {
     /// <summary>Starts to register the logged-in user's key for approvals. The user's key must sign the SHA-256 of the returned challenge.</summary>
     public async Task<ReadOnlyMemory<byte>> BeginQuorumRegistrationAsync(CancellationToken cancel = default) =>
-        (await CallAsync<BeginQuorumRegistrationRequest, BeginQuorumRegistrationReply>(new(), cancel).ConfigureAwait(false)).Challenge;
+        (await CallAsync<BeginQuorumRegistrationRequest, BeginQuorumRegistrationReply>(new(), cancel).InContext()).Challenge;
 
     /// <summary>Registers the logged-in user's key for approvals.</summary>
     /// <param name="key">The public key as SubjectPublicKeyInfo.</param>
@@ -19,7 +19,7 @@ public sealed partial class HsmClient
 
     /// <summary>Creates a quorum token, which is valid only in this login. Returns its approval data. Approvers sign the SHA-256 of it.</summary>
     public async Task<ReadOnlyMemory<byte>> GenerateQuorumTokenAsync(QuorumService service, ulong? key, CancellationToken cancel = default) =>
-        (await CallAsync<GenerateQuorumTokenRequest, GenerateQuorumTokenReply>(new((ulong)service, key), cancel).ConfigureAwait(false)).ApprovalData;
+        (await CallAsync<GenerateQuorumTokenRequest, GenerateQuorumTokenReply>(new((ulong)service, key), cancel).InContext()).ApprovalData;
 
     /// <summary>A token for one operation, which its approvers see before they sign. It is good in this login only.</summary>
     /// <param name="operation">what will be done</param>
@@ -33,8 +33,7 @@ public sealed partial class HsmClient
         CancellationToken cancel = default
     ) =>
         (
-            await CallAsync<GenerateOperationTokenRequest, GenerateOperationTokenReply>(new((ulong)operation, target, (ulong?)role), cancel)
-                .ConfigureAwait(false)
+            await CallAsync<GenerateOperationTokenRequest, GenerateOperationTokenReply>(new((ulong)operation, target, (ulong?)role), cancel).InContext()
         ).ApprovalData;
 
     /// <summary>Shows the signatures of a token's approvers; the operation may then be done once, in this login.</summary>
@@ -43,7 +42,7 @@ public sealed partial class HsmClient
 
     /// <summary>Returns the tokens of the HSM that are still valid.</summary>
     public async Task<WireQuorumToken[]> ListQuorumTokensAsync(CancellationToken cancel = default) =>
-        (await CallAsync<ListQuorumTokensRequest, ListQuorumTokensReply>(new(), cancel).ConfigureAwait(false)).Tokens;
+        (await CallAsync<ListQuorumTokensRequest, ListQuorumTokensReply>(new(), cancel).InContext()).Tokens;
 
     /// <summary>Deletes quorum tokens. For admins.</summary>
     public Task DeleteQuorumTokensAsync(bool all, CancellationToken cancel = default) =>

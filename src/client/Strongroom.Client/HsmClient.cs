@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Net;
+using Microsoft.Extensions.Logging;
 using Strongroom.Client.Connections;
 using Strongroom.Pkcs11;
 
@@ -34,6 +35,8 @@ public sealed partial class HsmClient : IAsyncDisposable
 
     /// <summary>Id of the home HSM. Empty if no HSM was reached yet.</summary>
     internal string Home => _pool.Home;
+
+    internal ILogger Logger => _pool.Connector.Logger;
 
     /// <summary>The open connections to all HSMs.</summary>
     internal IEnumerable<Connection> Connections => _pool.Connections;
@@ -75,7 +78,7 @@ public sealed partial class HsmClient : IAsyncDisposable
             var moves = _pool.Moves;
             try
             {
-                return await _pool.CallAsync<TRequest, TReply>(id, request, giveUp, cancel).ConfigureAwait(false);
+                return await _pool.CallAsync<TRequest, TReply>(id, request, giveUp, cancel).InContext();
             }
             catch (HsmUnreachableException e) when (e.MayHaveTakenEffect && !isRepeated && _options.TriesAgain && ProtocolRepeats.MayRepeat(TRequest.Function))
             {
@@ -99,7 +102,7 @@ public sealed partial class HsmClient : IAsyncDisposable
             }
             catch (HsmRefusedException refusal) when (isRepeated && request is LoginRequest && refusal.Rv == Ckr.UserAlreadyLoggedIn && Login.Ticket is null)
             {
-                return (TReply)(object)await FetchLostTicketAsync(cancel).ConfigureAwait(false);
+                return (TReply)(object)await FetchLostTicketAsync(cancel).InContext();
             }
             catch (HsmBehindException e)
             {
@@ -115,7 +118,7 @@ public sealed partial class HsmClient : IAsyncDisposable
                     _pool.NoteBehind(moves);
                 }
 
-                await Task.Delay(HomeSearch.FirstPause.Length, cancel).ConfigureAwait(false);
+                await OwnThreads.DelayAsync(HomeSearch.FirstPause.Length, cancel).InContext();
             }
         }
     }

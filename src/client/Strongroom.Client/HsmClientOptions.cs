@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using Microsoft.Extensions.Logging;
 
 namespace Strongroom.Client;
 
@@ -30,7 +31,7 @@ public sealed record HsmClientOptions
     /// </summary>
     public bool FollowCluster { get; init; } = true;
 
-    /// <summary>Whether each connection has a dedicated thread. For programs whose threads block while they wait for replies.</summary>
+    /// <summary>Whether all calls come from <see cref="OwnThreads"/>. Connections then use blocking sockets.</summary>
     internal bool HasOwnThreads { get; init; }
 
     /// <summary>How long silence lasts before the client gives up a forgotten connection, or a home that has session state.</summary>
@@ -41,6 +42,9 @@ public sealed record HsmClientOptions
 
     /// <summary>The availability zone of this machine. HSMs in the same zone are preferred. Null: no preference.</summary>
     public string? Zone { get; init; }
+
+    /// <summary>Gets lost connections, changes of the HSM, and logins. Null: nothing is logged.</summary>
+    public ILogger? Logger { get; init; }
 
     /// <summary>Decides whether a server belongs to the cluster.</summary>
     public required ClusterTrust Trust { get; init; }

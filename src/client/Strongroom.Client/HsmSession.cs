@@ -35,7 +35,7 @@ public sealed class HsmSession : IAsyncDisposable
                     new(Id, _client.NextCreation(), mechanism, template, terms.Users, terms.ManageQuorum, terms.UseQuorum),
                     cancel
                 )
-                .ConfigureAwait(false)
+                .InContext()
         ).Handle;
 
     /// <summary>C_GenerateKeyPair. Returns both handles.</summary>
@@ -61,7 +61,7 @@ public sealed class HsmSession : IAsyncDisposable
 
     /// <summary>C_CreateObject. Returns the handle.</summary>
     public async Task<ulong> CreateObjectAsync(WireAttribute[] template, CancellationToken cancel = default) =>
-        (await _client.CallAsync<CreateObjectRequest, CreateObjectReply>(new(Id, _client.NextCreation(), template), cancel).ConfigureAwait(false)).Handle;
+        (await _client.CallAsync<CreateObjectRequest, CreateObjectReply>(new(Id, _client.NextCreation(), template), cancel).InContext()).Handle;
 
     /// <summary>C_DestroyObject.</summary>
     public Task DestroyObjectAsync(ulong handle, CancellationToken cancel = default) =>
@@ -79,7 +79,7 @@ public sealed class HsmSession : IAsyncDisposable
         {
             var page = await _client
                 .CallAsync<FindObjectsRequest, FindObjectsReply>(new(Id, template, found.Count == 0 ? 0 : found[^1], PageSize, []), cancel)
-                .ConfigureAwait(false);
+                .InContext();
             found.AddRange(page.Handles);
             if (!page.More || page.Handles.Length == 0)
             {
@@ -107,11 +107,11 @@ public sealed class HsmSession : IAsyncDisposable
 
     /// <summary>Whether the client is still logged in. After a login has ended, searches succeed, but find only public objects.</summary>
     public async Task<bool> IsLoggedInAsync(CancellationToken cancel = default) =>
-        (await _client.CallAsync<GetSessionInfoRequest, GetSessionInfoReply>(new(Id), cancel).ConfigureAwait(false)).State is not (0 or 2); // CKS_…_PUBLIC_SESSION
+        (await _client.CallAsync<GetSessionInfoRequest, GetSessionInfoReply>(new(Id), cancel).InContext()).State is not (0 or 2); // CKS_…_PUBLIC_SESSION
 
     /// <summary>C_GetAttributeValue. Each result has its own return value.</summary>
     public async Task<WireAttributeResult[]> GetAttributesAsync(ulong handle, ulong[] types, CancellationToken cancel = default) =>
-        (await _client.CallAsync<GetAttributesRequest, GetAttributesReply>(new(Id, handle, types), cancel).ConfigureAwait(false)).Results;
+        (await _client.CallAsync<GetAttributesRequest, GetAttributesReply>(new(Id, handle, types), cancel).InContext()).Results;
 
     /// <summary>C_SetAttributeValue.</summary>
     public Task SetAttributesAsync(ulong handle, WireAttribute[] template, CancellationToken cancel = default) =>
@@ -133,13 +133,13 @@ public sealed class HsmSession : IAsyncDisposable
     {
         var done = await _client
             .CallAsync<PerformForRequest, PerformForReply>(new(request.ToString("D"), Id, (ulong)use, mechanism, key, data), cancel)
-            .ConfigureAwait(false);
+            .InContext();
         return new PerformReply(done.Data, done.Iv);
     }
 
     /// <summary>Signs data. The mechanism decides whether and how the data is hashed.</summary>
     public async Task<ReadOnlyMemory<byte>> SignAsync(WireMechanism mechanism, ulong key, ReadOnlyMemory<byte> data, CancellationToken cancel = default) =>
-        (await PerformAsync(Use.Sign, mechanism, key, data, cancel).ConfigureAwait(false)).Data;
+        (await PerformAsync(Use.Sign, mechanism, key, data, cancel).InContext()).Data;
 
     /// <summary>Verifies a signature. If it is not valid, the HSM refuses with CKR_SIGNATURE_INVALID.</summary>
     public Task VerifyAsync(
@@ -178,16 +178,12 @@ public sealed class HsmSession : IAsyncDisposable
                     new(Id, _client.NextCreation(), mechanism, unwrappingKey, wrapped, template, terms.Users, terms.ManageQuorum, terms.UseQuorum),
                     cancel
                 )
-                .ConfigureAwait(false)
+                .InContext()
         ).Handle;
 
     /// <summary>C_DeriveKey. Returns the handle.</summary>
     public async Task<ulong> DeriveKeyAsync(WireMechanism mechanism, ulong baseKey, WireAttribute[] template, CancellationToken cancel = default) =>
-        (
-            await _client
-                .CallAsync<DeriveKeyRequest, DeriveKeyReply>(new(Id, _client.NextCreation(), mechanism, baseKey, template), cancel)
-                .ConfigureAwait(false)
-        ).Handle;
+        (await _client.CallAsync<DeriveKeyRequest, DeriveKeyReply>(new(Id, _client.NextCreation(), mechanism, baseKey, template), cancel).InContext()).Handle;
 
     /// <summary>Returns the HSM's statement about a key, signed with the HSM's identity key and the cluster's key.</summary>
     /// <param name="handle">The key's handle.</param>
@@ -196,5 +192,5 @@ public sealed class HsmSession : IAsyncDisposable
         _client.CallAsync<AttestKeyRequest, AttestKeyReply>(new(Id, handle, nonce), cancel);
 
     /// <summary>Closes the session.</summary>
-    public async ValueTask DisposeAsync() => await _client.CallAsync<CloseSessionRequest, CloseSessionReply>(new(Id)).ConfigureAwait(false);
+    public async ValueTask DisposeAsync() => await _client.CallAsync<CloseSessionRequest, CloseSessionReply>(new(Id)).InContext();
 }

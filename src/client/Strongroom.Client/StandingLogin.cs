@@ -7,7 +7,7 @@ namespace Strongroom.Client;
 
 /// <summary>
 /// A crypto user's login for long-running servers. If an HSM fails, it opens its session at another one. If the login ends, it logs in
-/// again. It never repeats a password that was refused, because the fifth wrong attempt would lock the user.
+/// again. It never repeats a wrong password, because the fifth wrong attempt would lock the user. It continues when a locked user is unlocked.
 /// Secret keys are identified by their labels.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -21,26 +21,32 @@ public sealed class StandingLogin : IAsyncDisposable
 
     private readonly HsmClient _client;
     private readonly string _user;
-    private readonly byte[] _password;
+    private readonly LoginAttempts _logins;
+    private readonly byte[] _password = [];
     private readonly ConcurrentDictionary<string, (ulong Handle, long Since)> _handles = new(StringComparer.Ordinal);
 
     // For each label, the handle of the key that has the required size. The size of a key never changes.
     private readonly ConcurrentDictionary<string, ulong> _sized = new(StringComparer.Ordinal);
 
-    // Never disposed, because a call that waits for a disposed semaphore waits forever.
-    private readonly SemaphoreSlim _opening = new(1, 1);
-    private readonly SemaphoreSlim _entering = new(1, 1);
-
-    // The last refusal of the password. Written under _entering.
-    private HsmRefusedException? _barred;
+    // Guards writes to the two tasks.
+    private readonly Lock _lock = new();
 
     // Null until it is needed, and again after it was lost.
-    private volatile HsmSession? _session;
+    private volatile Task<HsmSession>? _session;
+    private volatile Task? _disposal;
 
     /// <param name="client">This object owns it from now on. It need not be logged in.</param>
     /// <param name="user">Name of a crypto user.</param>
     /// <param name="password">In UTF-8. This object makes a copy.</param>
-    public StandingLogin(HsmClient client, string user, ReadOnlyMemory<byte> password) => (_client, _user, _password) = (client, user, password.ToArray());
+    public StandingLogin(HsmClient client, string user, ReadOnlyMemory<byte> password)
+    {
+        (_client, _user, _password) = (client, user, password.ToArray());
+        _logins = new(client, user, _ => new([.. _password]));
+    }
+
+    /// <param name="readPassword">Called for each login. It returns a new array, which is cleared afterwards.</param>
+    internal StandingLogin(HsmClient client, string user, Func<CancellationToken, ValueTask<byte[]>> readPassword) =>
+        (_client, _user, _logins) = (client, user, new(client, user, readPassword));
 
     /// <summary>
     /// Whether to ignore keys that other users share with this user. Such keys can have any label, even that of one of the user's own keys.
@@ -65,23 +71,25 @@ public sealed class StandingLogin : IAsyncDisposable
     public async Task<T> AskAsync<T>(Func<HsmSession, Task<T>> ask, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(ask);
-        HsmSession? session = null;
+        var (logins, session) = (_logins.Count, SessionAsync());
         try
         {
-            session = await SessionAsync(cancel).ConfigureAwait(false);
-            return await ask(session).ConfigureAwait(false);
+            return await ask(await session.WaitAsync(cancel).InContext()).InContext();
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SessionClosed or Ckr.SessionHandleInvalid or Ckr.UserNotLoggedIn)
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
         {
-            Interlocked.CompareExchange(ref _session, null, session);
-            if (refusal.Rv == Ckr.UserNotLoggedIn)
-            {
-                await LogInAsync(cancel).ConfigureAwait(false);
-            }
+            await LogInAsync(logins, cancel).InContext();
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SessionClosed or Ckr.SessionHandleInvalid)
+        {
+            _ = Interlocked.CompareExchange(ref _session, null, session);
         }
 
-        return await ask(await SessionAsync(cancel).ConfigureAwait(false)).ConfigureAwait(false);
+        return await ask(await SessionAsync().WaitAsync(cancel).InContext()).InContext();
     }
+
+    /// <summary>Logs in, unless this has succeeded before.</summary>
+    internal Task StartAsync(CancellationToken cancel) => LogInAsync(0, cancel);
 
     /// <summary>
     /// Returns the cluster's settings. Only users may read them, so this also checks that the login is valid. It leaves no entry in the
@@ -97,7 +105,8 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <summary>Returns the handles of all objects that match.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
-        var found = await AskAsync(session => session.FindAsync(template, cancel), cancel).ConfigureAwait(false);
+        var logins = _logins.Count;
+        var found = await AskAsync(session => session.FindAsync(template, cancel), cancel).InContext();
 
         // Without a login the HSM returns no private objects, and does not report that they are missing. So check the login if nothing was
         // found. Search again even if the login exists now, because another call may have logged in after the first search.
@@ -106,8 +115,12 @@ public sealed class StandingLogin : IAsyncDisposable
             return found;
         }
 
-        await LogInAsync(cancel).ConfigureAwait(false);
-        return await AskAsync(session => session.FindAsync(template, cancel), cancel).ConfigureAwait(false);
+        if (!await AskAsync(session => session.IsLoggedInAsync(cancel), cancel).InContext())
+        {
+            await LogInAsync(logins, cancel).InContext();
+        }
+
+        return await AskAsync(session => session.FindAsync(template, cancel), cancel).InContext();
     }
 
     /// <summary>Returns the handles of the user's own secret keys with a label.</summary>
@@ -116,8 +129,8 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <summary>Returns the handles of the user's own keys that match.</summary>
     public async Task<IReadOnlyList<ulong>> FindOwnAsync(WireAttribute[] template, CancellationToken cancel = default)
     {
-        var found = await FindAsync(template, cancel).ConfigureAwait(false);
-        var owned = await Task.WhenAll(found.Select(key => IsOwnAsync(key, cancel))).ConfigureAwait(false);
+        var found = await FindAsync(template, cancel).InContext();
+        var owned = await Task.WhenAll(found.Select(key => IsOwnAsync(key, cancel))).InContext();
         return [.. found.Where((_, at) => owned[at])];
     }
 
@@ -136,8 +149,8 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <exception cref="HsmRefusedException">Several keys match.</exception>
     public async Task<ulong?> FindOneAsync(WireAttribute[] template, string keys, CancellationToken cancel = default)
     {
-        var found = UsesOwnKeysOnly ? await FindOwnAsync(template, cancel).ConfigureAwait(false) : await FindAsync(template, cancel).ConfigureAwait(false);
-        if (found.Count > 1 && !UsesOwnKeysOnly && await FindOwnAsync(template, cancel).ConfigureAwait(false) is { Count: > 0 } own)
+        var found = UsesOwnKeysOnly ? await FindOwnAsync(template, cancel).InContext() : await FindAsync(template, cancel).InContext();
+        if (found.Count > 1 && !UsesOwnKeysOnly && await FindOwnAsync(template, cancel).InContext() is { Count: > 0 } own)
         {
             found = own;
         }
@@ -177,7 +190,7 @@ public sealed class StandingLogin : IAsyncDisposable
             if (!_handles.TryGetValue(label, out var known) || Time.GetElapsedTime(known.Since) >= HandlesHold)
             {
                 var asked = Time.GetTimestamp();
-                if (await FindOneAsync(label, cancel).ConfigureAwait(false) is not { } only)
+                if (await FindOneAsync(label, cancel).InContext() is not { } only)
                 {
                     return null;
                 }
@@ -191,7 +204,7 @@ public sealed class StandingLogin : IAsyncDisposable
             {
                 if (use == Use.Encrypt && EncryptionKeySize is { } size && _sized.GetValueOrDefault(label) != handle)
                 {
-                    await RequireSizeAsync(label, handle, size, cancel).ConfigureAwait(false);
+                    await RequireSizeAsync(label, handle, size, cancel).InContext();
                 }
 
                 return await AskAsync(
@@ -201,7 +214,7 @@ public sealed class StandingLogin : IAsyncDisposable
                                 : session.PerformAsync(use, mechanism, handle, data, cancel),
                         cancel
                     )
-                    .ConfigureAwait(false);
+                    .InContext();
             }
             catch (HsmRefusedException refusal) when (request is not null && refusal.Rv == Ckr.FunctionNotSupported)
             {
@@ -218,19 +231,29 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <summary>Returns random bytes from the HSM.</summary>
     public Task<ReadOnlyMemory<byte>> GenerateRandomAsync(int length, CancellationToken cancel = default) => _client.GenerateRandomAsync(length, cancel);
 
-    /// <summary>Logs out if an HSM answers at once.</summary>
-    public async ValueTask DisposeAsync()
+    /// <summary>Logs out if an HSM answers at once. Further calls of this method only wait for the first one.</summary>
+    public ValueTask DisposeAsync()
     {
+        lock (_lock)
+        {
+            return new(_disposal ??= OwnThreads.Start(EndAsync));
+        }
+    }
+
+    private async Task EndAsync()
+    {
+        _logins.Dispose();
         try
         {
-            await _client.LogoutAsync().WaitAsync(LogoutWithin).ConfigureAwait(false);
+            await _client.LogoutAsync().WaitAsync(LogoutWithin, OwnThreads.Time).InContext();
         }
-        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or TimeoutException)
+        catch (Exception failed)
+            when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException or TimeoutException or PlatformNotSupportedException)
         {
             // If this fails, the HSMs end the login later.
         }
 
-        await _client.DisposeAsync().ConfigureAwait(false);
+        await _client.DisposeAsync().InContext();
         CryptographicOperations.ZeroMemory(_password);
     }
 
@@ -239,7 +262,7 @@ public sealed class StandingLogin : IAsyncDisposable
 
     private async Task RequireSizeAsync(string label, ulong key, int size, CancellationToken cancel)
     {
-        var found = await AskAsync(session => session.GetAttributesAsync(key, [Cka.ValueLen], cancel), cancel).ConfigureAwait(false);
+        var found = await AskAsync(session => session.GetAttributesAsync(key, [Cka.ValueLen], cancel), cancel).InContext();
         _sized[label] =
             found[0].Value is { Length: sizeof(ulong) } length && BitConverter.ToUInt64(length.Span) == (ulong)size
                 ? key
@@ -251,7 +274,7 @@ public sealed class StandingLogin : IAsyncDisposable
     {
         try
         {
-            return (await _client.GetKeyInfoAsync(key, cancel).ConfigureAwait(false)).Owner.Equals(_user, StringComparison.OrdinalIgnoreCase);
+            return (await AskAsync(_ => _client.GetKeyInfoAsync(key, cancel), cancel).InContext()).Owner.Equals(_user, StringComparison.OrdinalIgnoreCase);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.KeyHandleInvalid or Ckr.ObjectHandleInvalid)
         {
@@ -260,54 +283,25 @@ public sealed class StandingLogin : IAsyncDisposable
         }
     }
 
-    private async Task LogInAsync(CancellationToken cancel)
+    private Task LogInAsync(int before, CancellationToken cancel) =>
+        RefusedBefore is null
+            ? _logins.LogInAsync(before, Time, NoteWrongPassword, cancel)
+            : throw new HsmRefusedException("Login", Ckr.PinIncorrect, RefusedBefore);
+
+    // Calls share one attempt to open the session, so that they don't wait in turn during an outage.
+    private Task<HsmSession> SessionAsync()
     {
-        await _entering.WaitAsync(cancel).ConfigureAwait(false);
-        try
+        ObjectDisposedException.ThrowIf(_disposal is not null, typeof(HsmClient));
+        if (_session is { IsCompletedSuccessfully: true } open)
         {
-            _barred ??= RefusedBefore is null ? null : new HsmRefusedException("Login", Ckr.PinIncorrect, RefusedBefore);
-            if (_barred is { } before)
-            {
-                throw new HsmRefusedException("Login", before.Rv, before.Cause);
-            }
-
-            await _client.LoginAsync(UserType.User, _user, _password, cancel).ConfigureAwait(false);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserAlreadyLoggedIn)
-        {
-            // Another call has logged in, or the login has not ended.
-        }
-        catch (HsmRefusedException refusal) when (_barred is null && refusal.Rv is Ckr.PinIncorrect or Ckr.PinLocked)
-        {
-            _barred = refusal;
-            if (refusal.Rv == Ckr.PinIncorrect)
-            {
-                NoteWrongPassword?.Invoke(refusal.Cause);
-            }
-
-            throw;
-        }
-        finally
-        {
-            _entering.Release();
-        }
-    }
-
-    private async Task<HsmSession> SessionAsync(CancellationToken cancel)
-    {
-        if (_session is { } there)
-        {
-            return there;
+            return open;
         }
 
-        await _opening.WaitAsync(cancel).ConfigureAwait(false);
-        try
+        lock (_lock)
         {
-            return _session ??= await _client.OpenSessionAsync(readWrite: true, cancel).ConfigureAwait(false);
-        }
-        finally
-        {
-            _opening.Release();
+            return _session = _session is { IsFaulted: false, IsCanceled: false } opening
+                ? opening
+                : OwnThreads.Start(() => _client.OpenSessionAsync(readWrite: true));
         }
     }
 }

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Runtime.InteropServices;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Connections;
@@ -20,6 +22,7 @@ internal sealed class Connection : IAsyncDisposable
 
     private readonly Stream _stream;
     private readonly string _peer;
+    private readonly bool _hasOwnThread;
     private readonly SeenPosition _seen;
     private readonly PipeReader _input;
     private readonly ConcurrentDictionary<ulong, PendingCall> _pending = new();
@@ -48,7 +51,7 @@ internal sealed class Connection : IAsyncDisposable
     /// <param name="stream">The connection owns it from now on.</param>
     /// <param name="peer">The peer's address, for messages.</param>
     /// <param name="seen">Shared by all connections of a client.</param>
-    /// <param name="hasOwnThread">Whether a dedicated thread reads the replies, instead of threads of the pool.</param>
+    /// <param name="hasOwnThread">Whether <see cref="OwnThreads"/> read and write, with blocking calls.</param>
     public Connection(Stream stream, string peer, SeenPosition seen, bool hasOwnThread = false)
     {
         _stream = stream;
@@ -56,16 +59,17 @@ internal sealed class Connection : IAsyncDisposable
         _seen = seen;
         _input = PipeReader.Create(hasOwnThread ? new OwnThreadReads(stream) : stream, new StreamPipeReaderOptions(bufferSize: 16384, leaveOpen: true));
 
-        // Nobody disposes a connection that is retired or broken. This also interrupts the read of a dedicated thread.
+        _hasOwnThread = hasOwnThread;
+
+        // Nobody disposes a connection that is retired or broken. Callbacks run in reverse order.
         _closed.Token.Register(stream.Dispose);
-        if (hasOwnThread)
+        if (hasOwnThread && stream is TlsSocketStream blocking)
         {
-            _reading = Task.Factory.StartNew(ReadAsync, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
+            _closed.Token.Register(blocking.ShutDown);
+            stream.WriteTimeout = (int)WriteWithin.TotalMilliseconds;
         }
-        else
-        {
-            _reading = Task.Run(ReadAsync);
-        }
+
+        _reading = hasOwnThread ? OwnThreads.Enter(() => OwnThreads.Start(ReadAsync)) : Task.Run(ReadAsync);
     }
 
     public bool IsOpen => _broken is null;
@@ -78,6 +82,8 @@ internal sealed class Connection : IAsyncDisposable
 
     /// <summary>The HSM at the other end.</summary>
     public KnownHsm? Hsm { get; init; }
+
+    public ILogger Logger { get; init; } = NullLogger.Instance;
 
     // These four properties are set before the connection gets calls of the program.
     public HsmVisit? Visit { get; set; }
@@ -154,11 +160,11 @@ internal sealed class Connection : IAsyncDisposable
             TReply reply;
             try
             {
-                reply = await call.Task.WaitAsync(within, cancel).ConfigureAwait(false);
+                reply = await call.Task.WaitAsync(within, OwnThreads.Time, cancel).InContext();
             }
             catch (TimeoutException)
             {
-                reply = await call.Task.WaitAsync(LastRead, cancel).ConfigureAwait(false);
+                reply = await call.Task.WaitAsync(LastRead, OwnThreads.Time, cancel).InContext();
             }
 
             if (inFlight > 0)
@@ -207,8 +213,8 @@ internal sealed class Connection : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Close();
-        await _stream.DisposeAsync().ConfigureAwait(false);
-        await _reading.ConfigureAwait(false);
+        await _stream.DisposeAsync().InContext();
+        await _reading.InContext();
     }
 
     private void Close() => Break(new ObjectDisposedException(nameof(Connection), "the connection was closed"));
@@ -230,9 +236,15 @@ internal sealed class Connection : IAsyncDisposable
             _isSending = true;
         }
 
-        if (BlockingCall.IsBeginning)
+        if (OwnThreads.IsBlockingCaller)
         {
             _ = SendAllAsync();
+            return;
+        }
+
+        if (_hasOwnThread)
+        {
+            OwnThreads.Queue(static connection => _ = ((Connection)connection!).SendAllAsync(), this);
             return;
         }
 
@@ -281,10 +293,16 @@ internal sealed class Connection : IAsyncDisposable
 
             try
             {
+                if (_hasOwnThread)
+                {
+                    _stream.Write(_underWay.Written.Span);
+                    continue;
+                }
+
                 // A partly written frame would corrupt the connection. So callers can't cancel the write.
                 using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_closed.Token);
                 deadline.CancelAfter(WriteWithin);
-                await _stream.WriteAsync(_underWay.Written, deadline.Token).ConfigureAwait(false);
+                await _stream.WriteAsync(_underWay.Written, deadline.Token).InContext();
             }
             catch (Exception e)
             {
@@ -306,7 +324,7 @@ internal sealed class Connection : IAsyncDisposable
         {
             while (true)
             {
-                var result = await _input.ReadAsync(_closed.Token).ConfigureAwait(false);
+                var result = await _input.ReadAsync(_closed.Token).InContext();
                 var received = result.Buffer;
                 Volatile.Write(ref _heardAt, Environment.TickCount64);
                 Volatile.Write(ref _silenceTicks, 0);
@@ -373,8 +391,14 @@ internal sealed class Connection : IAsyncDisposable
             (_stream as TlsSocketStream)?.Reset();
         }
 
+        var lost = Load;
         _closed.Cancel();
         Fail(_ => true, cause);
+        if (lost > 0 && cause is not ObjectDisposedException)
+        {
+            Telemetry.LostConnections.Add(1);
+            Logger.ConnectionLost(_peer, lost, cause.Message);
+        }
     }
 
     private void Fail(Func<PendingCall, bool> isFailed, Exception cause)

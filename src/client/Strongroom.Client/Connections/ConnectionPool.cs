@@ -35,7 +35,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         Connector = sibling?.Connector ?? new Connector(options);
         _ownsConnector = sibling is null;
         _hsms = new KnownHsms(options.Hsms, options.Zone ?? "", options.FollowCluster, TimeProvider.System);
-        _watch = new SilenceWatch(connection => _check!.ExamineAsync(connection));
+        _watch = new SilenceWatch(connection => _check!.ExamineAsync(connection), options.HasOwnThreads ? OwnTimers.Shared : TimeProvider.System);
         _scouts = new Scouts(options, Connector, _hsms, _watch, _disposed.Token);
         _check = new SilenceCheck(options.Patience, Connector, _hsms, _state, _watch, _scouts, _disposed.Token);
         _lag = new LagCheck(options.Patience, Connector, _hsms, _disposed.Token);
@@ -113,8 +113,14 @@ internal sealed class ConnectionPool : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _disposed.CancelAsync().ConfigureAwait(false);
-        await _watch.DisposeAsync().ConfigureAwait(false);
+        await OwnThreads
+            .Start(() =>
+            {
+                _disposed.Cancel();
+                return Task.CompletedTask;
+            })
+            .InContext();
+        await _watch.DisposeAsync().InContext();
         if (_ownsConnector)
         {
             Connector.Dispose();
@@ -135,7 +141,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
 
         var isConnected = home.Connections.Pick() is not null;
-        if (!isConnected && _home.Changing.CurrentCount > 0)
+        if (!isConnected && !_home.Changing.IsHeld)
         {
             return null;
         }
@@ -157,7 +163,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         try
         {
             return await away.CallAsync<TRequest, TReply>(id, Spreading.InSession(request, _awaySession), _options.AnswerWithin, cancel, CallKind.Anywhere)
-                .ConfigureAwait(false);
+                .InContext();
         }
         catch (HsmRefusedException refusal) when (!Spreading.IsAboutData(refusal))
         {
@@ -173,7 +179,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             // Perhaps the HSM has only closed an idle connection. The next scout finds out.
         }
 
-        var reply = await CallStatelessAtHomeAsync<TRequest, TReply>(id, request, new Deadline(_options.ReachWithin), cancel).ConfigureAwait(false);
+        var reply = await CallStatelessAtHomeAsync<TRequest, TReply>(id, request, new Deadline(_options.ReachWithin), cancel).InContext();
         if (isRefused)
         {
             // The home has served what the other HSM refused, so the fault is in that HSM.
@@ -189,10 +195,10 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         while (true)
         {
-            var connection = await GetAsync(LaneOf(request), _options.TriesAgain, giveUp, cancel).ConfigureAwait(false);
+            var connection = await GetAsync(LaneOf(request), _options.TriesAgain, giveUp, cancel).InContext();
             try
             {
-                return await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Anywhere).ConfigureAwait(false);
+                return await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Anywhere).InContext();
             }
             catch (HsmRefusedException refusal) when (connection.Hsm != _hsms.Home && !Spreading.IsAboutData(refusal))
             {
@@ -210,20 +216,20 @@ internal sealed class ConnectionPool : IAsyncDisposable
         where TReply : IWireFields<TReply>
     {
         Connection? connection = null;
-        SemaphoreSlim? attaching = null;
+        Gate? attaching = null;
         _state.Enter();
         try
         {
             var mayRepeat = _options.TriesAgain && ProtocolRepeats.MayRepeat(TRequest.Function);
-            connection = await GetAsync(LaneOf(request), mayRepeat, giveUp, cancel).ConfigureAwait(false);
+            connection = await GetAsync(LaneOf(request), mayRepeat, giveUp, cancel).InContext();
             if (request is LogoutRequest or CloseAllSessionsRequest)
             {
                 // A new connection must not present the ticket to this HSM meanwhile, because that would restore the login.
-                await connection.Visit!.Attaching.WaitAsync(cancel).ConfigureAwait(false);
+                await connection.Visit!.Attaching.EnterAsync(cancel).InContext();
                 attaching = connection.Visit.Attaching;
             }
 
-            var reply = await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home).ConfigureAwait(false);
+            var reply = await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home).InContext();
             _state.Note(request, reply);
             NoteLogin(request, reply, connection);
             return reply;
@@ -240,7 +246,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         finally
         {
-            attaching?.Release();
+            attaching?.Leave();
             _state.Leave();
         }
     }
@@ -293,8 +299,8 @@ internal sealed class ConnectionPool : IAsyncDisposable
         {
             for (; ; open = null)
             {
-                open ??= await _search.ConnectAsync(giveUp, either.Token).ConfigureAwait(false);
-                if (mayRepeat || !IsIdle(open) || await IsStillOpenAsync(open, either.Token).ConfigureAwait(false))
+                open ??= await _search.ConnectAsync(giveUp, either.Token).InContext();
+                if (mayRepeat || !IsIdle(open) || await IsStillOpenAsync(open, either.Token).InContext())
                 {
                     return open;
                 }
@@ -312,7 +318,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
     {
         try
         {
-            await Connector.PingAsync(connection, _options.AnswerWithin, cancel).ConfigureAwait(false);
+            await Connector.PingAsync(connection, _options.AnswerWithin, cancel).InContext();
         }
         catch (HsmUnreachableException e) when (connection.IsOpen)
         {

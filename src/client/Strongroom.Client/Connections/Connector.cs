@@ -3,6 +3,8 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Strongroom.Client.Connections;
 
@@ -26,6 +28,8 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     public InstanceLogin Login { get; } = new();
 
+    public ILogger Logger { get; } = options.Logger ?? NullLogger.Instance;
+
     public LoginTicket TicketOf(ReadOnlyMemory<byte> bytes, ulong seconds) => new(bytes.ToArray(), TimeSpan.FromSeconds(seconds), _seen);
 
     /// <summary>
@@ -39,15 +43,16 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     /// <summary>Returns an attached connection that has presented the ticket.</summary>
     /// <param name="hsm">The HSM.</param>
     /// <param name="within">Time limit for TCP and TLS together, and the same again for each reply.</param>
-    public async Task<Connection> OpenAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
+    /// <param name="isTimed">Whether the time counts for <see cref="Hellos"/>. Background attempts wait long, so they may measure the end of an outage.</param>
+    public async Task<Connection> OpenAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel, bool isTimed = false)
     {
         while (true)
         {
-            var (connection, hello) = await GreetAsync(hsm, within, cancel).ConfigureAwait(false);
+            var (connection, hello) = await GreetAsync(hsm, within, isTimed, cancel).InContext();
             var isReady = false;
             try
             {
-                isReady = await PresentLoginAsync(connection, hello, within, cancel).ConfigureAwait(false);
+                isReady = await PresentLoginAsync(connection, hello, within, cancel).InContext();
                 if (isReady)
                 {
                     return connection;
@@ -69,10 +74,10 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     /// </summary>
     public async Task<Connection> OpenBesideAsync(KnownHsm hsm, HsmVisit visit, TimeSpan within, CancellationToken cancel)
     {
-        var (connection, hello) = await GreetAsync(hsm, within, cancel).ConfigureAwait(false);
+        var (connection, hello) = await GreetAsync(hsm, within, isTimed: false, cancel).InContext();
         try
         {
-            return connection.Visit == visit && (await AttachAsync(connection, hello, null, within, cancel).ConfigureAwait(false) || Login.Ticket is null)
+            return connection.Visit == visit && (await AttachAsync(connection, hello, null, within, cancel).InContext() || Login.Ticket is null)
                 ? connection
                 : throw new HsmUnreachableException($"{hsm.Location.Last} no longer has the login", mayHaveTakenEffect: false);
         }
@@ -88,7 +93,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     {
         try
         {
-            (await GreetAsync(hsm, within, cancel).ConfigureAwait(false)).Connection.Retire();
+            (await GreetAsync(hsm, within, isTimed: true, cancel).InContext()).Connection.Retire();
             return null;
         }
         catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
@@ -103,30 +108,34 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     public void Dispose() => _key.Dispose();
 
     // Resolves the name, reads the certificates, connects, and sends Hello.
-    private async Task<(Connection Connection, HelloReply Hello)> GreetAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel)
+    private async Task<(Connection Connection, HelloReply Hello)> GreetAsync(KnownHsm hsm, TimeSpan within, bool isTimed, CancellationToken cancel)
     {
-        var at = await hsm.Location.ResolveAsync(hsm.IsDown, cancel).ConfigureAwait(false);
+        var at = await hsm.Location.ResolveAsync(hsm.IsDown, cancel).InContext();
         var certificate = options.ReadClientCertificate is { } read ? read() : ClientCertificateFile.ReadAgain(options.ClientCertificate);
         var trust = options.Trust.ReadAgain();
         var (begun, wasAsked) = (Stopwatch.GetTimestamp(), false);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(within);
+        using var timeout = new CancellationTokenSource(within, OwnThreads.Time);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         var isNoted = options.StopsWhenCertificateIsRefused || certificate is not null;
         var stream = await SecureStream
             .OpenAsync(at, options.ClusterId, trust, certificate, cancel, deadline.Token, isNoted ? () => wasAsked = true : null)
-            .ConfigureAwait(false);
-        var connection = new Connection(stream, at.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm };
+            .InContext();
+        var connection = new Connection(stream, at.ToString(), _seen, options.HasOwnThreads) { Hsm = hsm, Logger = Logger };
         try
         {
             var hello = await connection
                 .CallAsync<HelloRequest, HelloReply>(NextId(), new(ProtocolLimits.Versions.ToArray(), _key.PublicKey, options.Application), within, cancel)
-                .ConfigureAwait(false);
+                .InContext();
             if (options.ClusterId is { } wanted && hello.Cluster != wanted)
             {
                 throw new HsmNotTrustedException($"{at} belongs to {hello.Cluster}, not to {wanted}");
             }
 
-            Hellos.Note(Stopwatch.GetElapsedTime(begun));
+            if (isTimed)
+            {
+                Hellos.Note(Stopwatch.GetElapsedTime(begun));
+            }
+
             connection.Visit = Login.VisitOf(hello.Hsm);
             return (connection, hello);
         }
@@ -135,23 +144,27 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
             connection.Retire();
 
             // In TLS 1.3 the client's handshake ends before the server checks the certificate. So a refusal shows only here.
-            if (wasAsked && e is HsmUnreachableException { InnerException: not TimeoutException } && ExplainRefusal(at, certificate, e) is { } refusal)
+            if (wasAsked && e is HsmUnreachableException { InnerException: not TimeoutException })
             {
-                throw refusal;
+                throw ExplainRefusal(at, certificate, e);
             }
 
             throw;
         }
     }
 
-    private HsmUnreachableException? ExplainRefusal(IPEndPoint hsm, SslStreamCertificateContext? client, Exception closed)
+    private HsmUnreachableException ExplainRefusal(IPEndPoint hsm, SslStreamCertificateContext? client, Exception closed)
     {
         var expired = client?.IntermediateCertificates.Prepend(client.TargetCertificate).FirstOrDefault(one => one.NotAfter < DateTime.Now);
         var message = expired is null
             ? $"{hsm} accepts only clients with a certificate under one of the cluster's trust anchors (mTLS)"
             : $"{hsm} refuses the client's certificate (mTLS), because {expired.Subject} expired on {expired.NotAfter.ToUniversalTime():u}. Renew it";
         return expired is null && !options.StopsWhenCertificateIsRefused
-            ? null
+            ? new(
+                $"{closed.Message} after the TLS handshake. Check that the client's certificate is under one of the cluster's trust anchors (mTLS)",
+                mayHaveTakenEffect: false,
+                closed
+            )
             : new(message, mayHaveTakenEffect: false, closed)
             {
                 IsCertificateRefused = options.StopsWhenCertificateIsRefused,
@@ -163,11 +176,11 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     private async Task<bool> PresentLoginAsync(Connection connection, HelloReply hello, TimeSpan within, CancellationToken cancel)
     {
         var visit = connection.Visit!;
-        await visit.Attaching.WaitAsync(cancel).ConfigureAwait(false);
+        await visit.Attaching.EnterAsync(cancel).InContext();
         try
         {
             var login = Login.Present(visit);
-            var isLoggedIn = await AttachAsync(connection, hello, login?.Ticket, within, cancel).ConfigureAwait(false);
+            var isLoggedIn = await AttachAsync(connection, hello, login?.Ticket, within, cancel).InContext();
             if (login is var (ticket, number))
             {
                 connection.RefusedTicket = isLoggedIn ? null : ticket;
@@ -175,7 +188,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
                 return true;
             }
 
-            await connection.CallAsync<CloseAllSessionsRequest, CloseAllSessionsReply>(NextId(), new(), within, cancel).ConfigureAwait(false);
+            await connection.CallAsync<CloseAllSessionsRequest, CloseAllSessionsReply>(NextId(), new(), within, cancel).InContext();
             Login.Cleared(visit);
             return false;
         }
@@ -185,7 +198,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         }
         finally
         {
-            visit.Attaching.Release();
+            visit.Attaching.Leave();
         }
     }
 
@@ -193,9 +206,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     private async Task<bool> AttachAsync(Connection connection, HelloReply hello, LoginTicket? ticket, TimeSpan within, CancellationToken cancel)
     {
         byte[] message = [.. AttachLabel, .. hello.Challenge.Span, .. Encoding.UTF8.GetBytes(hello.Cluster), 0, .. Encoding.UTF8.GetBytes(hello.Hsm)];
-        var attached = await connection
-            .CallAsync<AttachRequest, AttachReply>(NextId(), new(_key.Sign(message), ticket?.Bytes), within, cancel)
-            .ConfigureAwait(false);
+        var attached = await connection.CallAsync<AttachRequest, AttachReply>(NextId(), new(_key.Sign(message), ticket?.Bytes), within, cancel).InContext();
         return attached.LoggedIn;
     }
 }

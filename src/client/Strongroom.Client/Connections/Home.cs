@@ -20,8 +20,8 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     // A better HSM that has a connection. It becomes home between two calls.
     private volatile KnownHsm? _better;
 
-    /// <summary>Held while the home is searched or changed. Never disposed, because a call that waits for a disposed semaphore waits forever.</summary>
-    public SemaphoreSlim Changing { get; } = new(1, 1);
+    /// <summary>Held while the home is searched or changed.</summary>
+    public Gate Changing { get; } = new();
 
     /// <summary>The home's login. Null until an HSM was reached.</summary>
     public HsmVisit? Visit => _visit;
@@ -34,6 +34,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         hsms.MoveTo(connection.Hsm!);
         if (former is not null && former != connection.Visit)
         {
+            connector.Logger.HomeChanged(former.Hsm, connection.Visit!.Hsm);
             connector.Login.Abandon(former);
             state.Forget();
         }
@@ -56,7 +57,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
     /// <summary>Called before each call of a client that follows the cluster. It never waits.</summary>
     public void Tend()
     {
-        if (_better is { } better && Changing.Wait(0))
+        if (_better is { } better && Changing.TryEnter())
         {
             TryReturn(better);
         }
@@ -64,7 +65,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         var due = Volatile.Read(ref _reviewAt);
         if (Environment.TickCount64 >= due && hsms.Home is not null && Interlocked.CompareExchange(ref _reviewAt, long.MaxValue, due) == due)
         {
-            _ = Task.Run(ReviewAsync);
+            _ = OwnThreads.Start(ReviewAsync);
         }
     }
 
@@ -74,9 +75,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         Volatile.Write(ref _listAt, Environment.TickCount64 + (long)listInterval.TotalMilliseconds);
         try
         {
-            var list = await connection
-                .CallAsync<ListHsmsRequest, ListHsmsReply>(connector.NextId(), new(), within, CancellationToken.None)
-                .ConfigureAwait(false);
+            var list = await connection.CallAsync<ListHsmsRequest, ListHsmsReply>(connector.NextId(), new(), within, CancellationToken.None).InContext();
             hsms.List(list.Hsms);
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException or HsmBehindException)
@@ -97,7 +96,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         }
         finally
         {
-            Changing.Release();
+            Changing.Leave();
         }
     }
 
@@ -107,10 +106,10 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         {
             if (Environment.TickCount64 >= Volatile.Read(ref _listAt) && hsms.Home?.Connections.Pick() is { } connection)
             {
-                await ListAsync(connection, ListWithin).ConfigureAwait(false);
+                await ListAsync(connection, ListWithin).InContext();
             }
 
-            _better = state.MayMove && hsms.Better() is { IsListed: true } better && await scouts.ReachAsync(better).ConfigureAwait(false) ? better : null;
+            _better = state.MayMove && hsms.Better() is { IsListed: true } better && await scouts.ReachAsync(better).InContext() ? better : null;
         }
         finally
         {

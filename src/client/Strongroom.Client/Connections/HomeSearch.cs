@@ -23,18 +23,18 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     /// <summary>Returns an attached connection to the home.</summary>
     public async Task<Connection> ConnectAsync(Deadline giveUp, CancellationToken cancel)
     {
-        if (!await home.Changing.WaitAsync(Clamp(giveUp.Left, TimeSpan.FromDays(1)), cancel).ConfigureAwait(false))
+        if (!await home.Changing.TryEnterAsync(Clamp(giveUp.Left, TimeSpan.FromDays(1)), cancel).InContext())
         {
             throw new HsmUnreachableException(_failure?.Message ?? $"{Cluster}: no HSM answers", mayHaveTakenEffect: false, _failure);
         }
 
         try
         {
-            return hsms.Home?.Connections.Pick() ?? await SearchAsync(giveUp, cancel).ConfigureAwait(false);
+            return hsms.Home?.Connections.Pick() ?? await SearchAsync(giveUp, cancel).InContext();
         }
         finally
         {
-            home.Changing.Release();
+            home.Changing.Leave();
         }
     }
 
@@ -47,7 +47,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         var within = connector.Hellos.Timeout(FirstHandshakeWithin);
         for (var pause = FirstPause; ; pause = pause.Next)
         {
-            var (connection, failure) = await TryAllAsync(giveUp, within, isFirst: pause == FirstPause, cancel).ConfigureAwait(false);
+            var (connection, failure) = await TryAllAsync(giveUp, within, isFirst: pause == FirstPause, cancel).InContext();
             _failure = failure;
             if (connection is not null)
             {
@@ -66,7 +66,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
             }
 
             wasRefused = isRefused;
-            await Task.Delay(pause.Length, cancel).ConfigureAwait(false);
+            await OwnThreads.DelayAsync(pause.Length, cancel).InContext();
             within = Clamp(within * 3, HandshakeWithin);
         }
     }
@@ -84,14 +84,14 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
             try
             {
                 var time = Clamp(giveUp.Left, hsms.All.Length > 1 ? within : HandshakeWithin);
-                var connection = hsm.Connections.Pick() ?? await OpenAsync(hsm, time, giveUp, cancel).ConfigureAwait(false);
+                var connection = hsm.Connections.Pick() ?? await OpenAsync(hsm, time, giveUp, cancel).InContext();
                 hsms.Reached(hsm, connection.Visit!.Hsm);
 
                 // The options may contain only some HSMs of the cluster, and a lost HSM may have been removed. So the list can show a better one.
                 if (hsm != hsms.Home && options.FollowCluster && !hasListed)
                 {
                     hasListed = true;
-                    await home.ListAsync(connection, time).ConfigureAwait(false);
+                    await home.ListAsync(connection, time).InContext();
                     if (hsms.Next(tried) != hsm)
                     {
                         connection.Retire();
@@ -99,7 +99,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                     }
                 }
 
-                if (hsm != hsms.Home && _isHomeUnreached && state.Exists && await TryHomeAgainAsync(cancel).ConfigureAwait(false) is { } kept)
+                if (hsm != hsms.Home && _isHomeUnreached && state.Exists && await TryHomeAgainAsync(cancel).InContext() is { } kept)
                 {
                     connection.Retire();
                     (hsm, connection) = (kept.Hsm!, kept);
@@ -112,6 +112,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
             }
             catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
             {
+                connector.Logger.NotReached(e.Message);
                 failure = failure is null || Weight(e) > Weight(failure) ? e : failure;
                 _failure = failure;
                 if (hsm == hsms.Home)
@@ -132,7 +133,7 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     {
         try
         {
-            var connection = await connector.OpenAsync(hsms.Home!, connector.Hellos.Timeout(FirstHandshakeWithin), cancel).ConfigureAwait(false);
+            var connection = await connector.OpenAsync(hsms.Home!, connector.Hellos.Timeout(FirstHandshakeWithin), cancel).InContext();
             watch.Add(connection);
             hsms.Reached(connection.Hsm!, connection.Visit!.Hsm);
             return connection;
@@ -152,13 +153,13 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         {
             try
             {
-                var connection = await connector.OpenAsync(hsm, patience.Left > within ? patience.Left : within, cancel).ConfigureAwait(false);
+                var connection = await connector.OpenAsync(hsm, patience.Left > within ? patience.Left : within, cancel, isTimed: !isKept).InContext();
                 watch.Add(connection);
                 return connection;
             }
             catch (HsmUnreachableException e) when (options.TriesAgain && patience.Left > pause.Length && !e.IsCertificateRefused && !Connector.IsPortClosed(e))
             {
-                await Task.Delay(pause.Length, cancel).ConfigureAwait(false);
+                await OwnThreads.DelayAsync(pause.Length, cancel).InContext();
             }
         }
     }

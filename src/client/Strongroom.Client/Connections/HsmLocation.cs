@@ -34,7 +34,7 @@ internal sealed class HsmLocation(IPEndPoint first)
                 lookUp = _lookUp = _lookUp.IsCompleted ? LookUpAsync(_host, isDown) : _lookUp;
             }
 
-            await lookUp.WaitAsync(isDown ? LongWait : ShortWait, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await lookUp.WaitAsync(isDown ? LongWait : ShortWait, OwnThreads.Time, cancel).InContextQuietly();
         }
 
         return _last;
@@ -48,7 +48,7 @@ internal sealed class HsmLocation(IPEndPoint first)
             // On Linux, the asynchronous look-up blocks a thread of the pool. A silent name server would then delay the calls on open connections.
             var found = await Task
                 .Factory.StartNew(() => Dns.GetHostAddresses(host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-                .ConfigureAwait(false);
+                .InContext();
             var at = Array.IndexOf(found, _last.Address);
             if (found.Length > 0 && (at < 0 || isDown))
             {

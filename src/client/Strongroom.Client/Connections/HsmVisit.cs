@@ -12,7 +12,7 @@ internal sealed class HsmVisit(string hsm, InstanceLogin login)
     public string Hsm => hsm;
 
     /// <summary>Held while a new connection presents the ticket, or closes the old sessions before that. Also held during a logout.</summary>
-    public SemaphoreSlim Attaching { get; } = new(1, 1);
+    public Gate Attaching { get; } = new();
 
     /// <summary>The number of the login that the HSM may have. Null if it has none. Guarded by the lock of <see cref="InstanceLogin"/>.</summary>
     public int? Presented { get; set; }

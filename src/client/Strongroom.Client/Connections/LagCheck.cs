@@ -17,7 +17,7 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
     {
         if (Interlocked.Exchange(ref _isRunning, 1) == 0)
         {
-            _ = Task.Run(() => CheckAsync(home), CancellationToken.None);
+            _ = OwnThreads.Start(() => CheckAsync(home));
         }
     }
 
@@ -25,16 +25,16 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
     {
         try
         {
-            if (await LagsAsync(home).ConfigureAwait(false))
+            if (await LagsAsync(home).InContext())
             {
-                await Task.Delay(patience, disposed).ConfigureAwait(false);
-                if (await LagsAsync(home).ConfigureAwait(false) && hsms.Home == home)
+                await OwnThreads.DelayAsync(patience, disposed).InContext();
+                if (await LagsAsync(home).InContext() && hsms.Home == home)
                 {
                     hsms.Lose(home);
                 }
             }
 
-            await Task.Delay(PauseAfterCheck, disposed).ConfigureAwait(false);
+            await OwnThreads.DelayAsync(PauseAfterCheck, disposed).InContext();
         }
         catch (Exception)
         {
@@ -49,9 +49,9 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
     {
         for (List<KnownHsm> asked = [home]; hsms.Next(asked) is { } other; asked.Add(other))
         {
-            if (await PingAsync(other).ConfigureAwait(false) is null)
+            if (await PingAsync(other).InContext() is null)
             {
-                return await PingAsync(home).ConfigureAwait(false) is HsmBehindException or { InnerException: HsmBehindException };
+                return await PingAsync(home).InContext() is HsmBehindException or { InnerException: HsmBehindException };
             }
         }
 
@@ -64,8 +64,8 @@ internal sealed class LagCheck(TimeSpan patience, Connector connector, KnownHsms
         Connection? opened = null;
         try
         {
-            var connection = hsm.Connections.Pick() ?? (opened = await connector.OpenAsync(hsm, AnswerWithin, disposed).ConfigureAwait(false));
-            await connector.PingAsync(connection, AnswerWithin, disposed).ConfigureAwait(false);
+            var connection = hsm.Connections.Pick() ?? (opened = await connector.OpenAsync(hsm, AnswerWithin, disposed).InContext());
+            await connector.PingAsync(connection, AnswerWithin, disposed).InContext();
             return null;
         }
         catch (Exception e) when (e is HsmBehindException or HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)

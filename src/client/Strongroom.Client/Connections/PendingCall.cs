@@ -16,10 +16,10 @@ internal abstract class PendingCall
 internal sealed class PendingCall<TReply>(Function function) : PendingCall
     where TReply : IWireFields<TReply>
 {
-    // Continuations must not run in the reading loop, because they may make another call and wait for it. Continuations of a blocking call
-    // only wake its thread, so they may.
+    // The program's continuations must not run in the reading loop, because they may make another call and wait for it. On own threads,
+    // only the client's code continues.
     private readonly TaskCompletionSource<TReply> _source = new(
-        BlockingCall.IsBeginning ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously
+        OwnThreads.AreCurrent ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously
     );
 
     public Task<TReply> Task => _source.Task;
@@ -39,5 +39,16 @@ internal sealed class PendingCall<TReply>(Function function) : PendingCall
         }
     }
 
-    public override void Fail(Exception cause) => _source.TrySetException(cause);
+    public override void Fail(Exception cause)
+    {
+        if (Task.CreationOptions == TaskCreationOptions.None)
+        {
+            // The caller may hold locks that the continuation needs.
+            OwnThreads.Queue(_ => _source.TrySetException(cause), null);
+        }
+        else
+        {
+            _source.TrySetException(cause);
+        }
+    }
 }

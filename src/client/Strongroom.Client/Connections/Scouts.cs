@@ -21,7 +21,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     {
         lock (_lock)
         {
-            return _reaching.TryGetValue(hsm, out var running) ? running : _reaching[hsm] = Task.Run(() => ScoutAsync(hsm), CancellationToken.None);
+            return _reaching.TryGetValue(hsm, out var running) ? running : _reaching[hsm] = OwnThreads.Start(() => ScoutAsync(hsm));
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
             if (hsm.Connections.Count(lane) + _widening.Count(entry => entry == (hsm, lane)) < max)
             {
                 _widening.Add((hsm, lane));
-                _ = Task.Run(() => WidenAsync(hsm, lane, beside), CancellationToken.None);
+                _ = OwnThreads.Start(() => WidenAsync(hsm, lane, beside));
             }
         }
     }
@@ -54,7 +54,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
     {
         try
         {
-            var connection = await connector.OpenBesideAsync(hsm, beside.Visit!, Within, disposed).ConfigureAwait(false);
+            var connection = await connector.OpenBesideAsync(hsm, beside.Visit!, Within, disposed).InContext();
             connection.Lane = lane;
             watch.Add(connection);
             hsm.Connections.Add(connection, beside);
@@ -62,7 +62,7 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
         catch (Exception)
         {
             // Nobody awaits this task. If the HSM has failed, the calls on the other connections notice it.
-            await Task.Delay(PauseAfterFailure, disposed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await OwnThreads.DelayAsync(PauseAfterFailure, disposed).InContextQuietly();
         }
 
         lock (_lock)
@@ -81,12 +81,12 @@ internal sealed class Scouts(HsmClientOptions options, Connector connector, Know
                 return true;
             }
 
-            opened = await connector.OpenAsync(hsm, Within, disposed).ConfigureAwait(false);
+            opened = await connector.OpenAsync(hsm, Within, disposed).InContext();
             watch.Add(opened);
             if (opened.RefusedTicket is null)
             {
                 // An HSM that can't read the store accepts connections, but refuses the ping.
-                await connector.PingAsync(opened, Within, disposed).ConfigureAwait(false);
+                await connector.PingAsync(opened, Within, disposed).InContext();
                 hsms.Reached(hsm, opened.Visit!.Hsm);
                 hsm.Connections.Add(opened);
                 return true;

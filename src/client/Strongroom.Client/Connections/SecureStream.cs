@@ -35,26 +35,39 @@ internal static class SecureStream
         SslStream? secure = null;
         try
         {
-            await socket.ConnectAsync(hsm, deadline).ConfigureAwait(false);
-            secure = new TlsSocketStream(socket);
-            await secure
-                .AuthenticateAsClientAsync(
-                    new SslClientAuthenticationOptions
-                    {
-                        TargetHost = cluster ?? "strongroom",
-                        EnabledSslProtocols = SslProtocols.Tls13,
-                        ApplicationProtocols = [new SslApplicationProtocol(ProtocolLimits.Alpn)],
-                        ClientCertificateContext = client,
-                        LocalCertificateSelectionCallback = client is null && asked is not null ? NoCertificate : null,
+            var options = new SslClientAuthenticationOptions
+            {
+                TargetHost = cluster ?? "strongroom",
+                EnabledSslProtocols = SslProtocols.Tls13,
+                ApplicationProtocols = [new SslApplicationProtocol(ProtocolLimits.Alpn)],
+                ClientCertificateContext = client,
+                LocalCertificateSelectionCallback = client is null && asked is not null ? NoCertificate : null,
 
-                        // Without this policy, .NET would trust the machine's roots and download certificates from URLs in the server's
-                        // certificate.
-                        CertificateChainPolicy = trust.ChainPolicy(),
-                        RemoteCertificateValidationCallback = (_, certificate, _, _) => (refused = trust.Refuse(certificate as X509Certificate2)) is null,
-                    },
-                    deadline
-                )
-                .ConfigureAwait(false);
+                // Without this policy, .NET would trust the machine's roots and download certificates from URLs in the server's
+                // certificate.
+                CertificateChainPolicy = trust.ChainPolicy(),
+                RemoteCertificateValidationCallback = (_, certificate, _, _) => (refused = trust.Refuse(certificate as X509Certificate2)) is null,
+            };
+            if (OwnThreads.AreCurrent)
+            {
+                // Asynchronous sockets need the thread pool. So another thread blocks here, until the deadline closes the socket.
+                await Task.Yield();
+                using (deadline.Register(socket.Dispose))
+                {
+                    socket.Connect(hsm);
+                    secure = new TlsSocketStream(socket);
+                    secure.AuthenticateAsClient(options);
+                }
+
+                deadline.ThrowIfCancellationRequested();
+            }
+            else
+            {
+                await socket.ConnectAsync(hsm, deadline).InContext();
+                secure = new TlsSocketStream(socket);
+                await secure.AuthenticateAsClientAsync(options, deadline).InContext();
+            }
+
             if (secure.IsMutuallyAuthenticated)
             {
                 asked?.Invoke();
@@ -62,17 +75,20 @@ internal static class SecureStream
 
             return secure;
         }
-        catch (Exception e) when (e is SocketException or IOException or AuthenticationException or OperationCanceledException or PlatformNotSupportedException)
+        catch (Exception e)
+            when (e is SocketException or IOException or AuthenticationException or OperationCanceledException or PlatformNotSupportedException
+                || deadline.IsCancellationRequested
+            )
         {
             if (secure is not null)
             {
-                await secure.DisposeAsync().ConfigureAwait(false);
+                await secure.DisposeAsync().InContext();
             }
 
             socket.Dispose();
             cancel.ThrowIfCancellationRequested();
             throw refused is null
-                ? Tls13Support.Explain(hsm.ToString(), e)
+                ? Tls13Support.Explain(hsm.ToString(), deadline.IsCancellationRequested ? new OperationCanceledException(deadline) : e)
                 : new HsmNotTrustedException($"{hsm} is not {cluster ?? "a cluster of this customer"}: {refused}", e);
         }
 

@@ -32,11 +32,11 @@ internal sealed class SilenceCheck(
     public async Task ExamineAsync(Connection connection)
     {
         var (hsm, reads) = (connection.Hsm!, connection.Reads);
-        var ping = connector.PingAsync(connection, PingLifetime, disposed).ContinueWith(done => done.Exception, TaskScheduler.Default);
+        var ping = PingAsync(connection);
         bool IsSilent() => !ping.IsCompleted && connection.Reads == reads;
-        Task WaitAsync(TimeSpan time) => Task.WhenAny(ping, Task.Delay(time, CancellationToken.None));
+        Task WaitAsync(TimeSpan time) => Task.WhenAny(ping, OwnThreads.DelayAsync(time, CancellationToken.None));
 
-        await WaitAsync(PingWithin).ConfigureAwait(false);
+        await WaitAsync(PingWithin).InContext();
         try
         {
             var acceptsConnections = false;
@@ -51,9 +51,9 @@ internal sealed class SilenceCheck(
                     hsm.Connections.IsSilent = false;
                     ReplaceIfForgotten(connection);
                 }
-                else if (await connector.ProbeAsync(hsm, within, disposed).ConfigureAwait(false) is { } failure)
+                else if (await connector.ProbeAsync(hsm, within, disposed).InContext() is { } failure)
                 {
-                    if (await FindOtherAsync(hsm, within).ConfigureAwait(false) is not { } other)
+                    if (await FindOtherAsync(hsm, within).InContext() is not { } other)
                     {
                         excused = null;
                     }
@@ -61,7 +61,7 @@ internal sealed class SilenceCheck(
                     {
                         // Skipped if the other HSM was slow too, because this machine is busy. Then the next round waits longer.
                         excused ??= connection.Silence;
-                        await LeaveAsync(connection, failure, other, isOverdue: connection.Silence - excused >= patience).ConfigureAwait(false);
+                        await LeaveAsync(connection, failure, other, isOverdue: connection.Silence - excused >= patience).InContext();
                     }
                 }
                 else
@@ -69,7 +69,7 @@ internal sealed class SilenceCheck(
                     acceptsConnections = true;
                 }
 
-                await WaitAsync(pause.Length).ConfigureAwait(false);
+                await WaitAsync(pause.Length).InContext();
             }
         }
         finally
@@ -77,6 +77,8 @@ internal sealed class SilenceCheck(
             hsm.Connections.IsSilent = false;
         }
     }
+
+    private async Task PingAsync(Connection connection) => await connector.PingAsync(connection, PingLifetime, disposed).InContextQuietly();
 
     // The firewall may have forgotten the idle connections too, so all are replaced.
     private void ReplaceIfForgotten(Connection connection)
@@ -98,7 +100,7 @@ internal sealed class SilenceCheck(
             hsms.Lose(hsm);
             connections.ToList().ForEach(connection => connection.GiveUp(Cause));
         }
-        else if (other.IsListed && await scouts.ReachAsync(other).ConfigureAwait(false))
+        else if (other.IsListed && await scouts.ReachAsync(other).InContext())
         {
             hsm.Connections.IsSilent = true;
             connections.ToList().ForEach(connection => connection.GiveUpStatelessCalls(Cause));
@@ -110,7 +112,7 @@ internal sealed class SilenceCheck(
     {
         for (List<KnownHsm> asked = [silent]; hsms.Next(asked) is { } other; asked.Add(other))
         {
-            if (other.Connections.IsHeardWithin(within) || await connector.ProbeAsync(other, within, disposed).ConfigureAwait(false) is null)
+            if (other.Connections.IsHeardWithin(within) || await connector.ProbeAsync(other, within, disposed).InContext() is null)
             {
                 hsms.Reached(other, other.Id);
                 return other;

@@ -14,7 +14,7 @@ internal sealed class SilenceWatch : IAsyncDisposable
     // True for a connection that is being examined.
     private readonly ConcurrentDictionary<Connection, bool> _connections = new();
     private readonly Func<Connection, Task> _examine;
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
 
     // 1 while the timer runs. It runs only while there are calls.
     private int _isRunning;
@@ -24,10 +24,10 @@ internal sealed class SilenceWatch : IAsyncDisposable
     private volatile bool _isDisposed;
 
     /// <param name="examine">Called for a silent connection. It is not called again for this connection before it has completed.</param>
-    public SilenceWatch(Func<Connection, Task> examine)
+    public SilenceWatch(Func<Connection, Task> examine, TimeProvider time)
     {
         _examine = examine;
-        _timer = new Timer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>The open connections, including retired ones that still have calls.</summary>
@@ -50,10 +50,10 @@ internal sealed class SilenceWatch : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _isDisposed = true;
-        await _timer.DisposeAsync().ConfigureAwait(false);
+        await _timer.DisposeAsync().InContext();
         foreach (var connection in _connections.Keys)
         {
-            await connection.DisposeAsync().ConfigureAwait(false);
+            await connection.DisposeAsync().InContext();
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class SilenceWatch : IAsyncDisposable
 
     private async Task ExamineAsync(Connection connection)
     {
-        await _examine(connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _examine(connection).InContextQuietly();
         _connections.TryUpdate(connection, false, true);
     }
 }

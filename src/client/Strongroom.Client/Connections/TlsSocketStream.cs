@@ -8,4 +8,17 @@ internal sealed class TlsSocketStream(Socket socket) : SslStream(new NetworkStre
 {
     /// <summary>Closes the socket with a TCP reset. After a normal close, the system would still deliver the bytes that it has not sent.</summary>
     public void Reset() => socket.Close(timeout: 0);
+
+    /// <summary>Ends a blocking read. Without this, .NET would reset the connection when it is closed.</summary>
+    public void ShutDown()
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The connection has already ended.
+        }
+    }
 }

@@ -1,4 +1,3 @@
-using Strongroom.Client.Connections;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Keys;
@@ -23,26 +22,34 @@ public sealed class HsmAesGcm
     /// <param name="associatedData">Data that the ciphertext is bound to. The ciphertext does not contain it, and decryption needs the same
     /// value. Together with the plaintext, up to 1 MiB and 63 KiB.</param>
     /// <returns>Nonce (12 bytes), ciphertext and tag (16 bytes).</returns>
-    /// <exception cref="CryptographicException">The input is too long, the HSM refuses, or no HSM answers.</exception>
+    /// <exception cref="CryptographicException">The input is too long.</exception>
+    /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
+    /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
     public Task<byte[]> EncryptAsync(ReadOnlyMemory<byte> plaintext, ReadOnlyMemory<byte> associatedData = default, CancellationToken cancel = default) =>
-        _key.PerformAsync(Use.Encrypt, With(associatedData), plaintext, cancel);
+        OwnThreads.CallAsync(() => _key.PerformAsync(Use.Encrypt, With(associatedData), plaintext, cancel));
 
     /// <summary>Decrypts the result of <see cref="EncryptAsync"/>.</summary>
-    /// <exception cref="CryptographicException">The ciphertext was changed, or belongs to another key or to other associated data; or the
-    /// HSM refuses, or no HSM answers.</exception>
+    /// <exception cref="AuthenticationTagMismatchException">The ciphertext was changed, or belongs to another key or to other associated data.</exception>
+    /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
+    /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
     public Task<byte[]> DecryptAsync(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData = default, CancellationToken cancel = default) =>
-        ciphertext.Length > MaxCiphertextLength
-            ? Task.FromException<byte[]>(new CryptographicException($"The ciphertext is too long: {ciphertext.Length} bytes, at most {MaxCiphertextLength}."))
-        : associatedData.Length > ProtocolLimits.Data - ciphertext.Length ? _key.DecryptInPartsAsync(With(associatedData), ciphertext, cancel)
-        : _key.PerformAsync(Use.Decrypt, With(associatedData), ciphertext, cancel);
+        OwnThreads.CallAsync(() => OpenAsync(ciphertext, associatedData, cancel));
 
     /// <summary>See <see cref="EncryptAsync"/>.</summary>
     public byte[] Encrypt(ReadOnlyMemory<byte> plaintext, ReadOnlyMemory<byte> associatedData = default) =>
-        BlockingCall.Run(() => EncryptAsync(plaintext, associatedData));
+        OwnThreads.Block(() => _key.PerformAsync(Use.Encrypt, With(associatedData), plaintext, default));
 
     /// <summary>See <see cref="DecryptAsync"/>.</summary>
     public byte[] Decrypt(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData = default) =>
-        BlockingCall.Run(() => DecryptAsync(ciphertext, associatedData));
+        OwnThreads.Block(() => OpenAsync(ciphertext, associatedData, default));
+
+    private Task<byte[]> OpenAsync(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData, CancellationToken cancel) =>
+        ciphertext.Length > MaxCiphertextLength
+            ? Task.FromException<byte[]>(
+                new AuthenticationTagMismatchException($"The ciphertext is too long: {ciphertext.Length} bytes, at most {MaxCiphertextLength}.")
+            )
+        : associatedData.Length > ProtocolLimits.Data - ciphertext.Length ? _key.DecryptInPartsAsync(With(associatedData), ciphertext, cancel)
+        : _key.PerformAsync(Use.Decrypt, With(associatedData), ciphertext, cancel);
 
     private static WireMechanism With(ReadOnlyMemory<byte> associatedData) => new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, Aad: associatedData, Bits: TagBits);
 }

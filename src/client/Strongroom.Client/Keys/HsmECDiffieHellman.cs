@@ -1,4 +1,3 @@
-using Strongroom.Client.Connections;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Keys;
@@ -19,57 +18,28 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
         LegalKeySizesValue = [new KeySizes(KeySizeValue, KeySizeValue, 0)];
     }
 
+    internal HsmKey Key => _key;
+
     public override ECDiffieHellmanPublicKey PublicKey => _public.PublicKey;
 
     public override ECParameters ExportParameters(bool includePrivateParameters) =>
-        includePrivateParameters
-            ? throw new CryptographicException("The private key can't be exported from the HSMs.")
-            : _public.ExportParameters(includePrivateParameters: false);
+        includePrivateParameters ? throw HsmKey.NotExportable() : _public.ExportParameters(includePrivateParameters: false);
 
     public override byte[] DeriveRawSecretAgreement(ECDiffieHellmanPublicKey otherPartyPublicKey) =>
-        BlockingCall.Run(() => DeriveRawSecretAgreementAsync(otherPartyPublicKey));
+        OwnThreads.Block(() => AgreeAsync(otherPartyPublicKey, default));
 
     /// <summary>Returns the agreed secret: the x coordinate of the shared point.</summary>
-    /// <exception cref="CryptographicException">The HSM refuses, or no HSM answers.</exception>
-    public async Task<byte[]> DeriveRawSecretAgreementAsync(ECDiffieHellmanPublicKey otherPartyPublicKey, CancellationToken cancel = default)
+    /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
+    /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
+    public Task<byte[]> DeriveRawSecretAgreementAsync(ECDiffieHellmanPublicKey otherPartyPublicKey, CancellationToken cancel = default) =>
+        OwnThreads.CallAsync(() => AgreeAsync(otherPartyPublicKey, cancel));
+
+    private async Task<byte[]> AgreeAsync(ECDiffieHellmanPublicKey otherPartyPublicKey, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(otherPartyPublicKey);
         var point = otherPartyPublicKey.ExportParameters().Q;
         var mechanism = new WireMechanism(Ckm.Ecdh1Derive, (ulong)Shape.Ecdh, Iv: (byte[])[4, .. point.X!, .. point.Y!], Hash: Ckd.Null);
-        WireAttribute[] template =
-        [
-            new(Cka.Class, BitConverter.GetBytes(Cko.SecretKey)),
-            new(Cka.KeyType, BitConverter.GetBytes(Ckk.GenericSecret)),
-            Flag(Cka.Token, false),
-            Flag(Cka.Sensitive, false),
-            Flag(Cka.Extractable, true),
-            new(Cka.ValueLen, BitConverter.GetBytes((ulong)(KeySize + 7) / 8)),
-        ];
-        try
-        {
-            return await _key
-                .Login.AskAsync(
-                    async session =>
-                    {
-                        var secret = await session.DeriveKeyAsync(mechanism, _key.Handle, template, cancel).ConfigureAwait(false);
-                        try
-                        {
-                            return (await session.GetAttributesAsync(secret, [Cka.Value], cancel).ConfigureAwait(false))[0].Value?.ToArray()
-                                ?? throw new CryptographicException("The HSM did not return the agreed secret.");
-                        }
-                        finally
-                        {
-                            await session.DestroyObjectAsync(secret, cancel).ConfigureAwait(false);
-                        }
-                    },
-                    cancel
-                )
-                .ConfigureAwait(false);
-        }
-        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
-        {
-            throw new CryptographicException(failed.Message, failed);
-        }
+        return await _key.DeriveSecretAsync(mechanism, (ulong)(KeySize + 7) / 8, cancel).InContext();
     }
 
     public override byte[] DeriveKeyMaterial(ECDiffieHellmanPublicKey otherPartyPublicKey) =>
@@ -124,6 +94,4 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
         CryptographicOperations.ZeroMemory(secret);
         return hash.GetHashAndReset();
     }
-
-    private static WireAttribute Flag(ulong type, bool value) => new(type, new[] { value ? (byte)1 : (byte)0 });
 }

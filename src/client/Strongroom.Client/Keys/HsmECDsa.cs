@@ -1,4 +1,3 @@
-using Strongroom.Client.Connections;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Keys;
@@ -8,6 +7,7 @@ namespace Strongroom.Client.Keys;
 /// </summary>
 public sealed class HsmECDsa : ECDsa
 {
+    private static readonly WireMechanism Mechanism = new(Ckm.Ecdsa, (ulong)Shape.None);
     private readonly HsmKey _key;
     private readonly ECDsa _public;
 
@@ -18,17 +18,18 @@ public sealed class HsmECDsa : ECDsa
         LegalKeySizesValue = [new KeySizes(KeySizeValue, KeySizeValue, 0)];
     }
 
-    public override ECParameters ExportParameters(bool includePrivateParameters) =>
-        includePrivateParameters
-            ? throw new CryptographicException("The private key can't be exported from the HSMs.")
-            : _public.ExportParameters(includePrivateParameters: false);
+    internal HsmKey Key => _key;
 
-    public override byte[] SignHash(byte[] hash) => BlockingCall.Run(() => SignHashAsync(hash));
+    public override ECParameters ExportParameters(bool includePrivateParameters) =>
+        includePrivateParameters ? throw HsmKey.NotExportable() : _public.ExportParameters(includePrivateParameters: false);
+
+    public override byte[] SignHash(byte[] hash) => OwnThreads.Block(() => _key.PerformAsync(Use.Sign, Mechanism, hash, default));
 
     /// <summary>Signs a digest. The signature consists of r and s, each as long as the curve's order (IEEE P1363).</summary>
-    /// <exception cref="CryptographicException">The HSM refuses, or no HSM answers.</exception>
+    /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
+    /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
     public Task<byte[]> SignHashAsync(byte[] hash, CancellationToken cancel = default) =>
-        _key.PerformAsync(Use.Sign, new WireMechanism(Ckm.Ecdsa, (ulong)Shape.None), hash, cancel);
+        OwnThreads.CallAsync(() => _key.PerformAsync(Use.Sign, Mechanism, hash, cancel));
 
     public override bool VerifyHash(byte[] hash, byte[] signature) => _public.VerifyHash(hash, signature);
 

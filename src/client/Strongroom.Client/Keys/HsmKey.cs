@@ -1,59 +1,117 @@
+using System.Runtime.InteropServices;
+using Strongroom.Client.Connections;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Keys;
 
-/// <summary>A key of the cluster, with the login that may use it.</summary>
-internal sealed class HsmKey(StandingLogin login, ulong handle)
+/// <summary>A key of the cluster, with the login that may use it. Call it on <see cref="OwnThreads"/>. Failures are a <see cref="CryptographicException"/>.</summary>
+internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
 {
-    public StandingLogin Login => login;
-
     public ulong Handle => handle;
 
-    /// <exception cref="CryptographicException">The HSM refuses, or no HSM answers. The message contains the reason.</exception>
+    public string Label => label;
+
+    public static CryptographicException NotExportable() =>
+        new(
+            "The private key can't be exported from the HSMs. So CopyWithPrivateKey and CreateSelfSigned don't work. "
+                + "Pass the key beside its certificate, and create certificates with an X509SignatureGenerator. For TLS, use the OpenSSL engine cloudhsm."
+        );
+
     public Task<byte[]> PerformAsync(Use use, WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
-        AskAsync(async session => (await session.PerformAsync(use, mechanism, handle, data, cancel).ConfigureAwait(false)).Data.ToArray(), cancel);
+        UseAsync(use, mechanism, async session => Take((await session.PerformAsync(use, mechanism, handle, data, cancel).InContext()).Data), cancel);
 
     /// <summary>Decrypts a ciphertext that does not fit into one request.</summary>
-    /// <exception cref="CryptographicException">The HSM refuses, or no HSM answers. The message contains the reason.</exception>
     public Task<byte[]> DecryptInPartsAsync(WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
-        AskAsync(
+        UseAsync(
+            Use.Decrypt,
+            mechanism,
             async shared =>
             {
                 try
                 {
-                    return await DecryptInPartsAsync(shared.Client, mechanism, data, cancel).ConfigureAwait(false);
+                    return await DecryptInPartsAsync(shared.Client, mechanism, data, cancel).InContext();
                 }
                 catch (Exception lost)
                     when (lost is HsmUnreachableException { MayHaveTakenEffect: true } or HsmRefusedException { Rv: Ckr.OperationNotInitialized })
                 {
                     // Another HSM can't continue the operation, so it starts again.
-                    return await DecryptInPartsAsync(shared.Client, mechanism, data, cancel).ConfigureAwait(false);
+                    return await DecryptInPartsAsync(shared.Client, mechanism, data, cancel).InContext();
                 }
             },
             cancel
         );
+
+    /// <param name="length">In bytes.</param>
+    public Task<byte[]> DeriveSecretAsync(WireMechanism mechanism, ulong length, CancellationToken cancel) =>
+        UseAsync(
+            Use.Derive,
+            mechanism,
+            async session =>
+            {
+                try
+                {
+                    return Take(
+                        (
+                            await session
+                                .Client.CallAsync<DeriveSecretRequest, DeriveSecretReply>(new(session.Id, mechanism, handle, length), cancel)
+                                .InContext()
+                        ).Secret
+                    );
+                }
+                catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
+                {
+                    return await DeriveInStepsAsync(session, mechanism, length).WaitAsync(cancel).InContext();
+                }
+            },
+            cancel
+        );
+
+    // For HSMs before 0.7.0. It can't be cancelled, because the secret would stay in the HSM.
+    private async Task<byte[]> DeriveInStepsAsync(HsmSession session, WireMechanism mechanism, ulong length)
+    {
+        WireAttribute[] template =
+        [
+            KeyTemplate.Number(Cka.Class, Cko.SecretKey),
+            KeyTemplate.Number(Cka.KeyType, Ckk.GenericSecret),
+            KeyTemplate.Flag(Cka.Token, false),
+            KeyTemplate.Flag(Cka.Sensitive, false),
+            KeyTemplate.Flag(Cka.Extractable),
+            KeyTemplate.Number(Cka.ValueLen, length),
+        ];
+        var secret = await session.DeriveKeyAsync(mechanism, handle, template).InContext();
+        try
+        {
+            return Take(
+                (await session.GetAttributesAsync(secret, [Cka.Value]).InContext())[0].Value
+                    ?? throw new CryptographicException("The HSM did not return the agreed secret.")
+            );
+        }
+        finally
+        {
+            await session.DestroyObjectAsync(secret).InContext();
+        }
+    }
 
     private async Task<byte[]> DecryptInPartsAsync(HsmClient client, WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel)
     {
         const ulong Decrypt = (ulong)Use.Decrypt;
 
         // A session can have only one open decryption, so this one needs its own session.
-        var session = await client.OpenSessionAsync(readWrite: false, cancel).ConfigureAwait(false);
-        await using var closing = session.ConfigureAwait(false);
+        var session = await client.OpenSessionAsync(readWrite: false, cancel).InContext();
         var plaintext = new FrameBuffer();
         try
         {
-            await client.CallAsync<BeginRequest, BeginReply>(new(session.Id, Decrypt, mechanism, handle), cancel).ConfigureAwait(false);
+            await client.CallAsync<BeginRequest, BeginReply>(new(session.Id, Decrypt, mechanism, handle), cancel).InContext();
             FinishReply last;
             do
             {
                 for (var at = 0; at < data.Length; at += ProtocolLimits.Data)
                 {
                     var part = data[at..Math.Min(data.Length, at + ProtocolLimits.Data)];
-                    Keep((await client.CallAsync<UpdateRequest, UpdateReply>(new(session.Id, Decrypt, part), cancel).ConfigureAwait(false)).Data);
+                    Keep((await client.CallAsync<UpdateRequest, UpdateReply>(new(session.Id, Decrypt, part), cancel).InContext()).Data);
                 }
 
-                last = await client.CallAsync<FinishRequest, FinishReply>(new(session.Id, Decrypt), cancel).ConfigureAwait(false);
+                last = await client.CallAsync<FinishRequest, FinishReply>(new(session.Id, Decrypt), cancel).InContext();
                 Keep(last.Data);
             } while (last.Again);
 
@@ -62,20 +120,45 @@ internal sealed class HsmKey(StandingLogin login, ulong handle)
         finally
         {
             plaintext.Wipe();
+            _ = CloseAsync(session);
         }
 
         void Keep(ReadOnlyMemory<byte> output) => System.Buffers.BuffersExtensions.Write(plaintext, output.Span);
     }
 
-    private async Task<byte[]> AskAsync(Func<HsmSession, Task<byte[]>> ask, CancellationToken cancel)
+    // The caller does not wait for this, because it takes long during an outage.
+    private static async Task CloseAsync(HsmSession session) => await session.DisposeAsync().AsTask().InContextQuietly();
+
+    // Copies a part of a reply, and clears it there.
+    private static byte[] Take(ReadOnlyMemory<byte> output)
     {
-        try
-        {
-            return await login.AskAsync(ask, cancel).ConfigureAwait(false);
-        }
-        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
-        {
-            throw new CryptographicException(failed.Message, failed);
-        }
+        var copy = output.ToArray();
+        CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(output).Span);
+        return copy;
     }
+
+    private Task<byte[]> UseAsync(Use use, WireMechanism mechanism, Func<HsmSession, Task<byte[]>> ask, CancellationToken cancel) =>
+        Telemetry.MeasureAsync(Enum.GetName(use)!, label, async () =>
+        {
+            try
+            {
+                return await login.AskAsync(ask, cancel).InContext();
+            }
+            catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
+            {
+                throw Explain(failed, isAuthenticated: mechanism.Shape == (ulong)Shape.Gcm && use == Use.Decrypt);
+            }
+        });
+
+    // Released programs catch CryptographicException and look at its inner exception, so all of these have both.
+    private static CryptographicException Explain(Exception failed, bool isAuthenticated) =>
+        failed switch
+        {
+            not HsmRefusedException or HsmRefusedException { Rv: Ckr.DeviceError } => new HsmKeyUnavailableException(failed.Message, failed),
+            HsmRefusedException { Rv: Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange or Ckr.AeadDecryptFailed } when isAuthenticated =>
+                new AuthenticationTagMismatchException(failed.Message, failed),
+            HsmRefusedException refusal when refusal.Rv is not (Ckr.ArgumentsBad or Ckr.MechanismParamInvalid) && !Spreading.IsAboutData(refusal) =>
+                new HsmKeyRefusedException(refusal),
+            _ => new CryptographicException(failed.Message, failed),
+        };
 }

@@ -1,4 +1,4 @@
-using System.Formats.Asn1;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Pkcs11;
 
@@ -6,16 +6,32 @@ namespace Strongroom.Client.Keys;
 
 /// <summary>
 /// Finds and creates the keys of one crypto user by their labels, and returns them as .NET's own types. One object is enough for the whole
-/// program. It is thread-safe. It logs in again and changes to another HSM automatically.
-/// The user's own keys are preferred to keys that other users share with it. If two keys have the same kind and label, the call fails.
+/// program. It is thread-safe. It logs in again and changes to another HSM automatically. It needs no thread of the pool, so a program can
+/// also block on its tasks. Its methods throw <see cref="HsmRefusedException"/> if the HSM refuses, and <see cref="HsmUnreachableException"/>
+/// if no HSM answers.
 /// </summary>
-public sealed class HsmKeyStore : IAsyncDisposable
+public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
 {
-    private static readonly byte[] DefaultExponent = [1, 0, 1];
     private readonly StandingLogin _login;
+    private readonly KeyCertificates _certificates;
     private readonly LabelledKeys _labelled;
 
-    private HsmKeyStore(StandingLogin login) => (_login, _labelled) = (login, new LabelledKeys(login));
+    /// <summary>Creates a key store that connects and logs in at its first call.</summary>
+    /// <param name="options">How to reach the cluster. <see cref="HsmClientOptions.FromFile"/> reads this from a file.</param>
+    /// <param name="user">Name of a crypto user.</param>
+    /// <param name="readPassword">Called for each login, so the password can change while the program runs. A wrong password is sent only once.</param>
+    public HsmKeyStore(HsmClientOptions options, string user, Func<CancellationToken, ValueTask<string>> readPassword)
+        : this(new StandingLogin(ClientFor(options), user, async cancel => Encoding.UTF8.GetBytes(await readPassword(cancel).InContext())))
+    {
+        ArgumentNullException.ThrowIfNull(user);
+        ArgumentNullException.ThrowIfNull(readPassword);
+    }
+
+    private HsmKeyStore(StandingLogin login)
+    {
+        (_login, _certificates) = (login, new(login));
+        _labelled = new(login, _certificates);
+    }
 
     /// <summary>Logs in.</summary>
     /// <param name="options">How to reach the cluster. <see cref="HsmClientOptions.FromFile"/> reads this from a file.</param>
@@ -23,232 +39,206 @@ public sealed class HsmKeyStore : IAsyncDisposable
     /// <param name="password">The user's password.</param>
     /// <exception cref="HsmRefusedException">The password is wrong, or the user is locked.</exception>
     /// <exception cref="HsmUnreachableException">No HSM answers.</exception>
-    public static async Task<HsmKeyStore> OpenAsync(HsmClientOptions options, string user, string password, CancellationToken cancel = default)
-    {
-        var secret = Encoding.UTF8.GetBytes(password);
-        var client = new HsmClient(options with { HasOwnThreads = true });
-        try
+    public static Task<HsmKeyStore> OpenAsync(HsmClientOptions options, string user, string password, CancellationToken cancel = default) =>
+        OwnThreads.CallAsync(async () =>
         {
-            await client.LoginAsync(UserType.User, user, secret, cancel).ConfigureAwait(false);
-            return new HsmKeyStore(new StandingLogin(client, user, secret));
-        }
-        catch
-        {
-            await client.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-        finally
-        {
+            var secret = Encoding.UTF8.GetBytes(password);
+            var login = new StandingLogin(ClientFor(options), user, secret);
             CryptographicOperations.ZeroMemory(secret);
-        }
-    }
+            try
+            {
+                await login.StartAsync(cancel).InContext();
+                return new HsmKeyStore(login);
+            }
+            catch
+            {
+                await login.DisposeAsync().InContext();
+                throw;
+            }
+        });
 
     /// <summary>Returns an RSA key.</summary>
     /// <exception cref="KeyNotFoundException">The user has no RSA key with this label.</exception>
     /// <exception cref="CryptographicException">Several RSA keys have this label.</exception>
-    public async Task<HsmRsa> GetRsaAsync(string label, CancellationToken cancel = default) =>
-        await RsaAsync(await _labelled.FindAsync(label, Cko.PrivateKey, Ckk.Rsa, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+    public Task<HsmRsa> GetRsaAsync(string label, CancellationToken cancel = default) =>
+        KeyAsync("Get", label, () => _labelled.FindAsync(new(label, HsmKeyKind.Rsa), cancel), RsaAsync, cancel);
 
     /// <summary>Returns an elliptic-curve key of NIST for signatures.</summary>
-    /// <exception cref="KeyNotFoundException">The user has no elliptic-curve key pair with this label.</exception>
+    /// <exception cref="KeyNotFoundException">The user has no elliptic-curve key with this label.</exception>
     /// <exception cref="CryptographicException">Several elliptic-curve keys have this label.</exception>
-    public async Task<HsmECDsa> GetECDsaAsync(string label, CancellationToken cancel = default) =>
-        await ECDsaAsync(await _labelled.FindAsync(label, Cko.PrivateKey, Ckk.Ec, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+    public Task<HsmECDsa> GetECDsaAsync(string label, CancellationToken cancel = default) =>
+        KeyAsync("Get", label, () => _labelled.FindAsync(new(label, HsmKeyKind.EllipticCurve), cancel), ECDsaAsync, cancel);
 
     /// <summary>Returns an elliptic-curve key of NIST for key agreement.</summary>
-    /// <exception cref="KeyNotFoundException">See <see cref="GetECDsaAsync"/>.</exception>
-    /// <exception cref="CryptographicException">See <see cref="GetECDsaAsync"/>.</exception>
-    public async Task<HsmECDiffieHellman> GetECDiffieHellmanAsync(string label, CancellationToken cancel = default) =>
-        await ECDiffieHellmanAsync(await _labelled.FindAsync(label, Cko.PrivateKey, Ckk.Ec, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+    /// <exception cref="KeyNotFoundException">The user has no elliptic-curve key with this label.</exception>
+    /// <exception cref="CryptographicException">Several elliptic-curve keys have this label.</exception>
+    public Task<HsmECDiffieHellman> GetECDiffieHellmanAsync(string label, CancellationToken cancel = default) =>
+        KeyAsync("Get", label, () => _labelled.FindAsync(new(label, HsmKeyKind.EllipticCurve), cancel), ECDiffieHellmanAsync, cancel);
 
     /// <summary>Returns an AES key.</summary>
     /// <exception cref="KeyNotFoundException">The user has no AES key with this label.</exception>
     /// <exception cref="CryptographicException">Several AES keys have this label.</exception>
-    public async Task<HsmAesGcm> GetAesGcmAsync(string label, CancellationToken cancel = default) =>
-        new(new HsmKey(_login, await _labelled.FindAsync(label, Cko.SecretKey, Ckk.Aes, cancel).ConfigureAwait(false)));
+    public Task<HsmAesGcm> GetAesGcmAsync(string label, CancellationToken cancel = default) =>
+        KeyAsync("Get", label, () => _labelled.FindAsync(new(label, HsmKeyKind.Aes), cancel), AesAsync, cancel);
 
     /// <summary>Creates an RSA key for signing and decrypting. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an RSA key with this label.</exception>
-    public async Task<HsmRsa> CreateRsaAsync(string label, int keySize, CancellationToken cancel = default)
-    {
-        WireAttribute[] publicKey =
-        [
-            Flag(Cka.Verify),
-            Flag(Cka.Encrypt),
-            new(Cka.ModulusBits, BitConverter.GetBytes((ulong)keySize)),
-            new(Cka.PublicExponent, DefaultExponent),
-        ];
-        return await RsaAsync(
-                await CreatePairAsync(label, Ckm.RsaPkcsKeyPairGen, Ckk.Rsa, publicKey, [Cka.Sign, Cka.Decrypt], cancel).ConfigureAwait(false),
-                cancel
-            )
-            .ConfigureAwait(false);
-    }
+    public Task<HsmRsa> CreateRsaAsync(string label, int keySize, CancellationToken cancel = default) =>
+        KeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.Rsa(label, keySize), cancel), RsaAsync, cancel);
 
-    /// <summary>Creates an elliptic-curve key of NIST for signing. It can't be exported from the HSMs.</summary>
+    /// <summary>Creates an elliptic-curve key of NIST for signatures. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an elliptic-curve key with this label.</exception>
-    public async Task<HsmECDsa> CreateECDsaAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
-        await ECDsaAsync(
-                await CreatePairAsync(label, Ckm.EcKeyPairGen, Ckk.Ec, [Flag(Cka.Verify), new(Cka.EcParams, OidOf(curve))], [Cka.Sign], cancel)
-                    .ConfigureAwait(false),
-                cancel
-            )
-            .ConfigureAwait(false);
+    public Task<HsmECDsa> CreateECDsaAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
+        KeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.ECDsa(label, curve), cancel), ECDsaAsync, cancel);
 
     /// <summary>Creates an elliptic-curve key of NIST for key agreement. It can't be exported from the HSMs.</summary>
-    /// <exception cref="CryptographicException">See <see cref="CreateECDsaAsync"/>.</exception>
-    public async Task<HsmECDiffieHellman> CreateECDiffieHellmanAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
-        await ECDiffieHellmanAsync(
-                await CreatePairAsync(label, Ckm.EcKeyPairGen, Ckk.Ec, [new(Cka.EcParams, OidOf(curve))], [Cka.Derive], cancel).ConfigureAwait(false),
-                cancel
-            )
-            .ConfigureAwait(false);
+    /// <exception cref="CryptographicException">The user already has an elliptic-curve key with this label.</exception>
+    public Task<HsmECDiffieHellman> CreateECDiffieHellmanAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
+        KeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.ECDiffieHellman(label, curve), cancel), ECDiffieHellmanAsync, cancel);
 
-    /// <summary>Creates an AES-256 key for encrypting and decrypting. It can't be exported from the HSMs.</summary>
+    /// <summary>Creates an AES-256 key. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an AES key with this label.</exception>
-    public async Task<HsmAesGcm> CreateAesGcmAsync(string label, CancellationToken cancel = default)
-    {
-        WireAttribute[] template =
-        [
-            Name(label),
-            Flag(Cka.Token),
-            Flag(Cka.Private),
-            Flag(Cka.Extractable, false),
-            new(Cka.ValueLen, BitConverter.GetBytes(32UL)),
-        ];
-        return new HsmAesGcm(
-            new HsmKey(
-                _login,
-                await _labelled
-                    .CreateAsync(
-                        label,
-                        Cko.SecretKey,
-                        Ckk.Aes,
-                        [Cka.Encrypt, Cka.Decrypt],
-                        async (session, noUses) =>
-                            [await session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), [.. template, .. noUses], cancel).ConfigureAwait(false)],
-                        cancel
-                    )
-                    .ConfigureAwait(false)
-            )
-        );
-    }
+    public Task<HsmAesGcm> CreateAesGcmAsync(string label, CancellationToken cancel = default) =>
+        KeyAsync("Create", label, () => _labelled.CreateAsync(KeyTemplate.Aes(label), cancel), AesAsync, cancel);
 
-    /// <summary>Returns all keys that the user owns or that are shared with it. Public keys are not included.</summary>
-    public async Task<IReadOnlyList<HsmKeyDescription>> ListAsync(CancellationToken cancel = default)
-    {
-        var keys = new List<HsmKeyDescription>();
-        foreach (var objectClass in (ulong[])[Cko.PrivateKey, Cko.SecretKey])
-        {
-            foreach (var handle in await _login.FindAsync([new(Cka.Class, BitConverter.GetBytes(objectClass))], cancel).ConfigureAwait(false))
-            {
-                var values = await ReadAsync(handle, [Cka.Label, Cka.KeyType], cancel).ConfigureAwait(false);
-                keys.Add(
-                    new HsmKeyDescription(
-                        Encoding.UTF8.GetString(values[0]),
-                        BitConverter.ToUInt64(values[1]) switch
-                        {
-                            Ckk.Rsa => HsmKeyKind.Rsa,
-                            Ckk.Ec => HsmKeyKind.EllipticCurve,
-                            Ckk.Aes => HsmKeyKind.Aes,
-                            _ => HsmKeyKind.Other,
-                        }
-                    )
-                );
-            }
-        }
-
-        return keys;
-    }
-
-    /// <summary>Deletes all of the user's own keys with a label, including public keys.</summary>
-    /// <exception cref="KeyNotFoundException">The user has no key with this label.</exception>
-    public async Task DeleteAsync(string label, CancellationToken cancel = default)
-    {
-        var isFound = false;
-        foreach (var objectClass in (ulong[])[Cko.PublicKey, Cko.PrivateKey, Cko.SecretKey])
-        {
-            foreach (var handle in await _login.FindOwnAsync([new(Cka.Class, BitConverter.GetBytes(objectClass)), Name(label)], cancel).ConfigureAwait(false))
-            {
-                await _login
-                    .AskAsync(
-                        async session =>
-                        {
-                            await session.DestroyObjectAsync(handle, cancel).ConfigureAwait(false);
-                            return true;
-                        },
-                        cancel
-                    )
-                    .ConfigureAwait(false);
-                isFound = true;
-            }
-        }
-
-        if (!isFound)
-        {
-            throw new KeyNotFoundException($"The user has no key with the label {label}.");
-        }
-    }
-
-    /// <summary>Logs out.</summary>
-    public ValueTask DisposeAsync() => _login.DisposeAsync();
-
-    private Task<ulong> CreatePairAsync(string label, ulong mechanism, ulong type, WireAttribute[] publicKey, ulong[] uses, CancellationToken cancel) =>
-        _labelled.CreateAsync(
+    /// <summary>Returns the user's own key with this label, or else creates it like <see cref="CreateRsaAsync"/>. Programs that call this at the same time get the same key.</summary>
+    /// <exception cref="CryptographicException">The existing key has another size, or does not permit the use. Or several keys have this label.</exception>
+    public Task<HsmRsa> GetOrCreateRsaAsync(string label, int keySize, CancellationToken cancel = default) =>
+        KeyAsync(
+            "GetOrCreate",
             label,
-            Cko.PrivateKey,
-            type,
-            uses,
-            async (session, noUses) =>
-            {
-                var made = await session
-                    .GenerateKeyPairAsync(
-                        new WireMechanism(mechanism, 0),
-                        [.. publicKey, Name(label), Flag(Cka.Token)],
-                        [.. noUses, Name(label), Flag(Cka.Token), Flag(Cka.Private), Flag(Cka.Extractable, false)],
-                        cancel
-                    )
-                    .ConfigureAwait(false);
-                return [made.PrivateHandle, made.PublicHandle];
-            },
+            () => _labelled.GetOrCreateAsync(KeyTemplate.Rsa(label, keySize), cancel),
+            async key => Require(await RsaAsync(key).InContext(), key, $"{keySize} bits", rsa => $"{rsa.KeySize} bits"),
             cancel
         );
 
-    private async Task<HsmRsa> RsaAsync(ulong handle, CancellationToken cancel)
+    /// <summary>Returns the user's own key with this label, or else creates it like <see cref="CreateECDsaAsync"/>. Programs that call this at the same time get the same key.</summary>
+    /// <exception cref="CryptographicException">The existing key has another curve, or does not permit the use. Or several keys have this label.</exception>
+    public Task<HsmECDsa> GetOrCreateECDsaAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
+        KeyAsync(
+            "GetOrCreate",
+            label,
+            () => _labelled.GetOrCreateAsync(KeyTemplate.ECDsa(label, curve), cancel),
+            async key => Require(await ECDsaAsync(key).InContext(), key, CurveOf(curve), own => CurveOf(own.ExportParameters(false).Curve)),
+            cancel
+        );
+
+    /// <summary>Returns the user's own key with this label, or else creates it like <see cref="CreateECDiffieHellmanAsync"/>. Programs that call this at the same time get the same key.</summary>
+    /// <exception cref="CryptographicException">The existing key has another curve, or does not permit the use. Or several keys have this label.</exception>
+    public Task<HsmECDiffieHellman> GetOrCreateECDiffieHellmanAsync(string label, ECCurve curve, CancellationToken cancel = default) =>
+        KeyAsync(
+            "GetOrCreate",
+            label,
+            () => _labelled.GetOrCreateAsync(KeyTemplate.ECDiffieHellman(label, curve), cancel),
+            async key => Require(await ECDiffieHellmanAsync(key).InContext(), key, CurveOf(curve), own => CurveOf(own.ExportParameters(false).Curve)),
+            cancel
+        );
+
+    /// <summary>Returns the user's own key with this label, or else creates it like <see cref="CreateAesGcmAsync"/>. Programs that call this at the same time get the same key.</summary>
+    /// <exception cref="CryptographicException">The existing key does not permit the use. Or several keys have this label.</exception>
+    public Task<HsmAesGcm> GetOrCreateAesGcmAsync(string label, CancellationToken cancel = default) =>
+        KeyAsync("GetOrCreate", label, () => _labelled.GetOrCreateAsync(KeyTemplate.Aes(label), cancel), AesAsync, cancel);
+
+    /// <summary>Returns all keys that the user owns or that are shared with it. Public keys are not included.</summary>
+    public Task<IReadOnlyList<HsmKeyDescription>> ListAsync(CancellationToken cancel = default) =>
+        CallAsync("List", null, () => _labelled.ListAsync(cancel), cancel);
+
+    /// <summary>Deletes one of the user's own keys, with its public key and its certificate. Keys of other kinds with this label stay.</summary>
+    /// <exception cref="KeyNotFoundException">The user has no such key.</exception>
+    /// <exception cref="CryptographicException">The user has several such keys. None is deleted.</exception>
+    public Task DeleteKeyAsync(string label, HsmKeyKind kind, CancellationToken cancel = default) =>
+        CallAsync("Delete", label, () => _labelled.DeleteOneAsync(new(label, kind), cancel), cancel);
+
+    /// <summary>Deletes <b>all</b> of the user's own keys with a label, of every kind. To delete one key, use <see cref="DeleteKeyAsync"/>.</summary>
+    /// <exception cref="KeyNotFoundException">The user has no key with this label.</exception>
+    public Task DeleteAsync(string label, CancellationToken cancel = default) =>
+        CallAsync("Delete", label, () => _labelled.DeleteAllAsync(label, cancel), cancel);
+
+    /// <summary>
+    /// Returns the certificate that the user has stored for a key. If there is none, it returns a public certificate for the key with the
+    /// key's label or id, which any user can have stored. The result has no private key.
+    /// </summary>
+    /// <param name="key">A key of this key store.</param>
+    /// <exception cref="KeyNotFoundException">The key has no certificate.</exception>
+    public Task<X509Certificate2> GetCertificateAsync(AsymmetricAlgorithm key, CancellationToken cancel = default) =>
+        CallAsync("GetCertificate", Behind(key).Label, () => _certificates.GetAsync(Behind(key), cancel), cancel);
+
+    /// <summary>Stores the certificate of a key in the cluster, and deletes the one that the user has stored before.</summary>
+    /// <param name="key">A key of this key store.</param>
+    /// <exception cref="CryptographicException">The certificate is for another key.</exception>
+    public Task SetCertificateAsync(AsymmetricAlgorithm key, X509Certificate2 certificate, CancellationToken cancel = default)
     {
-        var values = await ReadAsync(handle, [Cka.Modulus, Cka.PublicExponent], cancel).ConfigureAwait(false);
-        return new HsmRsa(new HsmKey(_login, handle), new RSAParameters { Modulus = values[0], Exponent = values[1] });
+        ArgumentNullException.ThrowIfNull(certificate);
+        return CallAsync("SetCertificate", Behind(key).Label, () => _certificates.SetAsync(Behind(key), certificate, cancel), cancel);
     }
 
-    private async Task<HsmECDsa> ECDsaAsync(ulong handle, CancellationToken cancel) =>
-        new(new HsmKey(_login, handle), await ReadCurveKeyAsync(handle, cancel).ConfigureAwait(false));
+    /// <summary>Succeeds if an HSM serves and the user is logged in. It leaves no entry in the audit log.</summary>
+    public Task CheckAsync(CancellationToken cancel = default) => CallAsync("Check", null, () => _login.GetSettingsAsync(cancel), cancel);
 
-    private async Task<HsmECDiffieHellman> ECDiffieHellmanAsync(ulong handle, CancellationToken cancel) =>
-        new(new HsmKey(_login, handle), await ReadCurveKeyAsync(handle, cancel).ConfigureAwait(false));
+    /// <summary>Logs out. The keys of this key store stop working. Further calls do nothing.</summary>
+    public ValueTask DisposeAsync() => new(OwnThreads.CallAsync(EndAsync));
+
+    /// <inheritdoc cref="DisposeAsync"/>
+    public void Dispose() => OwnThreads.Block(EndAsync);
+
+    private static HsmClient ClientFor(HsmClientOptions options) =>
+        new((options ?? throw new ArgumentNullException(nameof(options))) with { HasOwnThreads = true });
+
+    private static HsmKey Behind(AsymmetricAlgorithm key) =>
+        (key as HsmRsa)?.Key
+        ?? (key as HsmECDsa)?.Key
+        ?? (key as HsmECDiffieHellman)?.Key
+        ?? throw new ArgumentException("The key is not in the HSMs.", nameof(key));
+
+    private static string CurveOf(ECCurve curve) => $"the curve {curve.Oid.Value}";
+
+    private static T Require<T>(T found, HsmKey key, string wanted, Func<T, string> describe)
+        where T : AsymmetricAlgorithm
+    {
+        var actual = describe(found);
+        if (actual == wanted)
+        {
+            return found;
+        }
+
+        found.Dispose();
+        throw new CryptographicException($"The user's key with the label {key.Label} has {actual}, not {wanted}. Choose another label.");
+    }
+
+    private async Task<bool> EndAsync()
+    {
+        await _login.DisposeAsync().InContext();
+        return true;
+    }
+
+    private Task<T> CallAsync<T>(string operation, string? label, Func<Task<T>> call, CancellationToken cancel) =>
+        OwnThreads.CallAsync(() => Telemetry.MeasureAsync(operation, label, async () =>
+            {
+                await _login.StartAsync(cancel).InContext();
+                return await call().InContext();
+            }));
+
+    // Reading the public key is not cancelled, because a cancelled call must not have created a key.
+    private Task<T> KeyAsync<T>(string operation, string label, Func<Task<ulong>> find, Func<HsmKey, Task<T>> read, CancellationToken cancel) =>
+        CallAsync(operation, label, async () => await read(new HsmKey(_login, await find().InContext(), label)).InContext(), cancel);
+
+    private static Task<HsmAesGcm> AesAsync(HsmKey key) => Task.FromResult(new HsmAesGcm(key));
+
+    private async Task<HsmRsa> RsaAsync(HsmKey key)
+    {
+        var values = await _login.ReadAsync(key.Handle, [Cka.Modulus, Cka.PublicExponent], default).InContext();
+        return new HsmRsa(key, new RSAParameters { Modulus = values[0], Exponent = values[1] });
+    }
+
+    private async Task<HsmECDsa> ECDsaAsync(HsmKey key) => new(key, await ReadCurveKeyAsync(key).InContext());
+
+    private async Task<HsmECDiffieHellman> ECDiffieHellmanAsync(HsmKey key) => new(key, await ReadCurveKeyAsync(key).InContext());
 
     // Reads the public key from the private key object, because any user can create a public key with the same label.
-    private async Task<ECParameters> ReadCurveKeyAsync(ulong privateKey, CancellationToken cancel)
+    private async Task<ECParameters> ReadCurveKeyAsync(HsmKey key)
     {
         using var read = ECDsa.Create();
-        read.ImportSubjectPublicKeyInfo((await ReadAsync(privateKey, [Cka.PublicKeyInfo], cancel).ConfigureAwait(false))[0], out _);
+        read.ImportSubjectPublicKeyInfo((await _login.ReadAsync(key.Handle, [Cka.PublicKeyInfo], default).InContext())[0], out _);
         return read.ExportParameters(includePrivateParameters: false);
     }
-
-    private async Task<byte[][]> ReadAsync(ulong handle, ulong[] types, CancellationToken cancel) =>
-        [
-            .. (await _login.AskAsync(session => session.GetAttributesAsync(handle, types, cancel), cancel).ConfigureAwait(false)).Select(result =>
-                result.Value?.ToArray() ?? throw new CryptographicException("The HSM did not return the public key.")
-            ),
-        ];
-
-    private static byte[] OidOf(ECCurve curve)
-    {
-        var der = new AsnWriter(AsnEncodingRules.DER);
-        der.WriteObjectIdentifier(curve.Oid?.Value ?? throw new CryptographicException("HSMs support only named curves."));
-        return der.Encode();
-    }
-
-    private static WireAttribute Name(string label) => new(Cka.Label, Encoding.UTF8.GetBytes(label));
-
-    private static WireAttribute Flag(ulong type, bool value = true) => new(type, new[] { value ? (byte)1 : (byte)0 });
 }

@@ -1,4 +1,3 @@
-using Strongroom.Client.Connections;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Keys;
@@ -19,27 +18,31 @@ public sealed class HsmRsa : RSA
         LegalKeySizesValue = [new KeySizes(KeySizeValue, KeySizeValue, 0)];
     }
 
+    internal HsmKey Key => _key;
+
     public override string? KeyExchangeAlgorithm => "RSA";
 
     public override string SignatureAlgorithm => "RSA";
 
     public override RSAParameters ExportParameters(bool includePrivateParameters) =>
-        includePrivateParameters
-            ? throw new CryptographicException("The private key can't be exported from the HSMs.")
-            : _public.ExportParameters(includePrivateParameters: false);
+        includePrivateParameters ? throw HsmKey.NotExportable() : _public.ExportParameters(includePrivateParameters: false);
 
     public override void ImportParameters(RSAParameters parameters) =>
         throw new NotSupportedException("This object represents a key in the HSMs and can't import another one.");
 
     public override byte[] SignHash(byte[] hash, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding) =>
-        BlockingCall.Run(() => SignHashAsync(hash, hashAlgorithm, padding));
+        OwnThreads.Block(() => SignAsync(hash, hashAlgorithm, padding, default));
 
     /// <summary>Signs a digest.</summary>
     /// <param name="hash">The digest.</param>
     /// <param name="hashAlgorithm">The algorithm that computed the digest.</param>
     /// <param name="padding">PKCS#1 v1.5, or PSS with a salt as long as the digest.</param>
-    /// <exception cref="CryptographicException">The HSM refuses, or no HSM answers.</exception>
-    public Task<byte[]> SignHashAsync(byte[] hash, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding, CancellationToken cancel = default)
+    /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
+    /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
+    public Task<byte[]> SignHashAsync(byte[] hash, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding, CancellationToken cancel = default) =>
+        OwnThreads.CallAsync(() => SignAsync(hash, hashAlgorithm, padding, cancel));
+
+    private Task<byte[]> SignAsync(byte[] hash, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(hash);
         ArgumentNullException.ThrowIfNull(padding);
@@ -61,11 +64,16 @@ public sealed class HsmRsa : RSA
 
     public override byte[] Encrypt(byte[] data, RSAEncryptionPadding padding) => _public.Encrypt(data, padding);
 
-    public override byte[] Decrypt(byte[] data, RSAEncryptionPadding padding) => BlockingCall.Run(() => DecryptAsync(data, padding));
+    public override byte[] Decrypt(byte[] data, RSAEncryptionPadding padding) => OwnThreads.Block(() => OpenAsync(data, padding, default));
 
     /// <summary>Decrypts data that was encrypted with the public key.</summary>
-    /// <exception cref="CryptographicException">The data can't be decrypted, the HSM refuses, or no HSM answers.</exception>
-    public Task<byte[]> DecryptAsync(byte[] data, RSAEncryptionPadding padding, CancellationToken cancel = default)
+    /// <exception cref="CryptographicException">The data can't be decrypted.</exception>
+    /// <exception cref="HsmKeyUnavailableException">No HSM serves.</exception>
+    /// <exception cref="HsmKeyRefusedException">The HSM does not permit the use of the key.</exception>
+    public Task<byte[]> DecryptAsync(byte[] data, RSAEncryptionPadding padding, CancellationToken cancel = default) =>
+        OwnThreads.CallAsync(() => OpenAsync(data, padding, cancel));
+
+    private Task<byte[]> OpenAsync(byte[] data, RSAEncryptionPadding padding, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(padding);
         if (padding.Mode == RSAEncryptionPaddingMode.Pkcs1)

@@ -4,26 +4,23 @@ using Strongroom.Pkcs11;
 namespace Strongroom.Client.Keys;
 
 /// <summary>
-/// Finds and creates a user's keys by their labels. A label is not enough to identify a key: HSMs accept any number of keys with the same
-/// label, every crypto user sees all public keys, and any owner can share a key with the user.
+/// Finds, creates and deletes a user's keys by their labels. A label is not enough to identify a key: HSMs accept any number of keys with the
+/// same label, every crypto user sees all public keys, and any owner can share a key with the user.
 /// </summary>
-internal sealed class LabelledKeys(StandingLogin login)
+internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certificates)
 {
-    private const int Attempts = 6,
-        MinPause = 10,
-        MaxPause = 250;
+    // Further attempts are needed if another program deletes the key, or creates it in steps at an older HSM.
+    private const int Attempts = 20;
 
-    /// <summary>Returns the only key with a type and label.</summary>
-    /// <exception cref="KeyNotFoundException">There is none.</exception>
-    /// <exception cref="CryptographicException">There are several.</exception>
-    public async Task<ulong> FindAsync(string label, ulong objectClass, ulong type, CancellationToken cancel)
+    private readonly KeyCreation _creation = new(login);
+
+    /// <summary>Returns the only key with a name. The user's own key is preferred.</summary>
+    public async Task<ulong> FindAsync(KeyName name, CancellationToken cancel)
     {
         try
         {
-            return await login
-                .FindOneAsync(Template(label, objectClass, type), $"{NameOf(objectClass)} keys of this type with the label {label}", cancel)
-                .ConfigureAwait(false)
-                ?? throw new KeyNotFoundException($"The user has no {NameOf(objectClass)} key of this type with the label {label}.");
+            return await login.FindOneAsync(name.Search, $"{name.Adjective} keys of this type with the label {name.Label}", cancel).InContext()
+                ?? throw Missing(name);
         }
         catch (HsmRefusedException several) when (several.Rv == Ckr.TemplateInconsistent)
         {
@@ -31,63 +28,102 @@ internal sealed class LabelledKeys(StandingLogin login)
         }
     }
 
-    /// <summary>Creates a key, and makes sure that it is the user's only one with this type and label.</summary>
-    /// <param name="label">The key's label.</param>
-    /// <param name="objectClass">The key's object class. For a key pair, that of the private key.</param>
-    /// <param name="type">The key's type.</param>
-    /// <param name="uses">The attributes that permit the key's uses.</param>
-    /// <param name="create">Creates the key with the given attributes, which permit no use yet. Returns the key's handle. For a key pair,
-    /// returns the private key's handle and then the public key's.</param>
-    /// <exception cref="CryptographicException">The user already has such a key.</exception>
-    public async Task<ulong> CreateAsync(
-        string label,
-        ulong objectClass,
-        ulong type,
-        ulong[] uses,
-        Func<HsmSession, WireAttribute[], Task<ulong[]>> create,
-        CancellationToken cancel
-    )
+    // The search only saves the time to generate a key. The HSM decides.
+    public async Task<ulong> CreateAsync(KeyTemplate template, CancellationToken cancel) =>
+        (await login.FindOwnAsync(template.Name.Search, cancel).InContext()).Count == 0 && await _creation.TryAsync(template, cancel).InContext() is { } made
+            ? made
+            : throw new CryptographicException(
+                $"The user already has a {template.Name.Adjective} key of this type with the label {template.Name.Label}. Choose another label, or delete that key first."
+            );
+
+    /// <summary>Ignores shared keys. Otherwise another user could choose the program's key by sharing one first.</summary>
+    public async Task<ulong> GetOrCreateAsync(KeyTemplate template, CancellationToken cancel)
     {
-        var template = Template(label, objectClass, type);
-        for (var attempt = 0; attempt < Attempts && (await login.FindOwnAsync(template, cancel).ConfigureAwait(false)).Count == 0; attempt++)
+        for (var attempt = 1; ; attempt++)
         {
-            // Another program may create a key with the same label at the same time. Each program looks for other keys after it has created
-            // its own, so at most one of them finds only its own key and permits its use. The others delete their keys, which nobody can
-            // have used yet, and look again.
-            var made = await login.AskAsync(session => create(session, Permitting(uses, false)), cancel).ConfigureAwait(false);
-            if ((await login.FindOwnAsync(template, cancel).ConfigureAwait(false)).Count == 1)
+            var own = await login.FindOwnAsync(template.Name.Search, cancel).InContext();
+            if (own is [var only] && await login.TryReadAsync(only, template.Uses, cancel).InContext() is { } uses && uses.Any(use => use is [not 0]))
             {
-                await DoAsync(session => session.SetAttributesAsync(made[0], Permitting(uses, true), cancel), cancel).ConfigureAwait(false);
-                return made[0];
+                return only;
             }
 
-            foreach (var handle in made)
+            if (own is [] && await _creation.TryAsync(template, cancel).InContext() is { } made)
             {
-                await DoAsync(session => session.DestroyObjectAsync(handle, cancel), cancel).ConfigureAwait(false);
+                return made;
             }
 
-            await Task.Delay(RandomNumberGenerator.GetInt32(MinPause, MaxPause), cancel).ConfigureAwait(false);
+            if (attempt == Attempts)
+            {
+                throw own.Count > 1
+                    ? Several(template.Name, own.Count)
+                    : new CryptographicException($"The user's key with the label {template.Name.Label} does not permit this use. Choose another label.");
+            }
+
+            await KeyCreation.PauseAsync(cancel).InContext();
         }
-
-        throw new CryptographicException(
-            $"The user already has a {NameOf(objectClass)} key of this type with the label {label}. Choose another label, or delete that key first."
-        );
     }
 
-    private Task<bool> DoAsync(Func<HsmSession, Task> act, CancellationToken cancel) =>
-        login.AskAsync(
-            async session =>
+    public async Task<IReadOnlyList<HsmKeyDescription>> ListAsync(CancellationToken cancel)
+    {
+        var keys = new List<HsmKeyDescription>();
+        foreach (var objectClass in (ulong[])[Cko.PrivateKey, Cko.SecretKey])
+        {
+            foreach (var handle in await login.FindAsync([KeyTemplate.Number(Cka.Class, objectClass)], cancel).InContext())
             {
-                await act(session).ConfigureAwait(false);
-                return true;
-            },
-            cancel
-        );
+                if (await login.TryReadAsync(handle, [Cka.Label, Cka.KeyType], cancel).InContext() is [var label, var type])
+                {
+                    keys.Add(new(Encoding.UTF8.GetString(label), KeyName.KindOf(BitConverter.ToUInt64(type))));
+                }
+            }
+        }
 
-    private static WireAttribute[] Template(string label, ulong objectClass, ulong type) =>
-        [new(Cka.Class, BitConverter.GetBytes(objectClass)), new(Cka.KeyType, BitConverter.GetBytes(type)), new(Cka.Label, Encoding.UTF8.GetBytes(label))];
+        return keys;
+    }
 
-    private static WireAttribute[] Permitting(ulong[] uses, bool value) => [.. uses.Select(use => new WireAttribute(use, new[] { value ? (byte)1 : (byte)0 }))];
+    /// <summary>The key goes first. So if the HSM refuses to delete it, its public key and its certificate stay too.</summary>
+    public async Task<bool> DeleteOneAsync(KeyName name, CancellationToken cancel)
+    {
+        var own = await login.FindOwnAsync(name.Search, cancel).InContext();
+        var handle = own is [var only] ? only : throw (own is [] ? Missing(name) : Several(name, own.Count));
+        var publicKey = (await login.TryReadAsync(handle, [Cka.PublicKeyInfo], cancel).InContext() ?? throw Missing(name))[0];
+        List<ulong> companions = [];
+        if (name.Class == Cko.PrivateKey)
+        {
+            companions.AddRange(await certificates.FindOwnAsync(name.Label, publicKey, cancel).InContext());
+            foreach (var other in await login.FindOwnAsync(name.SearchFor(Cko.PublicKey), cancel).InContext())
+            {
+                companions.AddRange(
+                    await login.TryReadAsync(other, [Cka.PublicKeyInfo], cancel).InContext() is [var info] && info.SequenceEqual(publicKey) ? [other] : []
+                );
+            }
+        }
 
-    private static string NameOf(ulong objectClass) => objectClass == Cko.PrivateKey ? "private" : "secret";
+        await login.DestroyAsync(handle, cancel).InContext();
+        foreach (var companion in companions)
+        {
+            await login.DestroyAsync(companion, CancellationToken.None).InContext();
+        }
+
+        return true;
+    }
+
+    public async Task<bool> DeleteAllAsync(string label, CancellationToken cancel)
+    {
+        var isFound = false;
+        foreach (var objectClass in (ulong[])[Cko.PrivateKey, Cko.SecretKey, Cko.PublicKey])
+        {
+            foreach (var handle in await login.FindOwnAsync([KeyTemplate.Number(Cka.Class, objectClass), KeyTemplate.Label(label)], cancel).InContext())
+            {
+                await login.DestroyAsync(handle, cancel).InContext();
+                isFound = true;
+            }
+        }
+
+        return isFound ? true : throw new KeyNotFoundException($"The user has no key with the label {label}.");
+    }
+
+    private static KeyNotFoundException Missing(KeyName name) => new($"The user has no {name.Adjective} key of this type with the label {name.Label}.");
+
+    private static CryptographicException Several(KeyName name, int count) =>
+        new($"The user has {count} {name.Adjective} keys of this type with the label {name.Label}. Change the label of all but one of them.");
 }

@@ -50,7 +50,7 @@ public sealed partial class KeyTypesTests
             Assert.Equal(Message, (await _others.GetAesGcmAsync(label, Cancel)).Decrypt(shared));
             await _keys.CreateAesGcmAsync(label, Cancel);
             var secret = (await _keys.GetAesGcmAsync(label, Cancel)).Encrypt(Message);
-            Assert.Throws<CryptographicException>(() => _others.GetAesGcmAsync(label, Cancel).Result.Decrypt(secret));
+            Assert.Throws<AuthenticationTagMismatchException>(() => _others.GetAesGcmAsync(label, Cancel).Result.Decrypt(secret));
         }
     }
 

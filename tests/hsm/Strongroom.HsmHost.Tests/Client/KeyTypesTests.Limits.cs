@@ -25,7 +25,7 @@ public sealed partial class KeyTypesTests
         Assert.All(decrypted, one => Assert.True(plaintext.AsSpan().SequenceEqual(one)));
 
         encrypted[^1] ^= 1;
-        await Assert.ThrowsAsync<CryptographicException>(() => aes.DecryptAsync(encrypted, associated, Cancel));
+        await Assert.ThrowsAsync<AuthenticationTagMismatchException>(() => aes.DecryptAsync(encrypted, associated, Cancel));
     }
 
     [Theory]
@@ -47,7 +47,7 @@ public sealed partial class KeyTypesTests
             () => rsa.Decrypt(input, RSAEncryptionPadding.Pkcs1),
             () => ecdsa.SignHash(input),
         ];
-        Assert.All(calls, call => Assert.Contains("too long", Assert.Throws<CryptographicException>(call).Message, StringComparison.Ordinal));
+        Assert.All(calls, call => Assert.Contains("too long", Assert.ThrowsAny<CryptographicException>(call).Message, StringComparison.Ordinal));
         Assert.Equal(Message, aes.Decrypt(encrypted));
 
         await using var client = new HsmClient(hsm.Options with { Connections = 1, TriesAgain = false });

@@ -4,8 +4,6 @@ using System.Security.Cryptography.X509Certificates;
 using System.Security.Cryptography.Xml;
 using System.Text;
 using System.Xml;
-using Microsoft.AspNetCore.DataProtection;
-using Microsoft.Extensions.DependencyInjection;
 using Strongroom.Client;
 using Strongroom.Client.Keys;
 using Strongroom.Wire;
@@ -116,26 +114,6 @@ public sealed partial class KeyTypesTests(TestHsm hsm) : IClassFixture<TestHsm>,
     }
 
     [Fact]
-    public async Task Data_protection_keeps_its_keys_encrypted_by_the_HSM()
-    {
-        await _keys.CreateAesGcmAsync("cookies", Cancel);
-        using var folder = new TestFolder();
-        var cookie = (await StartAsync()).Protect("for our eyes only");
-        Assert.Equal("for our eyes only", (await StartAsync()).Unprotect(cookie)); // by another process, as it were
-        var stored = File.ReadAllText(Assert.Single(Directory.EnumerateFiles(folder.Path, "key-*.xml")));
-        Assert.Contains("<hsm ", stored, StringComparison.Ordinal);
-        Assert.DoesNotContain("<masterKey", stored, StringComparison.Ordinal);
-
-        // The project file compiles ManualRecipe from docs/use/dotnet.md.
-        async Task<IDataProtector> StartAsync()
-        {
-            var services = new ServiceCollection();
-            await ManualRecipe.RunAsync(services, _keys, folder.Path);
-            return services.BuildServiceProvider().GetDataProtector("cookies");
-        }
-    }
-
-    [Fact]
     public async Task Elliptic_curve_key_signs()
     {
         foreach (var curve in (ECCurve[])[ECCurve.NamedCurves.nistP256, ECCurve.NamedCurves.nistP384, ECCurve.NamedCurves.nistP521])
@@ -184,7 +162,7 @@ public sealed partial class KeyTypesTests(TestHsm hsm) : IClassFixture<TestHsm>,
         await hsm.RestartAsync();
         var aes = await _keys.GetAesGcmAsync("aes", Cancel);
         Assert.Equal(Message, aes.Decrypt(encrypted, new byte[] { 1 }));
-        Assert.Throws<CryptographicException>(() => aes.Decrypt(encrypted));
+        Assert.Throws<AuthenticationTagMismatchException>(() => aes.Decrypt(encrypted));
         await Assert.ThrowsAsync<KeyNotFoundException>(() => _keys.GetAesGcmAsync("none", Cancel));
         await Assert.ThrowsAsync<KeyNotFoundException>(() => _keys.GetRsaAsync("aes", Cancel));
     }

@@ -1,0 +1,74 @@
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Strongroom.AspNetCore;
+using Strongroom.Client;
+using Strongroom.Client.Keys;
+
+// As in Microsoft's own packages, the methods are found without a using directive.
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Adds a Strongroom cluster to an application's services.</summary>
+public static class StrongroomHosting
+{
+    /// <summary>
+    /// Adds one <see cref="HsmKeyStore"/> for the whole application. It logs in at its first call, so the application also starts during an
+    /// outage of the cluster.
+    /// </summary>
+    /// <param name="configure">Changes the options after they were read from the section "Strongroom" of the configuration.</param>
+    public static IServiceCollection AddStrongroom(this IServiceCollection services, Action<StrongroomOptions>? configure = null)
+    {
+        var options = services.AddOptions<StrongroomOptions>();
+        if (!services.Any(service => service.ServiceType == typeof(Added)))
+        {
+            options
+                .Configure<IServiceProvider>((one, provider) => one.Bind(provider.GetService<IConfiguration>()))
+                .PostConfigure(one => one.Complete())
+                .ValidateOnStart();
+            services.AddSingleton(new Added()).TryAddSingleton(CreateKeyStore);
+        }
+
+        return configure is null ? services : options.Configure(configure).Services;
+    }
+
+    /// <summary>
+    /// Encrypts the keys of ASP.NET's data protection with the user's AES key that has this label. The key is created if it does not exist.
+    /// This method also calls <see cref="AddStrongroom"/>.
+    /// </summary>
+    public static IDataProtectionBuilder ProtectKeysWithStrongroom(this IDataProtectionBuilder builder, string label)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(label);
+        var services = builder.Services.AddStrongroom();
+        services
+            .AddOptions<KeyManagementOptions>()
+            .Configure<IServiceProvider>((options, provider) => options.XmlEncryptor = new HsmXmlEncryptor(provider, label));
+        if (services.LastOrDefault(service => service.ServiceType == typeof(IKeyManager))?.ImplementationType == typeof(XmlKeyManager))
+        {
+            services.Replace(ServiceDescriptor.Singleton<IKeyManager, RereadingKeyManager>());
+        }
+
+        return builder;
+    }
+
+    private static HsmKeyStore CreateKeyStore(IServiceProvider services)
+    {
+        var factory = services.GetRequiredService<IOptionsFactory<StrongroomOptions>>();
+        var options = factory.Create(Options.Options.DefaultName);
+        var client = HsmClientOptions.FromFile(options.ConfigurationFile, options.Cluster) with
+        {
+            Logger = services.GetService<ILoggerFactory>()?.CreateLogger("Strongroom.Client"),
+        };
+        return new HsmKeyStore(options.ConfigureClient?.Invoke(client) ?? client, options.User!, cancel =>
+        {
+            // Another user's password would count as a wrong attempt.
+            var current = factory.Create(Options.Options.DefaultName);
+            return (current.User == options.User ? current : options).ReadPasswordAsync(cancel);
+        });
+    }
+
+    private sealed class Added;
+}

@@ -1,0 +1,102 @@
+using System.Formats.Asn1;
+using System.Numerics;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Pkcs11;
+
+namespace Strongroom.Client.Keys;
+
+/// <summary>
+/// Stores certificates as objects with the label and id of their key. Every user can create a public certificate for any key. So the stored
+/// ones are private objects, which only their owner sees, and these are preferred.
+/// </summary>
+internal sealed class KeyCertificates(StandingLogin login)
+{
+    private static readonly WireAttribute Class = KeyTemplate.Number(Cka.Class, Cko.Certificate);
+
+    public async Task<X509Certificate2> GetAsync(HsmKey key, CancellationToken cancel)
+    {
+        var (publicKey, id) = await DescribeAsync(key, cancel).InContext();
+        WireAttribute[][] searches =
+        [
+            OwnWith(key.Label),
+            [Class, KeyTemplate.Label(key.Label)],
+            .. id.Length > 0 ? new WireAttribute[][] { [Class, new(Cka.Id, id)] } : [],
+        ];
+        foreach (var search in searches)
+        {
+            // Programs that store at the same time can leave several. Then all programs choose the same one.
+            if (await FindAsync(search, publicKey, cancel).InContext() is { Count: > 0 } found)
+            {
+                return X509CertificateLoader.LoadCertificate(found.MaxBy(one => (one.NotBefore, one.Handle)).Value);
+            }
+        }
+
+        throw new KeyNotFoundException($"The key with the label {key.Label} has no certificate. Store one with SetCertificateAsync.");
+    }
+
+    /// <summary>The new certificate is stored before the old ones are deleted, so the key always has one.</summary>
+    public async Task<bool> SetAsync(HsmKey key, X509Certificate2 certificate, CancellationToken cancel)
+    {
+        var (publicKey, id) = await DescribeAsync(key, cancel).InContext();
+        if (!IsFor(certificate, publicKey))
+        {
+            throw new CryptographicException($"The certificate for {certificate.Subject} does not belong to the key with the label {key.Label}.");
+        }
+
+        var serialNumber = new AsnWriter(AsnEncodingRules.DER);
+        serialNumber.WriteInteger(new BigInteger(certificate.SerialNumberBytes.Span, isBigEndian: true));
+        WireAttribute[] template =
+        [
+            .. OwnWith(key.Label),
+            KeyTemplate.Flag(Cka.Token),
+            KeyTemplate.Number(Cka.CertificateType, 0), // CKC_X_509
+            new(Cka.Id, id),
+            new(Cka.Subject, certificate.SubjectName.RawData),
+            new(Cka.Issuer, certificate.IssuerName.RawData),
+            new(Cka.SerialNumber, serialNumber.Encode()),
+            new(Cka.Value, certificate.RawData),
+        ];
+        var former = await FindOwnAsync(key.Label, publicKey, cancel).InContext();
+        await login.AskAsync(session => session.CreateObjectAsync(template, cancel), cancel).InContext();
+        foreach (var handle in former)
+        {
+            await login.DestroyAsync(handle, CancellationToken.None).InContext();
+        }
+
+        return true;
+    }
+
+    /// <summary>Returns the certificates that this user has stored for a key.</summary>
+    public async Task<ulong[]> FindOwnAsync(string label, byte[] publicKey, CancellationToken cancel) =>
+        [.. (await FindAsync(OwnWith(label), publicKey, cancel).InContext()).Select(one => one.Handle)];
+
+    private static WireAttribute[] OwnWith(string label) => [Class, KeyTemplate.Flag(Cka.Private), KeyTemplate.Label(label)];
+
+    private static bool IsFor(X509Certificate2 certificate, byte[] publicKey) => certificate.PublicKey.ExportSubjectPublicKeyInfo().SequenceEqual(publicKey);
+
+    private async Task<(byte[] PublicKey, byte[] Id)> DescribeAsync(HsmKey key, CancellationToken cancel)
+    {
+        var values = await login.ReadAsync(key.Handle, [Cka.PublicKeyInfo, Cka.Id], cancel).InContext();
+        return (values[0], values[1]);
+    }
+
+    private async Task<List<(ulong Handle, DateTime NotBefore, byte[] Value)>> FindAsync(WireAttribute[] search, byte[] publicKey, CancellationToken cancel)
+    {
+        List<(ulong, DateTime, byte[])> found = [];
+        foreach (var handle in await login.FindAsync(search, cancel).InContext())
+        {
+            var value = (await login.TryReadAsync(handle, [Cka.Value], cancel).InContext())?[0];
+            try
+            {
+                using var certificate = value is null or [] ? null : X509CertificateLoader.LoadCertificate(value);
+                found.AddRange(certificate is not null && IsFor(certificate, publicKey) ? [(handle, certificate.NotBefore.ToUniversalTime(), value!)] : []);
+            }
+            catch (CryptographicException)
+            {
+                // The HSM stores any bytes as a certificate.
+            }
+        }
+
+        return found;
+    }
+}

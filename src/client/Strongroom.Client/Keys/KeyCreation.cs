@@ -1,0 +1,95 @@
+using Strongroom.Pkcs11;
+
+namespace Strongroom.Client.Keys;
+
+/// <summary>Creates a key unless the user has one with the same type and label. If the call is cancelled, it returns the key or has created none.</summary>
+internal sealed class KeyCreation(StandingLogin login)
+{
+    private const int Attempts = 6,
+        MinPause = 10,
+        MaxPause = 250;
+
+    private static readonly TimeSpan CancelWithin = TimeSpan.FromSeconds(5);
+
+    /// <summary>Returns the handle of the secret or private key. Null if the label is in use.</summary>
+    public async Task<ulong?> TryAsync(KeyTemplate template, CancellationToken cancel)
+    {
+        try
+        {
+            return await login.AskAsync(session => GenerateAsync(session, template, cancel), cancel).InContext();
+        }
+        catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
+        {
+            return await TryInStepsAsync(template, cancel).InContext();
+        }
+    }
+
+    /// <summary>Waits for a random time, so that programs that have collided don't collide again.</summary>
+    public static Task PauseAsync(CancellationToken cancel) =>
+        OwnThreads.DelayAsync(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(MinPause, MaxPause)), cancel);
+
+    private static async Task<ulong?> GenerateAsync(HsmSession session, KeyTemplate template, CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        var request = new GenerateUniqueKeyRequest(
+            session.Id,
+            session.Client.NextCreation(),
+            new(template.Mechanism, 0),
+            template.OfKey(isUsable: true),
+            template.OfPublicKey
+        );
+        try
+        {
+            return (await session.Client.CallAsync<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>(request, cancel).InContext()).Handle;
+        }
+        catch (OperationCanceledException)
+        {
+            // If the key already exists, it must stay, because another program may be using it.
+            using var deadline = new CancellationTokenSource(CancelWithin, OwnThreads.Time);
+            var cancelling = session.Client.CallAsync<CancelCreationRequest, CancelCreationReply>(new(request.Creation), deadline.Token);
+            await cancelling.InContextQuietly();
+            if (cancelling is { IsCompletedSuccessfully: true, Result.Handle: { } made })
+            {
+                return made;
+            }
+
+            throw;
+        }
+    }
+
+    // For HSMs before 0.7.0. Each program creates a key that permits no use, and then looks for others. So at most one program finds only its
+    // own key, and permits its use. The others delete their keys, and look again. An attempt can't be cancelled, because its key would stay.
+    private async Task<ulong?> TryInStepsAsync(KeyTemplate template, CancellationToken cancel)
+    {
+        for (var attempt = 0; attempt < Attempts && (await login.FindOwnAsync(template.Name.Search, cancel).InContext()).Count == 0; attempt++)
+        {
+            var made = await login.AskAsync(session => GenerateUnusableAsync(session, template), cancel).InContext();
+            if ((await login.FindOwnAsync(template.Name.Search, CancellationToken.None).InContext()).Count == 1)
+            {
+                await login.DoAsync(session => session.SetAttributesAsync(made[0], template.Permitting(true)), CancellationToken.None).InContext();
+                return made[0];
+            }
+
+            foreach (var handle in made)
+            {
+                await login.DestroyAsync(handle, CancellationToken.None).InContext();
+            }
+
+            await PauseAsync(cancel).InContext();
+        }
+
+        return null;
+    }
+
+    private static async Task<ulong[]> GenerateUnusableAsync(HsmSession session, KeyTemplate template)
+    {
+        var (mechanism, key) = (new WireMechanism(template.Mechanism, 0), template.OfKey(isUsable: false));
+        if (template.OfPublicKey is [])
+        {
+            return [await session.GenerateKeyAsync(mechanism, key).InContext()];
+        }
+
+        var pair = await session.GenerateKeyPairAsync(mechanism, template.OfPublicKey, key).InContext();
+        return [pair.PrivateHandle, pair.PublicHandle];
+    }
+}

@@ -1,0 +1,51 @@
+using Strongroom.Pkcs11;
+
+namespace Strongroom.Client.Keys;
+
+/// <summary>Single steps with the objects of a user.</summary>
+internal static class StoredObjects
+{
+    /// <summary>Returns the values of attributes. A value is empty if the object does not have it.</summary>
+    public static async Task<byte[][]> ReadAsync(this StandingLogin login, ulong handle, ulong[] types, CancellationToken cancel) =>
+        [
+            .. (await login.AskAsync(session => session.GetAttributesAsync(handle, types, cancel), cancel).InContext()).Select(result =>
+                result.Value?.ToArray() ?? []
+            ),
+        ];
+
+    /// <summary>Like <see cref="ReadAsync"/>. Returns null if another program has just deleted the object.</summary>
+    public static async Task<byte[][]?> TryReadAsync(this StandingLogin login, ulong handle, ulong[] types, CancellationToken cancel)
+    {
+        try
+        {
+            return await login.ReadAsync(handle, types, cancel).InContext();
+        }
+        catch (HsmRefusedException gone) when (gone.Rv == Ckr.ObjectHandleInvalid)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Also succeeds if another program has just deleted the object.</summary>
+    public static async Task DestroyAsync(this StandingLogin login, ulong handle, CancellationToken cancel)
+    {
+        try
+        {
+            await login.DoAsync(session => session.DestroyObjectAsync(handle, cancel), cancel).InContext();
+        }
+        catch (HsmRefusedException gone) when (gone.Rv == Ckr.ObjectHandleInvalid)
+        {
+            // The purpose is reached.
+        }
+    }
+
+    public static Task DoAsync(this StandingLogin login, Func<HsmSession, Task> act, CancellationToken cancel) =>
+        login.AskAsync(
+            async session =>
+            {
+                await act(session).InContext();
+                return true;
+            },
+            cancel
+        );
+}

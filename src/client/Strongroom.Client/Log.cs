@@ -1,0 +1,21 @@
+using Microsoft.Extensions.Logging;
+
+namespace Strongroom.Client;
+
+internal static partial class Log
+{
+    [LoggerMessage(1, LogLevel.Warning, "The connection to {Hsm} was lost during {Calls} calls: {Cause}")]
+    public static partial void ConnectionLost(this ILogger logger, string hsm, int calls, string cause);
+
+    [LoggerMessage(2, LogLevel.Warning, "Cannot connect to an HSM: {Cause}")]
+    public static partial void NotReached(this ILogger logger, string cause);
+
+    [LoggerMessage(3, LogLevel.Information, "The client has moved from {Former} to {Hsm}")]
+    public static partial void HomeChanged(this ILogger logger, string former, string hsm);
+
+    [LoggerMessage(4, LogLevel.Information, "{User} has logged in")]
+    public static partial void LoggedIn(this ILogger logger, string user);
+
+    [LoggerMessage(5, LogLevel.Error, "{User} cannot log in: {Cause}")]
+    public static partial void LoginRefused(this ILogger logger, string user, string cause);
+}

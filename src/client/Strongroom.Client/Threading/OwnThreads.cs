@@ -1,0 +1,180 @@
+namespace Strongroom.Client.Threading;
+
+/// <summary>
+/// Threads that run the work of key stores instead of the thread pool. Libraries for JWT, CMS and XML sign synchronously, so all threads of
+/// the pool may be waiting for the client. Work that has entered this context stays in it, including its timers and its background work.
+/// Other clients use the thread pool, so that a server's requests stay on their threads.
+/// </summary>
+/// <remarks>
+/// In this project, await with <see cref="Awaiting.InContext(Task)"/>, and take timers from <see cref="Time"/>. Work may block here, because
+/// another thread starts if more work is waiting.
+/// </remarks>
+internal sealed class OwnThreads : SynchronizationContext
+{
+    private static readonly TimeSpan IdleLifetime = TimeSpan.FromSeconds(20);
+    private static readonly OwnThreads Context = new();
+
+    [ThreadStatic]
+    private static bool _isBlockingCaller;
+
+    // Guards itself and the two fields below, and wakes idle threads.
+    private readonly Queue<(SendOrPostCallback Run, object? State)> _work = new();
+    private int _idle;
+    private bool _isWaking;
+
+    public static bool AreCurrent => Current == Context;
+
+    /// <summary>Whether this is a thread of the program that will block until its call ends. It can send the request itself.</summary>
+    public static bool IsBlockingCaller => _isBlockingCaller;
+
+    public static TimeProvider Time => AreCurrent ? OwnTimers.Shared : TimeProvider.System;
+
+    /// <summary>Starts a call in this context, and waits until it ends.</summary>
+    public static T Block<T>(Func<Task<T>> call)
+    {
+        Task<T> task;
+        _isBlockingCaller = true;
+        try
+        {
+            task = Enter(call);
+        }
+        finally
+        {
+            _isBlockingCaller = false;
+        }
+
+        // A wait for a task spins first, which takes the cores from other callers. But it also tells the pool to start another thread.
+        if (!task.IsCompleted && !Thread.CurrentThread.IsThreadPoolThread)
+        {
+            using var done = new ManualResetEventSlim(false, spinCount: 0);
+            Enter(() => WhenDone(task, done.Set));
+            done.Wait();
+        }
+
+        return task.GetAwaiter().GetResult();
+    }
+
+    /// <summary>Starts a call in this context. The program's continuations run outside it. A blocking wait for the task needs no thread of the pool.</summary>
+    public static Task<T> CallAsync<T>(Func<Task<T>> call) =>
+        Enter(() =>
+        {
+            var (inner, outer) = (call(), new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously));
+            WhenDone(inner, () => outer.SetFromTask(inner));
+            return outer.Task;
+        });
+
+    /// <summary>Runs a function on the calling thread, in this context.</summary>
+    public static T Enter<T>(Func<T> function)
+    {
+        var before = Current;
+        SetSynchronizationContext(Context);
+        try
+        {
+            return function();
+        }
+        finally
+        {
+            SetSynchronizationContext(before);
+        }
+    }
+
+    /// <summary>Like <see cref="Task.Run(Func{Task})"/>, but the work stays in this context if the caller is in it.</summary>
+    public static Task Start(Func<Task> work) =>
+        Start(async () =>
+        {
+            await work().InContext();
+            return true;
+        });
+
+    /// <inheritdoc cref="Start(Func{Task})"/>
+    public static Task<T> Start<T>(Func<Task<T>> work)
+    {
+        return AreCurrent ? LaterAsync() : Task.Run(work);
+
+        async Task<T> LaterAsync()
+        {
+            await Task.Yield();
+            return await work().InContext();
+        }
+    }
+
+    /// <summary>Runs work on one of these threads, wherever the caller runs.</summary>
+    public static void Queue(SendOrPostCallback work, object? state) => Context.Post(work, state);
+
+    public static Task DelayAsync(TimeSpan time, CancellationToken cancel) => Task.Delay(time, Time, cancel);
+
+    public override void Post(SendOrPostCallback d, object? state)
+    {
+        lock (_work)
+        {
+            _work.Enqueue((d, state));
+            WakeOne();
+        }
+    }
+
+    public override SynchronizationContext CreateCopy() => this;
+
+    private static Task WhenDone(Task task, Action action)
+    {
+        task.InContext().GetAwaiter().UnsafeOnCompleted(action);
+        return task;
+    }
+
+    // Only one thread is woken at a time, and it wakes the next one. So a burst of short work needs few threads.
+    private void WakeOne()
+    {
+        if (_isWaking || _work.Count == 0)
+        {
+            return;
+        }
+
+        _isWaking = true;
+        if (_idle > 0)
+        {
+            Monitor.Pulse(_work);
+            return;
+        }
+
+        try
+        {
+            new Thread(Serve) { IsBackground = true, Name = "Strongroom" }.UnsafeStart();
+        }
+        catch (OutOfMemoryException)
+        {
+            // The system allows no more threads, so the work waits for one that exists.
+            _isWaking = false;
+        }
+    }
+
+    private void Serve()
+    {
+        SetSynchronizationContext(this);
+        for (var isNew = true; RunNext(isNew); isNew = false) { }
+    }
+
+    // Returns false if no work has come for a long time.
+    private bool RunNext(bool isNew)
+    {
+        (SendOrPostCallback Run, object? State) next;
+        lock (_work)
+        {
+            _isWaking &= !isNew;
+            for (var isWoken = true; !_work.TryDequeue(out next); _isWaking = false)
+            {
+                if (!isWoken)
+                {
+                    return false;
+                }
+
+                _idle++;
+                isWoken = Monitor.Wait(_work, IdleLifetime);
+                _idle--;
+            }
+
+            WakeOne();
+        }
+
+        next.Run(next.State);
+        return true;
+    }
+}
