@@ -65,6 +65,18 @@ public sealed class ClusterTrust
     /// </summary>
     public ClusterTrust IgnoringDates() => _keySha256 is null ? this : new(_anchors, _keySha256, _nextKeySha256) { _ignoresDates = true, _file = _file };
 
+    /// <summary>Returns a copy that can follow a new CA or key of the cluster.</summary>
+    /// <param name="renew">Called after a server was not trusted. It returns the current trust from a source that the program trusts.</param>
+    public ClusterTrust RenewedBy(Func<CancellationToken, Task<ClusterTrust>> renew) =>
+        new(_anchors, _keySha256!, _nextKeySha256)
+        {
+            _ignoresDates = _ignoresDates,
+            _file = _file,
+            Renew = renew,
+        };
+
+    internal Func<CancellationToken, Task<ClusterTrust>>? Renew { get; private init; }
+
     /// <summary>Returns a copy with the CA's certificates as its file has them now.</summary>
     internal ClusterTrust ReadAgain() => _file is null ? this : new(_file.ReadAgain(), _keySha256!, _nextKeySha256) { _ignoresDates = _ignoresDates };
 

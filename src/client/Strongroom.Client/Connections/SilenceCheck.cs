@@ -46,7 +46,8 @@ internal sealed class SilenceCheck(
             for (var pause = FirstPause; IsSilent(); pause = pause.Next)
             {
                 var within = connector.Hellos.Timeout(AnswerWithin);
-                if (acceptsConnections || hsm.Connections.IsHeardWithin(within))
+                // Only data that arrived well after the silence began shows that the HSM works.
+                if (acceptsConnections || hsm.Connections.IsHeardWithin(TimeSpan.FromTicks(Math.Min(within.Ticks, connection.Silence.Ticks / 2))))
                 {
                     hsm.Connections.IsSilent = false;
                     ReplaceIfForgotten(connection);

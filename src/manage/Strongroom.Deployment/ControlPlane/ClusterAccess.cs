@@ -19,14 +19,12 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
 
     public HsmClientOptions ToOptions(ControlPlaneClient control)
     {
-        var anchors = new X509Certificate2Collection();
-        anchors.ImportFromPem(TrustAnchor);
         var certificate = AskForCertificate(control, last: null);
         return new HsmClientOptions
         {
             ClusterId = Cluster,
             Hsms = [.. Hsms.Select(IPEndPoint.Parse)],
-            Trust = new ClusterTrust(anchors, KeySha256),
+            Trust = ToTrust().RenewedBy(async cancel => (await control.AskAsync(ControlRequests.ReachCluster, Cluster, cancel)).ToTrust()),
             ClientCertificate = certificate,
             ReadClientCertificate = () => certificate = AskForCertificate(control, certificate),
             Application = "strongroom",
@@ -53,6 +51,13 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
             '\n',
             [own.ExportCertificatePem(), .. context.IntermediateCertificates.Select(one => one.ExportCertificatePem()), key?.ExportPkcs8PrivateKeyPem()]
         );
+    }
+
+    private ClusterTrust ToTrust()
+    {
+        var anchors = new X509Certificate2Collection();
+        anchors.ImportFromPem(TrustAnchor);
+        return new(anchors, KeySha256);
     }
 
     private SslStreamCertificateContext? AskForCertificate(ControlPlaneClient control, SslStreamCertificateContext? last)
