@@ -11,6 +11,7 @@ import java.security.Key;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.Security;
 import java.security.Signature;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,9 +74,12 @@ public final class Stories {
                 return find(provider, "j".repeat(numbers[0])) == null ? "lost" : "ok";
             }
             case "second-user" -> {
+                // Java installs only the first of both.
                 CloudHsmProvider second = connect();
-                sign(second, find(second, "java-signing"));
+                Security.addProvider(second);
+                Security.addProvider(provider);
                 second.disconnect();
+                sign((CloudHsmProvider) Security.getProvider("CloudHSM"), signing);
             }
             case "busy" -> {
                 isBusy = true;

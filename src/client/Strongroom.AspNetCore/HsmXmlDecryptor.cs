@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection.XmlEncryption;
 using Microsoft.Extensions.DependencyInjection;
-using Strongroom.Client.Keys;
 
 namespace Strongroom.AspNetCore;
 
@@ -20,8 +19,11 @@ public sealed class HsmXmlDecryptor(IServiceProvider services) : IXmlDecryptor
         byte[] plaintext = [];
         try
         {
-            var key = services.GetRequiredService<HsmKeyStore>().GetAesGcmAsync(label).GetAwaiter().GetResult();
-            plaintext = key.Decrypt(Convert.FromBase64String(encryptedElement.Value), HsmXmlEncryptor.Purpose);
+            var encrypted = Convert.FromBase64String(encryptedElement.Value);
+            plaintext = (services.GetService<ProtectionCalls>() ?? new(services)).Run(
+                (keys, cancel) => keys.GetAesGcmAsync(label, cancel),
+                (key, cancel) => key.DecryptAsync(encrypted, HsmXmlEncryptor.Purpose, cancel)
+            );
             return XElement.Load(new MemoryStream(plaintext));
         }
         finally

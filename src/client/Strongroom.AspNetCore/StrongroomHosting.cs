@@ -43,9 +43,8 @@ public static class StrongroomHosting
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(label);
         var services = builder.Services.AddStrongroom();
-        services
-            .AddOptions<KeyManagementOptions>()
-            .Configure<IServiceProvider>((options, provider) => options.XmlEncryptor = new HsmXmlEncryptor(provider, label));
+        services.TryAddSingleton<ProtectionCalls>();
+        services.AddOptions<KeyManagementOptions>().Configure<ProtectionCalls>((options, calls) => options.XmlEncryptor = new HsmXmlEncryptor(calls, label));
         if (services.LastOrDefault(service => service.ServiceType == typeof(IKeyManager))?.ImplementationType == typeof(XmlKeyManager))
         {
             services.Replace(ServiceDescriptor.Singleton<IKeyManager, RereadingKeyManager>());
@@ -64,7 +63,7 @@ public static class StrongroomHosting
         };
         return new HsmKeyStore(options.ConfigureClient?.Invoke(client) ?? client, options.User!, cancel =>
         {
-            // Another user's password would count as a wrong attempt.
+            // If User has changed, keep the original settings. The new password would be wrong for this user.
             var current = factory.Create(Options.Options.DefaultName);
             return (current.User == options.User ? current : options).ReadPasswordAsync(cancel);
         });

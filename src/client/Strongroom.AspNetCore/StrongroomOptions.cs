@@ -3,7 +3,7 @@ using Strongroom.Client;
 
 namespace Strongroom.AspNetCore;
 
-/// <summary>How the application reaches its cluster. The texts are read from the section "Strongroom" of the configuration.</summary>
+/// <summary>How the application reaches its cluster. The string properties are read from the section "Strongroom" of the configuration.</summary>
 public sealed class StrongroomOptions
 {
     internal const string Section = "Strongroom";

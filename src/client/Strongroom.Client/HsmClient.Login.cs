@@ -27,6 +27,21 @@ public sealed partial class HsmClient
         }
     }
 
+    /// <summary>Logs a crypto user in. The HSMs count a wrong password only once for each number, however often it is sent.</summary>
+    /// <param name="number">From <see cref="NextCreation"/>.</param>
+    internal async Task LoginAsync(string user, ReadOnlyMemory<byte> password, ulong number)
+    {
+        var pin = PinOf(user, password);
+        try
+        {
+            await SendAsync<LoginRequest, LoginReply>(new((ulong)UserType.User, pin), CancellationToken.None, number).InContext();
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(pin);
+        }
+    }
+
     /// <summary>Returns a challenge for the login of a user with a second factor. The user's key must sign these 32 bytes as a digest.</summary>
     public async Task<ReadOnlyMemory<byte>> BeginMfaLoginAsync(UserType role, string user, CancellationToken cancel = default) =>
         (await CallAsync<BeginMfaLoginRequest, BeginMfaLoginReply>(new((ulong)role, user), cancel).InContext()).Challenge;

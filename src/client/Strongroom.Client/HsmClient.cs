@@ -36,6 +36,8 @@ public sealed partial class HsmClient : IAsyncDisposable
     /// <summary>Id of the home HSM. Empty if no HSM was reached yet.</summary>
     internal string Home => _pool.Home;
 
+    internal bool IsOfKeyStore => _options.HasOwnThreads;
+
     internal ILogger Logger => _pool.Connector.Logger;
 
     /// <summary>The open connections to all HSMs.</summary>
@@ -64,12 +66,12 @@ public sealed partial class HsmClient : IAsyncDisposable
     /// <summary>Closes the connections. The HSM then closes everything that the instance had open. Calls that wait for a connection fail.</summary>
     public ValueTask DisposeAsync() => _pool.DisposeAsync();
 
-    private async Task<TReply> SendAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
+    private async Task<TReply> SendAsync<TRequest, TReply>(TRequest request, CancellationToken cancel, ulong? number = null)
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
         var giveUp = new Deadline(_options.ReachWithin);
-        var id = _pool.Connector.NextId();
+        var id = number ?? _pool.Connector.NextId();
         var isRepeated = false;
         var behind = 0;
         Deadline? catchUp = null;

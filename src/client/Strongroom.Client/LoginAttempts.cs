@@ -3,24 +3,28 @@ using Strongroom.Pkcs11;
 namespace Strongroom.Client;
 
 /// <summary>
-/// Logs a crypto user in whenever calls need it. Calls that fail together share one attempt. A wrong password is never sent again, because
+/// Logs a crypto user in whenever calls need it. Calls that fail together share one attempt. A wrong password counts only once, because
 /// the fifth wrong attempt would lock the user. A locked user is tried again, because the HSMs don't count these attempts.
 /// </summary>
 internal sealed class LoginAttempts(HsmClient client, string user, Func<CancellationToken, ValueTask<byte[]>> readPassword) : IDisposable
 {
     private static readonly TimeSpan PauseAfterRefusal = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PasswordWithin = TimeSpan.FromSeconds(30);
 
     // Never disposed, because a running attempt uses it. It has no handle and no timer.
     private readonly CancellationTokenSource _disposed = new();
 
-    // The refusals of wrong passwords, by their hashes. Only the running attempt uses it.
-    private readonly Dictionary<string, HsmRefusedException> _wrong = [];
+    // By the hashes of the passwords. Only the running attempt uses it.
+    private readonly Dictionary<string, WrongPassword> _wrong = [];
 
     // Guards _attempt. The running attempt writes the two fields after it.
     private readonly Lock _lock = new();
     private Task _attempt = Task.CompletedTask;
-    private long _refusedAt;
+    private (string Cause, long At)? _failure;
     private volatile int _count;
+
+    /// <summary>Whether a wrong password is checked again. If false, it is never sent again.</summary>
+    public bool ChecksAgain { get; init; }
 
     /// <summary>The number of successful logins.</summary>
     public int Count => _count;
@@ -38,10 +42,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
                 return Task.CompletedTask;
             }
 
-            var isPaused =
-                _attempt.Exception?.InnerException is HsmRefusedException { Rv: Ckr.PinIncorrect or Ckr.PinLocked }
-                && time.GetElapsedTime(_refusedAt) < PauseAfterRefusal;
-            if (_attempt.IsCompleted && !isPaused)
+            if (_attempt.IsCompleted && !(_failure is var (_, at) && time.GetElapsedTime(at) < PauseAfterRefusal))
             {
                 _attempt = OwnThreads.Start(() => TryAsync(time, noteWrong));
             }
@@ -54,45 +55,80 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
 
     private async Task TryAsync(TimeProvider time, Action<string>? noteWrong)
     {
-        var password = await readPassword(_disposed.Token).InContext();
-        var hash = Convert.ToHexString(SHA256.HashData(password));
+        byte[] password = [];
         try
         {
-            if (_wrong.TryGetValue(hash, out var before))
-            {
-                throw new HsmRefusedException("Login", before.Rv, before.Cause);
-            }
-
-            // The owner clears its password after it has disposed this object.
-            ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(HsmClient));
-            await client.LoginAsync(UserType.User, user, password, CancellationToken.None).InContext();
-            client.Logger.LoggedIn(user);
-            _wrong.Clear();
+            password = await ReadPasswordAsync().InContext();
+            await SendAsync(password, time, noteWrong).InContext();
+            (_failure, _count) = (null, _count + 1);
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserAlreadyLoggedIn)
+        catch (Exception failed)
+            when (failed is HsmRefusedException { Rv: Ckr.PinIncorrect or Ckr.PinLocked } || (failed is HsmUnreachableException && password is []))
         {
-            // The login has not ended.
-        }
-        catch (HsmRefusedException refusal)
-        {
-            _refusedAt = time.GetTimestamp();
-            if (!_wrong.ContainsKey(hash))
+            if (failed.Message != _failure?.Cause)
             {
-                client.Logger.LoginRefused(user, refusal.Cause);
+                client.Logger.LoginRefused(user, failed.Message);
             }
 
-            if (refusal.Rv == Ckr.PinIncorrect && _wrong.TryAdd(hash, refusal))
-            {
-                noteWrong?.Invoke(refusal.Cause);
-            }
-
+            _failure = (failed.Message, time.GetTimestamp());
             throw;
         }
         finally
         {
             CryptographicOperations.ZeroMemory(password);
         }
+    }
 
-        Interlocked.Increment(ref _count);
+    private async Task<byte[]> ReadPasswordAsync()
+    {
+        using var timeout = new CancellationTokenSource(PasswordWithin, OwnThreads.Time);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token, timeout.Token);
+        try
+        {
+            // The program's function may block, and may ignore the token.
+            return await OwnThreads.Start(() => readPassword(deadline.Token).AsTask()).WaitAsync(deadline.Token).InContext();
+        }
+        catch (Exception failed)
+        {
+            ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(HsmClient));
+            var cause = timeout.IsCancellationRequested ? $"the callback has not returned within {PasswordWithin.TotalSeconds} s" : failed.Message;
+            throw new HsmUnreachableException($"Cannot read the password: {cause}", mayHaveTakenEffect: false, failed);
+        }
+    }
+
+    private async Task SendAsync(byte[] password, TimeProvider time, Action<string>? noteWrong)
+    {
+        // The owner clears its password after it has disposed this object.
+        ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(HsmClient));
+        var hash = Convert.ToHexString(SHA256.HashData(password));
+        if (_wrong.TryGetValue(hash, out var wrong) && !wrong.HasBecomeRight)
+        {
+            if (ChecksAgain)
+            {
+                wrong.CheckIfDue(client, user, password);
+            }
+
+            throw new HsmRefusedException("Login", Ckr.PinIncorrect, wrong.Cause);
+        }
+
+        _wrong.Remove(hash);
+        var request = client.NextCreation();
+
+        try
+        {
+            await client.LoginAsync(user, password, request).InContext();
+            _wrong.Clear();
+            client.Logger.LoggedIn(user);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserAlreadyLoggedIn)
+        {
+            // The login has not ended.
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect)
+        {
+            _wrong.Add(hash, new(request, refusal.Cause, time));
+            noteWrong?.Invoke(refusal.Cause);
+            throw;
+        }
     }
 }

@@ -41,12 +41,12 @@ public sealed class StandingLogin : IAsyncDisposable
     public StandingLogin(HsmClient client, string user, ReadOnlyMemory<byte> password)
     {
         (_client, _user, _password) = (client, user, password.ToArray());
-        _logins = new(client, user, _ => new([.. _password]));
+        _logins = new(client, user, _ => new([.. _password])) { ChecksAgain = client.IsOfKeyStore };
     }
 
     /// <param name="readPassword">Called for each login. It returns a new array, which is cleared afterwards.</param>
     internal StandingLogin(HsmClient client, string user, Func<CancellationToken, ValueTask<byte[]>> readPassword) =>
-        (_client, _user, _logins) = (client, user, new(client, user, readPassword));
+        (_client, _user, _logins) = (client, user, new(client, user, readPassword) { ChecksAgain = true });
 
     /// <summary>
     /// Whether to ignore keys that other users share with this user. Such keys can have any label, even that of one of the user's own keys.
@@ -78,6 +78,16 @@ public sealed class StandingLogin : IAsyncDisposable
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
         {
+            await LogInAsync(logins, cancel).InContext();
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ObjectHandleInvalid or Ckr.KeyHandleInvalid)
+        {
+            // Without a login, the HSM does not know private objects.
+            if (await (await session.InContext()).IsLoggedInAsync(cancel).InContext() && _logins.Count == logins)
+            {
+                throw;
+            }
+
             await LogInAsync(logins, cancel).InContext();
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SessionClosed or Ckr.SessionHandleInvalid)

@@ -41,7 +41,11 @@ internal static class Telemetry
         }
         finally
         {
-            Duration.Record(Stopwatch.GetElapsedTime(begun).TotalSeconds, tags);
+            var took = Stopwatch.GetElapsedTime(begun);
+
+            // The listeners are the program's code, which must not delay the thread that reads the replies.
+            await Task.Yield();
+            Duration.Record(took.TotalSeconds, tags);
         }
     }
 }

@@ -61,7 +61,7 @@ internal sealed class Connection : IAsyncDisposable
 
         _hasOwnThread = hasOwnThread;
 
-        // Nobody disposes a connection that is retired or broken. Callbacks run in reverse order.
+        // Nobody disposes a connection that is retired or broken. Callbacks run in reverse order, so ShutDown runs before Dispose.
         _closed.Token.Register(stream.Dispose);
         if (hasOwnThread && stream is TlsSocketStream blocking)
         {

@@ -17,6 +17,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     private readonly InstanceKeyPair _key = new(options.InstanceKey);
     private readonly SeenPosition _seen = new();
+    private readonly CurrentTrust _trust = new(options.Trust);
 
     // If an instance key is used again after a restart, its numbers must be new, because the HSM treats a known number as a repeated
     // request.
@@ -28,7 +29,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     public InstanceLogin Login { get; } = new();
 
-    public ILogger Logger { get; } = options.Logger ?? NullLogger.Instance;
+    public ILogger Logger { get; } = options.Logger is { } logger ? new GuardedLogger(logger) : NullLogger.Instance;
 
     public LoginTicket TicketOf(ReadOnlyMemory<byte> bytes, ulong seconds) => new(bytes.ToArray(), TimeSpan.FromSeconds(seconds), _seen);
 
@@ -43,7 +44,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
     /// <summary>Returns an attached connection that has presented the ticket.</summary>
     /// <param name="hsm">The HSM.</param>
     /// <param name="within">Time limit for TCP and TLS together, and the same again for each reply.</param>
-    /// <param name="isTimed">Whether the time counts for <see cref="Hellos"/>. Background attempts wait long, so they may measure the end of an outage.</param>
+    /// <param name="isTimed">Whether the time counts for <see cref="Hellos"/>. Background attempts wait long, so their time can include an outage.</param>
     public async Task<Connection> OpenAsync(KnownHsm hsm, TimeSpan within, CancellationToken cancel, bool isTimed = false)
     {
         while (true)
@@ -107,12 +108,36 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     public void Dispose() => _key.Dispose();
 
-    // Resolves the name, reads the certificates, connects, and sends Hello.
     private async Task<(Connection Connection, HelloReply Hello)> GreetAsync(KnownHsm hsm, TimeSpan within, bool isTimed, CancellationToken cancel)
+    {
+        var trust = _trust.Value;
+        try
+        {
+            return await GreetAsync(hsm, trust, within, isTimed, cancel).InContext();
+        }
+        catch (HsmNotTrustedException)
+        {
+            if (!await _trust.TryRenewAsync(trust, cancel).InContext())
+            {
+                throw;
+            }
+        }
+
+        return await GreetAsync(hsm, _trust.Value, within, isTimed, cancel).InContext();
+    }
+
+    // Resolves the name, reads the certificates, connects, and sends Hello.
+    private async Task<(Connection Connection, HelloReply Hello)> GreetAsync(
+        KnownHsm hsm,
+        ClusterTrust trust,
+        TimeSpan within,
+        bool isTimed,
+        CancellationToken cancel
+    )
     {
         var at = await hsm.Location.ResolveAsync(hsm.IsDown, cancel).InContext();
         var certificate = options.ReadClientCertificate is { } read ? read() : ClientCertificateFile.ReadAgain(options.ClientCertificate);
-        var trust = options.Trust.ReadAgain();
+        trust = trust.ReadAgain();
         var (begun, wasAsked) = (Stopwatch.GetTimestamp(), false);
         using var timeout = new CancellationTokenSource(within, OwnThreads.Time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);

@@ -112,7 +112,11 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
             }
             catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
             {
-                connector.Logger.NotReached(e.Message);
+                if (!hsm.IsDown)
+                {
+                    connector.Logger.NotReached(e.Message);
+                }
+
                 failure = failure is null || Weight(e) > Weight(failure) ? e : failure;
                 _failure = failure;
                 if (hsm == hsms.Home)

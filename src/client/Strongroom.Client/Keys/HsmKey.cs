@@ -14,7 +14,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
     public static CryptographicException NotExportable() =>
         new(
             "The private key can't be exported from the HSMs. So CopyWithPrivateKey and CreateSelfSigned don't work. "
-                + "Pass the key beside its certificate, and create certificates with an X509SignatureGenerator. For TLS, use the OpenSSL engine cloudhsm."
+                + "Pass the key and its certificate separately, and create certificates with an X509SignatureGenerator. For TLS, use the OpenSSL engine cloudhsm."
         );
 
     public Task<byte[]> PerformAsync(Use use, WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel) =>

@@ -19,7 +19,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     /// <summary>Creates a key store that connects and logs in at its first call.</summary>
     /// <param name="options">How to reach the cluster. <see cref="HsmClientOptions.FromFile"/> reads this from a file.</param>
     /// <param name="user">Name of a crypto user.</param>
-    /// <param name="readPassword">Called for each login, so the password can change while the program runs. A wrong password is sent only once.</param>
+    /// <param name="readPassword">Called for each login, so the password can change while the program runs. A wrong password counts as one wrong attempt.</param>
     public HsmKeyStore(HsmClientOptions options, string user, Func<CancellationToken, ValueTask<string>> readPassword)
         : this(new StandingLogin(ClientFor(options), user, async cancel => Encoding.UTF8.GetBytes(await readPassword(cancel).InContext())))
     {
@@ -60,26 +60,23 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     /// <summary>Returns an RSA key.</summary>
     /// <exception cref="KeyNotFoundException">The user has no RSA key with this label.</exception>
     /// <exception cref="CryptographicException">Several RSA keys have this label.</exception>
-    public Task<HsmRsa> GetRsaAsync(string label, CancellationToken cancel = default) =>
-        KeyAsync("Get", label, () => _labelled.FindAsync(new(label, HsmKeyKind.Rsa), cancel), RsaAsync, cancel);
+    public Task<HsmRsa> GetRsaAsync(string label, CancellationToken cancel = default) => GetAsync(new(label, HsmKeyKind.Rsa), RsaAsync, cancel);
 
     /// <summary>Returns an elliptic-curve key of NIST for signatures.</summary>
     /// <exception cref="KeyNotFoundException">The user has no elliptic-curve key with this label.</exception>
     /// <exception cref="CryptographicException">Several elliptic-curve keys have this label.</exception>
-    public Task<HsmECDsa> GetECDsaAsync(string label, CancellationToken cancel = default) =>
-        KeyAsync("Get", label, () => _labelled.FindAsync(new(label, HsmKeyKind.EllipticCurve), cancel), ECDsaAsync, cancel);
+    public Task<HsmECDsa> GetECDsaAsync(string label, CancellationToken cancel = default) => GetAsync(new(label, HsmKeyKind.EllipticCurve), ECDsaAsync, cancel);
 
     /// <summary>Returns an elliptic-curve key of NIST for key agreement.</summary>
     /// <exception cref="KeyNotFoundException">The user has no elliptic-curve key with this label.</exception>
     /// <exception cref="CryptographicException">Several elliptic-curve keys have this label.</exception>
     public Task<HsmECDiffieHellman> GetECDiffieHellmanAsync(string label, CancellationToken cancel = default) =>
-        KeyAsync("Get", label, () => _labelled.FindAsync(new(label, HsmKeyKind.EllipticCurve), cancel), ECDiffieHellmanAsync, cancel);
+        GetAsync(new(label, HsmKeyKind.EllipticCurve), ECDiffieHellmanAsync, cancel);
 
     /// <summary>Returns an AES key.</summary>
     /// <exception cref="KeyNotFoundException">The user has no AES key with this label.</exception>
     /// <exception cref="CryptographicException">Several AES keys have this label.</exception>
-    public Task<HsmAesGcm> GetAesGcmAsync(string label, CancellationToken cancel = default) =>
-        KeyAsync("Get", label, () => _labelled.FindAsync(new(label, HsmKeyKind.Aes), cancel), AesAsync, cancel);
+    public Task<HsmAesGcm> GetAesGcmAsync(string label, CancellationToken cancel = default) => GetAsync(new(label, HsmKeyKind.Aes), AesAsync, cancel);
 
     /// <summary>Creates an RSA key for signing and decrypting. It can't be exported from the HSMs.</summary>
     /// <exception cref="CryptographicException">The user already has an RSA key with this label.</exception>
@@ -149,7 +146,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     public Task DeleteKeyAsync(string label, HsmKeyKind kind, CancellationToken cancel = default) =>
         CallAsync("Delete", label, () => _labelled.DeleteOneAsync(new(label, kind), cancel), cancel);
 
-    /// <summary>Deletes <b>all</b> of the user's own keys with a label, of every kind. To delete one key, use <see cref="DeleteKeyAsync"/>.</summary>
+    /// <summary>Deletes <b>all</b> of the user's own keys with a label, of every kind. Certificates stay. To delete one key, use <see cref="DeleteKeyAsync"/>.</summary>
     /// <exception cref="KeyNotFoundException">The user has no key with this label.</exception>
     public Task DeleteAsync(string label, CancellationToken cancel = default) =>
         CallAsync("Delete", label, () => _labelled.DeleteAllAsync(label, cancel), cancel);
@@ -218,7 +215,10 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
                 return await call().InContext();
             }));
 
-    // Reading the public key is not cancelled, because a cancelled call must not have created a key.
+    private Task<T> GetAsync<T>(KeyName name, Func<HsmKey, Task<T>> read, CancellationToken cancel) =>
+        KeyAsync("Get", name.Label, () => _labelled.FindAsync(name, cancel), key => read(key).WaitAsync(cancel), cancel);
+
+    // Reading the public key is not cancelled. The call may have created the key, and must then return it.
     private Task<T> KeyAsync<T>(string operation, string label, Func<Task<ulong>> find, Func<HsmKey, Task<T>> read, CancellationToken cancel) =>
         CallAsync(operation, label, async () => await read(new HsmKey(_login, await find().InContext(), label)).InContext(), cancel);
 

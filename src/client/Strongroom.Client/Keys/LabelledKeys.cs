@@ -28,7 +28,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         }
     }
 
-    // The search only saves the time to generate a key. The HSM decides.
+    // The search only saves the time to generate a key. The HSM checks the label again when it stores the key.
     public async Task<ulong> CreateAsync(KeyTemplate template, CancellationToken cancel) =>
         (await login.FindOwnAsync(template.Name.Search, cancel).InContext()).Count == 0 && await _creation.TryAsync(template, cancel).InContext() is { } made
             ? made
@@ -39,6 +39,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     /// <summary>Ignores shared keys. Otherwise another user could choose the program's key by sharing one first.</summary>
     public async Task<ulong> GetOrCreateAsync(KeyTemplate template, CancellationToken cancel)
     {
+        RequireLabel(template.Name);
         for (var attempt = 1; ; attempt++)
         {
             var own = await login.FindOwnAsync(template.Name.Search, cancel).InContext();
@@ -83,6 +84,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     /// <summary>The key goes first. So if the HSM refuses to delete it, its public key and its certificate stay too.</summary>
     public async Task<bool> DeleteOneAsync(KeyName name, CancellationToken cancel)
     {
+        RequireLabel(name);
         var own = await login.FindOwnAsync(name.Search, cancel).InContext();
         var handle = own is [var only] ? only : throw (own is [] ? Missing(name) : Several(name, own.Count));
         var publicKey = (await login.TryReadAsync(handle, [Cka.PublicKeyInfo], cancel).InContext() ?? throw Missing(name))[0];
@@ -121,6 +123,9 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
 
         return isFound ? true : throw new KeyNotFoundException($"The user has no key with the label {label}.");
     }
+
+    // An empty label usually comes from a missing setting, and would match all keys without a label.
+    private static void RequireLabel(KeyName name) => ArgumentException.ThrowIfNullOrEmpty(name.Label, "label");
 
     private static KeyNotFoundException Missing(KeyName name) => new($"The user has no {name.Adjective} key of this type with the label {name.Label}.");
 

@@ -35,7 +35,7 @@ internal static class StoredObjects
         }
         catch (HsmRefusedException gone) when (gone.Rv == Ckr.ObjectHandleInvalid)
         {
-            // The purpose is reached.
+            // The object is already deleted.
         }
     }
 

@@ -3,7 +3,7 @@ namespace Strongroom.Client.Threading;
 /// <summary>
 /// Threads that run the work of key stores instead of the thread pool. Libraries for JWT, CMS and XML sign synchronously, so all threads of
 /// the pool may be waiting for the client. Work that has entered this context stays in it, including its timers and its background work.
-/// Other clients use the thread pool, so that a server's requests stay on their threads.
+/// A plain <see cref="HsmClient"/> uses the thread pool, which saves asynchronous servers a change of threads.
 /// </summary>
 /// <remarks>
 /// In this project, await with <see cref="Awaiting.InContext(Task)"/>, and take timers from <see cref="Time"/>. Work may block here, because
@@ -43,7 +43,7 @@ internal sealed class OwnThreads : SynchronizationContext
             _isBlockingCaller = false;
         }
 
-        // A wait for a task spins first, which takes the cores from other callers. But it also tells the pool to start another thread.
+        // Threads of the pool wait for the task, because the pool then starts another thread. Other threads avoid the spinning of that wait.
         if (!task.IsCompleted && !Thread.CurrentThread.IsThreadPoolThread)
         {
             using var done = new ManualResetEventSlim(false, spinCount: 0);

@@ -59,8 +59,10 @@ internal sealed partial class KeyMaker
         );
 
     /// <summary>Derives a generic secret and returns its value, in pinned memory that the caller must clear. No object is created.</summary>
-    public Outcome<byte[]> DeriveSecret(CallingInstance caller, MechanismCall call, ObjectHandle baseKey, ulong length)
+    /// <param name="name">An unused session handle that names the secret in the audit log.</param>
+    public Outcome<byte[]> DeriveSecret(CallingInstance caller, MechanismCall call, ObjectHandle baseKey, ulong length, out ObjectHandle name)
     {
+        name = keeper.NewSessionHandle();
         if (Permissions.Check(logins.Current(caller), Permission.MakeObjects) is { IsOk: false } refusal)
         {
             return refusal.Cause;

@@ -26,6 +26,8 @@ internal sealed class ObjectKeeper(
     /// <summary>Creates an object with a handle. It is called again with another handle if the first one is in use.</summary>
     public delegate HsmObject Build(ObjectHandle handle);
 
+    public ObjectHandle NewSessionHandle() => handles.ForSession();
+
     /// <summary>Returns the result of this request if it was already carried out.</summary>
     public bool TryRecall(CallingInstance caller, CreationNumber creation, out RecentCreations.Result result)
     {
@@ -95,7 +97,7 @@ internal sealed class ObjectKeeper(
         return inInstance.IsOk ? result : inInstance.Cause;
     }
 
-    /// <summary>Prevents that a request stores token objects from now on. Returns what it has already created, if anything.</summary>
+    /// <summary>Stops a request from storing token objects. Returns what it has already created, if anything.</summary>
     public async ValueTask<Outcome<RecentCreations.Result>> CancelAsync(CallingInstance caller, CreationNumber creation, CancellationToken cancel)
     {
         if (Permissions.Check(logins.Current(caller), Permission.MakeObjects) is { IsOk: false } refusal)

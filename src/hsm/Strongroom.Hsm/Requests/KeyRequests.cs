@@ -165,11 +165,12 @@ public sealed class KeyRequests
             MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism)
         );
 
-    /// <summary>Derives a generic secret and returns its value, which the caller must clear. It is logged like a key that is derived and read.</summary>
+    /// <summary>Derives a generic secret and returns its value, which the caller must clear. It is logged like a session key that is derived and read.</summary>
     public Outcome<byte[]> DeriveSecret(CallingInstance caller, SessionId session, MechanismCall mechanism, ObjectHandle baseKey, ulong length)
     {
         AuditSubject who = caller.Subject;
-        Outcome<byte[]> secret = _creations.Refusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length);
+        ObjectHandle name = ObjectHandle.None;
+        Outcome<byte[]> secret = _creations.Refusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length, out name);
         Note(AuditOperation.DeriveKey, baseKey);
         if (MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism) is { } other)
         {
@@ -178,7 +179,7 @@ public sealed class KeyRequests
 
         if (secret.IsOk)
         {
-            Note(AuditOperation.ReadSecretValue, baseKey);
+            Note(AuditOperation.ReadSecretValue, ObjectHandle.None);
         }
 
         return secret;
@@ -192,6 +193,7 @@ public sealed class KeyRequests
                     Subject = who,
                     Session = session,
                     Mechanism = mechanism.Number,
+                    Key = secret.IsOk ? name : ObjectHandle.None,
                     SecondKey = source,
                     Result = secret.Rv,
                 }

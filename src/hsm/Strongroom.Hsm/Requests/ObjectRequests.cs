@@ -65,7 +65,7 @@ public sealed class ObjectRequests
             _maker.CopyAsync(caller, session, creation, source, template, cancel)
         );
 
-    /// <summary>Prevents that a request stores token objects from now on.</summary>
+    /// <summary>Stops a request from storing token objects.</summary>
     /// <returns>The object that it has already created, or the private key of the pair. <see cref="ObjectHandle.None"/> if there is none.</returns>
     public async ValueTask<Outcome<ObjectHandle>> CancelAsync(CallingInstance caller, CreationNumber creation, CancellationToken cancel) =>
         (await _keeper.CancelAsync(caller, creation, cancel)).Then<ObjectHandle>(made => made.Last);

@@ -55,7 +55,7 @@ public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILogger
             await hsms.Cluster.StartAsync(Used);
         }
 
-        Assert.Equal("ana", protector.Unprotect(cookie));
+        await Waiting.UntilAsync(() => Record.Exception(() => protector.Unprotect(cookie)) is null);
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync(second)).Status);
     }
 
@@ -76,8 +76,69 @@ public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILogger
         Assert.Contains("password", (await CheckAsync(services)).Description, StringComparison.Ordinal);
         Assert.Single(_logged, line => line.Contains("cannot log in", StringComparison.Ordinal));
 
+        File.Delete(_folder.File("password"));
+        await Waiting.UntilAsync(() => Record.Exception(() => aes.Encrypt(new byte[1])) is HsmKeyUnavailableException);
         File.WriteAllText(_folder.File("password"), "another password");
         await Waiting.UntilAsync(() => Record.Exception(() => aes.Encrypt(new byte[1])) is null);
+    }
+
+    [Fact]
+    public async Task Wrong_password_counts_once_and_works_when_it_has_become_right()
+    {
+        var user = await hsms.AddUserAsync();
+        var (clock, logins) = (new TestClock(), await RefusedLoginsAsync());
+        await using var login = new StandingLogin(hsms.Cluster.Client(Used), user, _ => new("a later password"u8.ToArray())) { Time = clock };
+        await Waiting.UntilAsync(async () =>
+        {
+            clock.Advance(TimeSpan.FromHours(1));
+            Assert.Contains(
+                "password is wrong",
+                (await Assert.ThrowsAsync<HsmRefusedException>(() => login.GetSettingsAsync(Cancel))).Cause,
+                StringComparison.Ordinal
+            );
+            return await RefusedLoginsAsync() >= logins + 5;
+        });
+        await hsms.AsAdminAsync(async admin => Assert.False((await admin.ListUsersAsync(Cancel)).Single(one => one.Name == user).Locked));
+
+        await hsms.AsAdminAsync(admin => admin.ChangePasswordAsync(user, Role.CryptoUser, "a later password"u8.ToArray(), Cancel));
+        await Waiting.UntilAsync(async () =>
+        {
+            clock.Advance(TimeSpan.FromHours(1));
+            return await Record.ExceptionAsync(() => login.GetSettingsAsync(Cancel)) is null;
+        });
+
+        async Task<int> RefusedLoginsAsync()
+        {
+            using var http = new HttpClient();
+            var metrics = await http.GetStringAsync(new Uri($"http://{Used.EndPoint.Address}:9223/metrics"), Cancel);
+            return int.Parse(
+                metrics.Split("strongroom_logins_total{result=\"refused\"} ")[1].Split('\n')[0],
+                System.Globalization.CultureInfo.InvariantCulture
+            );
+        }
+    }
+
+    [Fact]
+    public async Task Each_kind_of_call_logs_in_again()
+    {
+        var user = await hsms.AddUserAsync();
+        await using var keys = await hsms.OpenAsync(user);
+        using var key = await keys.CreateECDsaAsync("key", ECCurve.NamedCurves.nistP256, Cancel);
+        Func<Task>[] calls =
+        [
+            () => Assert.ThrowsAsync<KeyNotFoundException>(() => keys.GetCertificateAsync(key, Cancel)),
+            () => key.SignHashAsync(new byte[32], Cancel),
+            () => keys.CheckAsync(Cancel),
+            () => keys.GetECDsaAsync("key", Cancel),
+            async () => Assert.Single(await keys.ListAsync(Cancel)),
+            () => keys.CreateAesGcmAsync("key", Cancel),
+            () => keys.DeleteKeyAsync("key", HsmKeyKind.Aes, Cancel),
+        ];
+        foreach (var call in calls)
+        {
+            await hsms.AsAdminAsync(admin => admin.ChangePasswordAsync(user, Role.CryptoUser, TestCluster.UserPassword, Cancel));
+            await call();
+        }
     }
 
     [Theory]

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.Paths;
 import java.security.AuthProvider;
+import java.security.Provider;
+import java.security.Security;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -94,7 +96,8 @@ public final class CloudHsmProvider extends AuthProvider {
     }
 
     /**
-     * Ends the login, the session keys and the threads. If providers share an implicit login, this happens when the last of them disconnects.
+     * Ends the login, the session keys and the threads, and removes the provider from Java's list. If providers share an implicit login,
+     * this happens when the last of them disconnects.
      * CloudHSM does not have this method. It is not named close(), because Spring would call that while other code still uses the provider.
      */
     public void disconnect() {
@@ -107,12 +110,17 @@ public final class CloudHsmProvider extends AuthProvider {
                 return;
             }
             SHARED.values().remove(keys);
+            Provider installed = Security.getProvider(getName());
+            if (installed instanceof CloudHsmProvider && ((CloudHsmProvider) installed).keys == keys) {
+                Security.removeProvider(getName());
+            }
         }
         keys.connection.close();
     }
 
+    /** Java installs only one provider of a name, so that one serves the other users of its login too. */
     private void requireConnected() {
-        if (isDisconnected) {
+        if (isDisconnected && Security.getProvider(getName()) != this) {
             throw new ProviderException("disconnect() was called. Create a new provider", null);
         }
     }
