@@ -15,20 +15,25 @@ builder.Services.AddAuthentication().AddCookie();
 builder.Services.AddAuthorization();
 var app = builder.Build();
 
-// Keep the key as long as the service runs. The library for tokens caches it.
-var key = await app.Services.GetRequiredService<HsmKeyStore>().GetOrCreateECDsaAsync("tokens", ECCurve.NamedCurves.nistP256);
-var signing = new SigningCredentials(new ECDsaSecurityKey(key), SecurityAlgorithms.EcdsaSha256);
+// The first request gets the key, so the service also starts during an outage. Keep the key from then on, because the JWT library caches it.
+var keys = app.Services.GetRequiredService<HsmKeyStore>();
+ECDsaSecurityKey? signingKey = null;
+async Task<ECDsaSecurityKey> GetKeyAsync() => signingKey ??= new(await keys.GetOrCreateECDsaAsync("tokens", ECCurve.NamedCurves.nistP256));
 
 app.MapHealthChecks("/health");
-app.MapGet("/public-key", key.ExportSubjectPublicKeyInfoPem);
+app.MapGet("/public-key", async () => (await GetKeyAsync()).ECDsa.ExportSubjectPublicKeyInfoPem());
 
 // A real service checks the customer's password here.
 app.MapPost("/login/{name}", (HttpContext http, string name) => http.SignInAsync(new(new ClaimsIdentity([new(ClaimTypes.Name, name)], "example"))));
 
 // CreateToken signs synchronously, and blocks its thread until an HSM answers.
-app.MapGet("/token", (ClaimsPrincipal customer) =>
+app.MapGet("/token", async (ClaimsPrincipal customer) =>
         new JsonWebTokenHandler().CreateToken(
-            new SecurityTokenDescriptor { Subject = new([new("sub", customer.Identity!.Name!)]), SigningCredentials = signing }
+            new SecurityTokenDescriptor
+            {
+                Subject = new([new("sub", customer.Identity!.Name!)]),
+                SigningCredentials = new(await GetKeyAsync(), SecurityAlgorithms.EcdsaSha256),
+            }
         )
     )
     .RequireAuthorization();

@@ -22,7 +22,7 @@ internal sealed class HsmHealthCheck(IServiceProvider services) : IHealthCheck
             return failed is OperationCanceledException
                 ? new(
                     context.Registration.FailureStatus,
-                    $"No HSM has answered within {AnswerWithin.TotalSeconds} s. The log of Strongroom.Client has the cause."
+                    $"The check has waited {AnswerWithin.TotalSeconds} s for an HSM or for the password. The log of Strongroom.Client has the cause."
                 )
                 : new(context.Registration.FailureStatus, failed.Message, failed);
         }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Strongroom.Client;
 using Strongroom.Client.Keys;
@@ -6,39 +5,51 @@ using Strongroom.Client.Keys;
 namespace Strongroom.AspNetCore;
 
 /// <summary>
-/// Limits how long data protection waits for the HSMs. ASP.NET tries a key eleven times before the application listens, so the usual time
-/// limit would delay a start during an outage by minutes.
+/// Limits how long data protection waits for the HSMs. ASP.NET tries a key eleven times, also before the application listens, and its
+/// requests wait for each other. So after one failure, calls fail at once until a check in the background has succeeded.
 /// </summary>
 internal sealed class ProtectionCalls(IServiceProvider services)
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(15);
-
-    // Longer than ASP.NET's pauses between its attempts together.
-    private static readonly TimeSpan PauseAfterOutage = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CheckWithin = TimeSpan.FromSeconds(1);
 
     private volatile Outage? _outage;
 
     /// <summary>Blocks without needing a thread of the pool.</summary>
+    /// <exception cref="HsmKeyUnavailableException">No HSM serves, or the user can't log in.</exception>
     public byte[] Run(Func<HsmKeyStore, CancellationToken, Task<HsmAesGcm>> find, Func<HsmAesGcm, CancellationToken, Task<byte[]>> use)
     {
-        if (_outage is { } recent && Stopwatch.GetElapsedTime(recent.Seen) < PauseAfterOutage)
-        {
-            throw new HsmKeyUnavailableException(recent.Message);
-        }
-
+        var keys = services.GetRequiredService<HsmKeyStore>();
+        RequireNoOutage(keys);
         using var deadline = new CancellationTokenSource(AnswerWithin);
         try
         {
-            var key = find(services.GetRequiredService<HsmKeyStore>(), deadline.Token).GetAwaiter().GetResult();
-            return use(key, deadline.Token).GetAwaiter().GetResult();
+            return use(find(keys, deadline.Token).GetAwaiter().GetResult(), deadline.Token).GetAwaiter().GetResult();
         }
-        catch (Exception failed) when (failed is OperationCanceledException or HsmUnreachableException or HsmKeyUnavailableException)
+        catch (Exception failed)
+            when (failed is OperationCanceledException or HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or HsmKeyUnavailableException
+            )
         {
             var message = failed is OperationCanceledException ? $"No HSM has answered within {AnswerWithin.TotalSeconds} s." : failed.Message;
-            _outage = new(Stopwatch.GetTimestamp(), message);
+            _outage = new(message, keys.CheckAsync());
             throw new HsmKeyUnavailableException(message, failed);
         }
     }
 
-    private sealed record Outage(long Seen, string Message);
+    private void RequireNoOutage(HsmKeyStore keys)
+    {
+        var outage = _outage;
+        if (outage?.Check.Exception?.InnerException is { } failed)
+        {
+            _outage = outage = new(failed.Message, keys.CheckAsync());
+            Task.WaitAny([outage.Check], CheckWithin);
+        }
+
+        if (outage is { Check.IsCompletedSuccessfully: false })
+        {
+            throw new HsmKeyUnavailableException(outage.Message);
+        }
+    }
+
+    private sealed record Outage(string Message, Task Check);
 }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption;
 using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption.ConfigurationModel;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.DependencyInjection;
+using Strongroom.Client.Keys;
 
 namespace Strongroom.AspNetCore;
 
@@ -14,13 +15,19 @@ internal sealed class RereadingKeyManager(IServiceProvider services) : IDeletabl
 {
     private readonly XmlKeyManager _keys = ActivatorUtilities.CreateInstance<XmlKeyManager>(services);
 
+    private volatile RereadKey[] _latest = [];
+
     public bool CanDeleteKeys => _keys.CanDeleteKeys;
 
     public CancellationToken GetCacheExpirationToken() => _keys.GetCacheExpirationToken();
 
-    public IKey CreateNewKey(DateTimeOffset activationDate, DateTimeOffset expirationDate) => _keys.CreateNewKey(activationDate, expirationDate);
+    // ASP.NET replaces a key that it can't read, and uses the new one at once. The other replicas would not know that one for up to a day.
+    public IKey CreateNewKey(DateTimeOffset activationDate, DateTimeOffset expirationDate) =>
+        _latest.Any(key => key.IsUnavailable && !key.IsRevoked && key.ExpirationDate > activationDate)
+            ? throw new HsmKeyUnavailableException("No new key is created, because the present one could not be decrypted during an outage of the HSMs.")
+            : _keys.CreateNewKey(activationDate, expirationDate);
 
-    public IReadOnlyCollection<IKey> GetAllKeys() => [.. _keys.GetAllKeys().Select(key => new RereadKey(key, services))];
+    public IReadOnlyCollection<IKey> GetAllKeys() => _latest = [.. _keys.GetAllKeys().Select(key => new RereadKey(key, services))];
 
     public void RevokeKey(Guid keyId, string? reason = null) => _keys.RevokeKey(keyId, reason);
 
@@ -31,6 +38,9 @@ internal sealed class RereadingKeyManager(IServiceProvider services) : IDeletabl
     private sealed class RereadKey(IKey key, IServiceProvider services) : IKey
     {
         private volatile IKey? _reread;
+
+        /// <summary>Whether the last use has failed because of an outage.</summary>
+        public bool IsUnavailable { get; private set; }
 
         public Guid KeyId => key.KeyId;
 
@@ -47,6 +57,20 @@ internal sealed class RereadingKeyManager(IServiceProvider services) : IDeletabl
         public IAuthenticatedEncryptor? CreateEncryptor() => Use(one => one.CreateEncryptor());
 
         private T Use<T>(Func<IKey, T> use)
+        {
+            try
+            {
+                IsUnavailable = false;
+                return UseOrReread(use);
+            }
+            catch (HsmKeyUnavailableException)
+            {
+                IsUnavailable = true;
+                throw;
+            }
+        }
+
+        private T UseOrReread<T>(Func<IKey, T> use)
         {
             try
             {

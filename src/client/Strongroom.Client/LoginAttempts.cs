@@ -101,13 +101,13 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         // The owner clears its password after it has disposed this object.
         ObjectDisposedException.ThrowIf(_disposed.IsCancellationRequested, typeof(HsmClient));
         var hash = Convert.ToHexString(SHA256.HashData(password));
-        if (_wrong.TryGetValue(hash, out var wrong) && !wrong.HasBecomeRight)
+        if (_wrong.TryGetValue(hash, out var wrong) && ChecksAgain)
         {
-            if (ChecksAgain)
-            {
-                wrong.CheckIfDue(client, user, password);
-            }
+            await wrong.CheckIfDueAsync(client, user, password).InContext();
+        }
 
+        if (wrong is { HasBecomeRight: false })
+        {
             throw new HsmRefusedException("Login", Ckr.PinIncorrect, wrong.Cause);
         }
 

@@ -1,4 +1,5 @@
 using Strongroom.Files;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Client;
 
@@ -8,6 +9,8 @@ namespace Strongroom.Client;
 /// </summary>
 internal sealed class WrongPassword(ulong request, string cause, TimeProvider time)
 {
+    private static readonly TimeSpan RightWithin = TimeSpan.FromSeconds(1);
+
     private RetryPause _pause = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(15));
     private long _checkedAt = time.GetTimestamp();
     private Task<bool> _check = Task.FromResult(false);
@@ -16,13 +19,13 @@ internal sealed class WrongPassword(ulong request, string cause, TimeProvider ti
 
     public bool HasBecomeRight => _check is { IsCompletedSuccessfully: true, Result: true };
 
-    /// <summary>The check runs in the background, because the HSM delays its answer to a wrong password.</summary>
-    public void CheckIfDue(HsmClient client, string user, byte[] password)
+    /// <summary>Waits only briefly, because the HSM delays its answer to a wrong password. The check then continues in the background.</summary>
+    public async Task CheckIfDueAsync(HsmClient client, string user, byte[] password)
     {
-        if (_check.IsCompleted && time.GetElapsedTime(_checkedAt) >= _pause.Length)
+        if (_check.IsCompleted && !HasBecomeRight && time.GetElapsedTime(_checkedAt) >= _pause.Length)
         {
-            _pause = _pause.Next;
             _check = CheckAsync(client, user, password);
+            await _check.WaitAsync(RightWithin, OwnThreads.Time).InContextQuietly();
         }
     }
 
@@ -32,6 +35,16 @@ internal sealed class WrongPassword(ulong request, string cause, TimeProvider ti
         var login = client.LoginAsync(user, password, request);
         await login.InContextQuietly();
         _checkedAt = time.GetTimestamp();
+        if (login.Exception?.InnerException is HsmRefusedException { Rv: Ckr.PinIncorrect })
+        {
+            _pause = _pause.Next;
+        }
+
+        if (login.IsCompletedSuccessfully)
+        {
+            client.Logger.LoggedIn(user);
+        }
+
         return login.IsCompletedSuccessfully;
     }
 }

@@ -21,7 +21,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     /// <param name="user">Name of a crypto user.</param>
     /// <param name="readPassword">Called for each login, so the password can change while the program runs. A wrong password counts as one wrong attempt.</param>
     public HsmKeyStore(HsmClientOptions options, string user, Func<CancellationToken, ValueTask<string>> readPassword)
-        : this(new StandingLogin(ClientFor(options), user, async cancel => Encoding.UTF8.GetBytes(await readPassword(cancel).InContext())))
+        : this(new StandingLogin(ClientFor(options), user, cancel => ReadAsync(readPassword, cancel)))
     {
         ArgumentNullException.ThrowIfNull(user);
         ArgumentNullException.ThrowIfNull(readPassword);
@@ -180,6 +180,12 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
 
     private static HsmClient ClientFor(HsmClientOptions options) =>
         new((options ?? throw new ArgumentNullException(nameof(options))) with { HasOwnThreads = true });
+
+    // A file that is being replaced can be empty for a moment. That must not count as a wrong attempt.
+    private static async ValueTask<byte[]> ReadAsync(Func<CancellationToken, ValueTask<string>> readPassword, CancellationToken cancel) =>
+        await readPassword(cancel).InContext() is { Length: > 0 } password
+            ? Encoding.UTF8.GetBytes(password)
+            : throw new InvalidOperationException("it is empty");
 
     private static HsmKey Behind(AsymmetricAlgorithm key) =>
         (key as HsmRsa)?.Key

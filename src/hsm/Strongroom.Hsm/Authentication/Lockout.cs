@@ -38,8 +38,8 @@ internal sealed class Lockout(UserTable users, Clock clock)
         UserRecord counted = right
             ? user with
             {
+                // The tags stay. Otherwise a program that repeats its request would be counted again after each login of another program.
                 Failures = 0,
-                Attempts = [],
                 NotBefore = null,
                 LastLogin = now.Wall,
             }

@@ -11,7 +11,7 @@ namespace Strongroom.Hsm.Users;
 /// </summary>
 internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
 {
-    // Each tag is stored with its wrong password until the user logs in or is unlocked.
+    // Each tag is stored with its wrong password until newer ones replace it or the user is unlocked.
     private readonly SecretBuffer _key = keys.Open(LastingKeys.Attempt);
 
     /// <summary>Returns the tag of an attempt; 0 if the request has no number.</summary>

@@ -47,6 +47,9 @@ public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILogger
         {
             Assert.ThrowsAny<CryptographicException>(() => protector.Unprotect(cookie));
             Assert.IsType<HsmUnreachableException>(Assert.Throws<HsmKeyUnavailableException>(() => aes.Decrypt(new byte[40])).InnerException);
+            Assert.Throws<HsmKeyUnavailableException>(() =>
+                second.GetRequiredService<IKeyManager>().CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90))
+            );
             Assert.Equal(HealthStatus.Unhealthy, (await CheckAsync(second)).Status);
             Assert.Contains(_logged, line => line.StartsWith("Cannot connect to an HSM", StringComparison.Ordinal));
         }
@@ -76,7 +79,7 @@ public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILogger
         Assert.Contains("password", (await CheckAsync(services)).Description, StringComparison.Ordinal);
         Assert.Single(_logged, line => line.Contains("cannot log in", StringComparison.Ordinal));
 
-        File.Delete(_folder.File("password"));
+        File.WriteAllText(_folder.File("password"), "");
         await Waiting.UntilAsync(() => Record.Exception(() => aes.Encrypt(new byte[1])) is HsmKeyUnavailableException);
         File.WriteAllText(_folder.File("password"), "another password");
         await Waiting.UntilAsync(() => Record.Exception(() => aes.Encrypt(new byte[1])) is null);
@@ -115,6 +118,24 @@ public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILogger
                 metrics.Split("strongroom_logins_total{result=\"refused\"} ")[1].Split('\n')[0],
                 System.Globalization.CultureInfo.InvariantCulture
             );
+        }
+    }
+
+    [Fact]
+    public async Task Wrong_passwords_are_not_counted_again_after_a_correct_login()
+    {
+        var user = await hsms.AddUserAsync();
+        await using var client = hsms.Cluster.Client(hsms.Cluster.Nodes[0]);
+        foreach (var isFirst in new[] { true, false })
+        {
+            for (var request = 1_000_001UL; request <= 1_000_005; request++)
+            {
+                await Assert.ThrowsAsync<HsmRefusedException>(() => client.LoginAsync(user, "an old password"u8.ToArray(), request));
+                if (isFirst || request == 1_000_005)
+                {
+                    await (await hsms.OpenAsync(user)).DisposeAsync();
+                }
+            }
         }
     }
 
