@@ -48,3 +48,8 @@ def deployment(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Deployment]
 def jar() -> Path:
     subprocess.run(["make", "-s", "-C", ROOT / "java"], check=True)
     return next((ROOT / "java/build").glob("cloudhsm-jce-*.jar"))
+
+
+def pytest_terminal_summary(terminalreporter: "pytest.TerminalReporter") -> None:
+    passed, failed, errors = (len(terminalreporter.stats.get(outcome, [])) for outcome in ("passed", "failed", "error"))
+    terminalreporter.write_line(f"{passed} passed, {failed + errors} failed")
