@@ -27,16 +27,14 @@ internal sealed record Measurement(
 /// <param name="root">The repository's folder.</param>
 internal sealed class LoadGenerator(string root)
 {
-    /// <summary>Runs the work in several processes at once. The result has only their total speed.</summary>
-    public Measurement MeasurePrograms(Subject subject, Work work, Plan plan)
+    /// <summary>Runs the work in one process for each subject, all at once. The result has only their total speed.</summary>
+    public Measurement MeasurePrograms(Subject[] subjects, Work work, Plan plan)
     {
-        var runs = Enumerable
-            .Range(0, work.Programs)
-            .Select(_ =>
-                Task.Factory.StartNew(() => Measure(subject, work, plan), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
-            );
+        var runs = subjects.Select(subject =>
+            Task.Factory.StartNew(() => Measure(subject, work, plan), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+        );
         var results = Task.WhenAll(runs).Result;
-        return new(subject.Name, work, results.Sum(result => result.PerSecond), 0, 0, 0, results.Sum(result => result.Failures), 0, 0);
+        return new(subjects[0].Name, work, results.Sum(result => result.PerSecond), 0, 0, 0, results.Sum(result => result.Failures), 0, 0);
     }
 
     public Measurement Measure(Subject subject, Work work, Plan plan)

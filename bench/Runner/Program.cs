@@ -85,9 +85,17 @@ try
             }
         }
 
-        foreach (var subject in new[] { ours, softHsm?.Subject, overTls }.OfType<Subject>())
+        var several = Comparisons.SeveralPrograms;
+        foreach (var subject in new[] { ours, overTls })
         {
-            results.Add(load.MeasurePrograms(subject, Comparisons.SeveralPrograms, plan));
+            results.Add(load.MeasurePrograms([.. Enumerable.Repeat(subject, several.Programs)], several, plan));
+        }
+
+        if (softHsm is not null)
+        {
+            // Programs that log in to one SoftHSM2 token at the same time can fail, so each has its own.
+            var tokens = Enumerable.Range(0, several.Programs).Select(program => SoftHsm.Prepare(Path.Combine(directory, $"softhsm-{round}-{program}"))!);
+            results.Add(load.MeasurePrograms([.. tokens.Select(token => token.Subject)], several, plan));
         }
     }
 
