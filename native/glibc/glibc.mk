@@ -5,7 +5,7 @@
 comma := ,
 OLD_libpthread.so.0 := pthread_getspecific pthread_key_create pthread_key_delete pthread_once pthread_setspecific pthread_rwlock_destroy \
   pthread_rwlock_init pthread_rwlock_rdlock pthread_rwlock_unlock pthread_rwlock_wrlock pthread_rwlockattr_destroy pthread_rwlockattr_init \
-  pthread_rwlockattr_setkind_np
+  pthread_rwlockattr_setkind_np pthread_create pthread_detach
 OLD_libdl.so.2 := dladdr dlclose dlerror dlopen dlsym
 # The old version number is that of the first glibc for the processor.
 OLD_VERSION := $(if $(filter aarch64-%,$(MACHINE)),GLIBC_2.17,GLIBC_2.2.5)

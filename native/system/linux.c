@@ -5,6 +5,7 @@
 #include <netdb.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>
@@ -25,6 +26,18 @@ bool sr_system_prepare(void (*before_fork)(void), void (*in_parent)(void), void 
 }
 
 unsigned sr_processors(void) { return (unsigned)get_nprocs(); }
+
+// The thread inherits the signal mask. On Linux, sigprocmask affects only the calling thread.
+bool sr_thread_start(void *(*run)(void *), void *argument) {
+  sigset_t all, before;
+  pthread_t thread;
+  sigfillset(&all);
+  sigprocmask(SIG_SETMASK, &all, &before);
+  bool is_started = pthread_create(&thread, NULL, run, argument) == 0;
+  sigprocmask(SIG_SETMASK, &before, NULL);
+  if (is_started) pthread_detach(thread);
+  return is_started;
+}
 
 // If the kernel has no random data yet, the clock and the process id are sufficient.
 uint64_t sr_any_number(void) {
@@ -95,16 +108,15 @@ bool sr_rwlock_init(pthread_rwlock_t *lock) {
   return good;
 }
 
-unsigned sr_resolve(const char *host, const char *port, struct sr_address *found, unsigned room, char *error,
-                    size_t error_size) {
+int sr_resolve(const char *host, const char *port, struct sr_address *found, int room, char *error, size_t error_size) {
   struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV}, *list = NULL;
   int failed = getaddrinfo(host, port, &hints, &list);
   hints.ai_flags = AI_NUMERICSERV | AI_ADDRCONFIG;
   if (failed != 0 && (failed = getaddrinfo(host, port, &hints, &list)) != 0) {
     snprintf(error, error_size, "%s", gai_strerror(failed));
-    return 0;
+    return failed == EAI_AGAIN ? SR_AGAIN : 0;
   }
-  unsigned count = 0;
+  int count = 0;
   for (struct addrinfo *a = list; a != NULL && count < room && a->ai_addrlen <= sizeof found->bytes; a = a->ai_next) {
     found[count] = (struct sr_address){.family = a->ai_family, .size = (int)a->ai_addrlen};
     memcpy(found[count++].bytes, a->ai_addr, a->ai_addrlen);

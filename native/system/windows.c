@@ -71,6 +71,12 @@ uint64_t sr_now_ns(void) {
 
 uint64_t sr_now_with_sleep(void) { return sr_now(); }
 
+// The application could unload the library while the thread runs.
+bool sr_thread_start(void *(*run)(void *), void *argument) {
+  (void)run, (void)argument;
+  return false;
+}
+
 void sr_sleep(uint64_t milliseconds) { Sleep((DWORD)milliseconds); }
 
 // Windows has no bits, so each wake reaches all threads.
@@ -87,14 +93,14 @@ void sr_futex_wake(_Atomic uint32_t *word, uint32_t bits) {
 // In winpthreads, a waiting writer always holds up new readers.
 bool sr_rwlock_init(pthread_rwlock_t *lock) { return pthread_rwlock_init(lock, NULL) == 0; }
 
-unsigned sr_resolve(const char *host, const char *port, struct sr_address *found, unsigned room, char *error,
-                    size_t error_size) {
+int sr_resolve(const char *host, const char *port, struct sr_address *found, int room, char *error, size_t error_size) {
   struct addrinfo *list = NULL;
-  if (getaddrinfo(host, port, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &list) != 0) {
+  int failed = getaddrinfo(host, port, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &list);
+  if (failed != 0) {
     sr_socket_explain(error, error_size);
-    return 0;
+    return failed == EAI_AGAIN ? SR_AGAIN : 0;
   }
-  unsigned count = 0;
+  int count = 0;
   for (struct addrinfo *a = list; a != NULL && count < room && a->ai_addrlen <= sizeof found->bytes; a = a->ai_next) {
     found[count] = (struct sr_address){.family = a->ai_family, .size = (int)a->ai_addrlen};
     memcpy(found[count++].bytes, a->ai_addr, a->ai_addrlen);

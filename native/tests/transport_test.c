@@ -40,7 +40,7 @@ static void Repeated_creation_makes_one_key(void) {
   finalize();
 }
 
-static void Multi_part_operation_ends_with_its_connection(void) {
+static void Multi_part_operation_at_an_older_HSM_ends_with_its_connection(void) {
   initialize();
   CK_SESSION_HANDLE h = open_session();
   static CK_BYTE data[SR_STREAM_PART + 1];
@@ -222,7 +222,7 @@ int main(void) {
   RUN(Repeated_creation_makes_one_key);
   RUN(No_ticket_is_presented_while_the_logout_is_pending);
   RUN(Both_sides_renew_their_TLS_keys);
-  RUN(Multi_part_operation_ends_with_its_connection);
+  RUN(Multi_part_operation_at_an_older_HSM_ends_with_its_connection);
   RUN(Token_is_not_present_until_the_HSM_was_reached_once);
 #ifdef CAN_FORK
   RUN(Forked_child_initialises_again_without_disturbing_its_parent);

@@ -136,9 +136,13 @@ def test_renewed_certificate_is_used(programs: Programs) -> None:
 
 
 def test_program_continues_when_its_locked_user_is_unlocked(programs: Programs) -> None:
-    for _ in range(5):
-        subprocess.run(["cloudhsm-cli", "key", "list"], env={**programs.deployment.variables, "CLOUDHSM_PIN": f"{USER}:an-old-password"}, capture_output=True, check=False)
-    assert programs.locked() == {USER}
+    # A login of one of the programs resets the count, so more than five attempts can be needed.
+    variables = {**programs.deployment.variables, "CLOUDHSM_PIN": f"{USER}:an-old-password"}
+    answers: list[str] = []
+    while len(answers) < 20 and (len(answers) < 5 or not programs.locked()):
+        attempt = subprocess.run(["cloudhsm-cli", "key", "list"], env=variables, capture_output=True, text=True, check=False)
+        answers.append(attempt.stdout + attempt.stderr)
+    assert programs.locked() == {USER}, answers
     programs.deployment.restart_hsms_in_turn()
     programs.expect("sign", "refused", patience=60)
     programs.set_password(PASSWORD)

@@ -47,7 +47,9 @@ internal sealed class CCodec(Schema schema)
         Line("/* Whether a request may be sent again when its answer was lost: enum sr_retry of call.h. */");
         foreach (var function in _functions)
         {
-            Line($"#define SR_RETRY_OF_{Snake(function.Name)} {(function.MayRepeat ? "SR_RETRY_ALWAYS" : "SR_RETRY_UNSENT")}");
+            Line(
+                $"#define SR_RETRY_OF_{Snake(function.Name)} SR_RETRY_{(function.MayRepeat ? "ALWAYS" : function.RepeatedFrom is { } from ? $"FROM_{from}" : "UNSENT")}"
+            );
         }
 
         foreach (var item in schema.Structs)

@@ -44,6 +44,7 @@ internal sealed record Schema(
                         Text(f, "name"),
                         Text(f, "channel"),
                         f.TryGetProperty("once", out var once) ? once.GetString()! : "",
+                        f.TryGetProperty("repeatedFrom", out var from) ? from.GetInt32() : null,
                         Text(f, "doc"),
                         Fields(f.GetProperty("request")),
                         Fields(f.GetProperty("reply"))
@@ -108,11 +109,13 @@ internal sealed record SchemaStruct(string Name, string Doc, IReadOnlyList<Schem
 
 /// <summary>One function of the protocol.</summary>
 /// <param name="Once">Why a client must not repeat the request if the reply was lost; empty if it may.</param>
+/// <param name="RepeatedFrom">The version of the protocol from which it may repeat the request nevertheless.</param>
 internal sealed record SchemaFunction(
     int Number,
     string Name,
     string Channel,
     string Once,
+    int? RepeatedFrom,
     string Doc,
     IReadOnlyList<SchemaField> Request,
     IReadOnlyList<SchemaField> Reply

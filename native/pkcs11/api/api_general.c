@@ -2,13 +2,14 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cluster/exchange.h"
-#include "cluster/mechanisms.h"
 #include "api/instance.h"
 #include "api/lists.h"
-#include "base/log.h"
 #include "api/return_values.h"
+#include "base/log.h"
 #include "base/system.h"
+#include "cluster/exchange.h"
+#include "cluster/mechanisms.h"
+#include "transport/lookup.h"
 
 // Text fields are padded with spaces and have no terminating zero.
 static void put_text(CK_UTF8CHAR *field, size_t room, const void *text, size_t size) {
@@ -31,7 +32,9 @@ CK_RV C_Initialize(CK_VOID_PTR pInitArgs) {
     if (given != 0 && given != 4)
       return sr_refuse(CKR_ARGUMENTS_BAD, "only some of the four mutex functions are given");
   }
-  return sr_instance_start(NULL);
+  CK_RV rv = sr_instance_start(NULL);
+  if (rv == CKR_OK) sr_lookups_allow_threads(args == NULL || !(args->flags & CKF_LIBRARY_CANT_CREATE_OS_THREADS));
+  return rv;
 }
 
 CK_RV C_Finalize(CK_VOID_PTR pReserved) {

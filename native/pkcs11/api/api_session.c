@@ -284,6 +284,14 @@ CK_RV C_Logout(CK_SESSION_HANDLE hSession) {
   return sr_leave_session(s, logout(s->cluster));
 }
 
+// If the first request has changed the PIN, another HSM can refuse the repeated one for that reason.
+static CK_RV explain_refused_change(const struct sr_call *call, CK_RV rv) {
+  if (rv == CKR_OK || !call->was_lost || call->outcome != SR_ANSWERED) return rv;
+  return sr_refuse(CKR_DEVICE_ERROR,
+                   "the PIN may have been changed: the reply was lost, and the repetition was refused: %s",
+                   call->cause);
+}
+
 CK_RV C_SetPIN(CK_SESSION_HANDLE hSession, CK_UTF8CHAR_PTR pOldPin, CK_ULONG ulOldLen, CK_UTF8CHAR_PTR pNewPin,
                CK_ULONG ulNewLen) {
   struct sr_session *s;
@@ -296,7 +304,7 @@ CK_RV C_SetPIN(CK_SESSION_HANDLE hSession, CK_UTF8CHAR_PTR pOldPin, CK_ULONG ulO
   sr_set_pin_request request = {
       .session = s->id, .old_pin = {pOldPin, ulOldLen, true}, .new_pin = {pNewPin, ulNewLen, true}};
   sr_set_pin_reply reply;
-  rv = sr_exchange_set_pin(&s->caller, &call, &request, &reply);
+  rv = explain_refused_change(&call, sr_exchange_set_pin(&s->caller, &call, &request, &reply));
   sr_call_end(&call);
   if (rv == CKR_OK) {
     // The change has ended the login at the other HSMs.
@@ -318,7 +326,7 @@ CK_RV C_InitPIN(CK_SESSION_HANDLE hSession, CK_UTF8CHAR_PTR pPin, CK_ULONG ulPin
   struct sr_call call;
   sr_init_pin_request request = {.session = s->id, .pin = {pPin, ulPinLen, true}};
   sr_init_pin_reply reply;
-  rv = sr_exchange_init_pin(&s->caller, &call, &request, &reply);
+  rv = explain_refused_change(&call, sr_exchange_init_pin(&s->caller, &call, &request, &reply));
   sr_call_end(&call);
   return sr_leave_session(s, rv);
 }

@@ -9,6 +9,7 @@
 #include "base/system.h"
 #include "cluster/upkeep.h"
 #include "session/written_ivs.h"
+#include "transport/lookup.h"
 
 static const CK_SLOT_ID first_slot = (CK_SLOT_ID)0x2000000000000001;  // CloudHSM's, or its lower half on Windows
 
@@ -93,6 +94,7 @@ static CK_RV make_instance(struct sr_instance **out) {
 static void after_fork_in_child(void) {
   sr_written_ivs_reset_lock();
   sr_trust_after_fork();
+  sr_lookups_after_fork();
   atomic_store(&process.inside, 0);
   struct sr_instance *instance = atomic_exchange(&process.instance, NULL);
   if (instance == NULL) return;

@@ -9,7 +9,7 @@
 #define SR_LIMIT_DEPTH 8u
 #define SR_LIMIT_BATCH 128u
 #define SR_ALPN "strongroom/1"
-#define SR_PROTOCOL_VERSIONS 1u, 2u
+#define SR_PROTOCOL_VERSIONS 1u, 2u, 3u
 
 /* What an operation does with a key. */
 #define SR_USE_ENCRYPT 1u
@@ -254,8 +254,8 @@
 #define SR_RETRY_OF_login_for_use SR_RETRY_ALWAYS
 #define SR_RETRY_OF_logout SR_RETRY_ALWAYS
 #define SR_RETRY_OF_renew_ticket SR_RETRY_ALWAYS
-#define SR_RETRY_OF_set_pin SR_RETRY_UNSENT
-#define SR_RETRY_OF_init_pin SR_RETRY_UNSENT
+#define SR_RETRY_OF_set_pin SR_RETRY_FROM_3
+#define SR_RETRY_OF_init_pin SR_RETRY_FROM_3
 #define SR_RETRY_OF_get_token_info SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_mechanisms SR_RETRY_ALWAYS
 #define SR_RETRY_OF_open_session SR_RETRY_ALWAYS
@@ -284,8 +284,8 @@
 #define SR_RETRY_OF_perform SR_RETRY_ALWAYS
 #define SR_RETRY_OF_perform_for SR_RETRY_ALWAYS
 #define SR_RETRY_OF_begin SR_RETRY_ALWAYS
-#define SR_RETRY_OF_update SR_RETRY_UNSENT
-#define SR_RETRY_OF_finish SR_RETRY_UNSENT
+#define SR_RETRY_OF_update SR_RETRY_FROM_3
+#define SR_RETRY_OF_finish SR_RETRY_FROM_3
 #define SR_RETRY_OF_cancel SR_RETRY_ALWAYS
 #define SR_RETRY_OF_generate_random SR_RETRY_ALWAYS
 #define SR_RETRY_OF_seed_random SR_RETRY_ALWAYS

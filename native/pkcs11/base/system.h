@@ -16,6 +16,8 @@ extern const bool sr_system_forks;
 // Must be called once before sockets are used. Registers the handlers of fork, if the system has it.
 bool sr_system_prepare(void (*before_fork)(void), void (*in_parent)(void), void (*in_child)(void));
 unsigned sr_processors(void);
+// Starts a thread that gets no signals, and that nobody waits for. Returns false if that is not possible.
+bool sr_thread_start(void *(*run)(void *), void *argument);
 // Not for secrets.
 uint64_t sr_any_number(void);
 // Returns the value of a variable, which may be in `room`. NULL: it is not set, or does not fit.
@@ -60,9 +62,8 @@ struct sr_address {
   uint64_t bytes[4];  // sockaddr_in or sockaddr_in6
 };
 
-// Returns the number of addresses. If there is none, it sets `error`.
-unsigned sr_resolve(const char *host, const char *port, struct sr_address *found, unsigned room, char *error,
-                    size_t error_size);
+// Returns the number of addresses, or SR_AGAIN if the name servers have failed. Without an address, it sets `error`.
+int sr_resolve(const char *host, const char *port, struct sr_address *found, int room, char *error, size_t error_size);
 int sr_socket_new(const struct sr_address *to);  // -1 after a failure
 // Begins to connect. Wait until the socket is writable or broken, and then call sr_socket_finish.
 bool sr_socket_connect(int socket, const struct sr_address *to);
@@ -82,14 +83,11 @@ void sr_socket_close(int socket);
 
 // Unix sockets to an HSM on this machine. Wait, receive and close with the functions above.
 
-
-
 // Writes the `place` of ConnectLocalSocket. False: the TCP socket's peer is another machine, or the system can't tell.
 bool sr_local_place(int socket, char *place, size_t size);
 // These return a socket, or -1. Neither waits.
 int sr_local_listen(const uint8_t name[16]);
 int sr_local_accept(int listener, uint64_t user);  // fails if another user has connected
-
 
 // Files. Failures set errno. An open file can be renamed.
 

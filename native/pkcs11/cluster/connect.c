@@ -108,6 +108,7 @@ static enum sr_io take_hello(struct steps *s, struct sr_call *call) {
              (const char *)reply.cluster.data, wanted);
     return SR_IO_UNTRUSTED;
   }
+  s->connection->version = reply.version;
   snprintf(s->attempt->id, sizeof s->attempt->id, "%.*s", (int)reply.hsm.size, (const char *)reply.hsm.data);
   return prove(s->cluster, &reply, s->proof) ? SR_IO_OK
                                              : fail(s, SR_IO_CLOSED, "Attach", "cannot sign with the instance's key");
@@ -140,6 +141,7 @@ static enum sr_io greet(struct steps *s) {
   uint8_t hash[32];
   s->wait.total = 0;
   s->connection->peer = a->peer;
+  s->connection->last_peer = a->last_peer;
   enum sr_io io = sr_connection_open(s->connection, &a->address, tls, &s->wait, hash, a->error, sizeof a->error);
   if (io == SR_IO_OK && !sr_trust_has_key(&s->cluster->trust, hash)) {
     snprintf(a->error, sizeof a->error,

@@ -9,12 +9,13 @@ enum { SR_CONNECT_TIMEOUT = 5000 };  // milliseconds
 struct sr_attempt {
   uint64_t hsm;  // the number of its entry
   struct sr_hsm_address address;
-  struct sr_address peer;  // that of an open link to the same HSM, or empty. It saves a look-up, which can hang
-  uint64_t silence;        // milliseconds that the HSM may be silent
-  bool resets;             // first end this instance's sessions and login there
-  bool is_for_home;        // if not, the HSM must accept the ticket, and a refusal does not end the login
-  char linked_id[33];      // that of the open links to this address, or empty. A load balancer may lead to another HSM
-  char home_id[33];        // an HSM with this id is never reset, because it may have several addresses
+  struct sr_address peer;       // that of an open link to the same HSM, or empty. It saves a look-up, which can hang
+  struct sr_address last_peer;  // that of the last link to the same HSM, or empty
+  uint64_t silence;             // milliseconds that the HSM may be silent
+  bool resets;                  // first end this instance's sessions and login there
+  bool is_for_home;             // if not, the HSM must accept the ticket, and a refusal does not end the login
+  char linked_id[33];  // that of the open links to this address, or empty. A load balancer may lead to another HSM
+  char home_id[33];    // an HSM with this id is never reset, because it may have several addresses
 
   char id[33];
   uint64_t round_trip;  // nanoseconds

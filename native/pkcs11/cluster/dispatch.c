@@ -37,6 +37,7 @@ static bool is_alive(struct sr_cluster *cluster, struct sr_link *link) {
 static void attempt(struct sr_caller *caller, struct sr_call *call, uint64_t where, bool leaves_state,
                     struct sr_lease *lease) {
   if (!sr_pool_borrow(caller, where, lease, call)) return;
+  if (call->needs_version_3) call->is_repeatable = lease->place->link.connection.version >= 3;
   if (!call->is_repeatable && !is_alive(caller->cluster, &lease->place->link)) {
     sr_call_fail(call, SR_UNSENT, sr_io_cause(SR_IO_TIMEOUT));
     sr_pool_return(caller, lease, call, false);
@@ -108,7 +109,8 @@ static bool may_try_again(struct sr_cluster *cluster, const struct sr_call *call
 // home moved during the call, so its effect on the session is lost.
 static bool must_ask_home(const struct sr_call *call, const struct sr_lease *lease) {
   if (lease->is_home) return false;
-  return lease->is_movable ? call->rv != CKR_OK && !sr_is_about_data(call->rv) : call->is_repeatable;
+  return lease->is_movable ? call->rv != CKR_OK && !sr_is_about_data(call->rv)
+                           : call->is_repeatable && !call->needs_version_3;
 }
 
 static CK_RV report(struct sr_cluster *cluster, const struct sr_call *call) {
@@ -129,6 +131,7 @@ CK_RV sr_dispatch(struct sr_caller *caller, struct sr_call *call, enum sr_lane l
   uint64_t where = lane == SR_LANE_ANY ? SR_ANY_HSM : SR_HOME, failed_at = 0, refuser = 0;
   call->patience = patience[lane];
   call->is_repeatable = retry == SR_RETRY_ALWAYS;
+  call->needs_version_3 = retry == SR_RETRY_FROM_3;
   for (unsigned failures = 0, behind = 0, at_home = 0;;) {
     attempt(caller, call, where, lane >= SR_LANE_STATE, &lease);
     if (call->outcome == SR_ANSWERED && call->rv != SR_STATUS_BEHIND) {
@@ -139,6 +142,7 @@ CK_RV sr_dispatch(struct sr_caller *caller, struct sr_call *call, enum sr_lane l
     }
     if (cluster->client->closing)
       return sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, "C_Finalize was called during this call");
+    call->was_lost |= call->outcome == SR_LOST;
     if (failures++ == 0) failed_at = sr_now();
     if (call->outcome == SR_NO_MEMORY) return sr_refuse(CKR_HOST_MEMORY, "out of memory");
     if (call->outcome == SR_UNTRUSTED) return sr_refuse(CKR_DEVICE_ERROR, "%s", call->cause);

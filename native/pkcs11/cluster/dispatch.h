@@ -14,6 +14,7 @@ enum sr_lane {
 
 enum sr_retry {
   SR_RETRY_ALWAYS,  // repeating it is harmless, or the HSM recognises its number
+  SR_RETRY_FROM_3,  // the same if the HSM speaks version 3 of the protocol; otherwise like the next one
   SR_RETRY_UNSENT,  // must not be repeated after any part of it was sent
 };
 

@@ -35,6 +35,7 @@ static bool does_another_answer(struct sr_cluster *cluster, const struct sr_link
       asked |= other->bit;
       attempt.hsm = other->number;
       attempt.address = other->address;
+      attempt.last_peer = other->peer;
       if (other->links > 0) attempt.peer = other->peer;
     }
     pthread_mutex_unlock(&cluster->lock);

@@ -113,6 +113,7 @@ static void open_link(struct sr_cluster *cluster, struct sr_hsm *hsm, struct sr_
   const struct sr_hsm *home = sr_hsms_find(&cluster->hsms, cluster->hsms.home);
   struct sr_attempt attempt = {.hsm = hsm->number,
                                .address = hsm->address,
+                               .last_peer = hsm->peer,
                                .resets = hsm->needs_reset,
                                .is_for_home = !is_further && (s->is_for_home || hsm == home)};
   if (is_further) {
@@ -149,6 +150,7 @@ static void open_link(struct sr_cluster *cluster, struct sr_hsm *hsm, struct sr_
   } else if (is_further) {
     hsm->next_link_at = sr_now() + NEXT_LINK;
   } else {
+    if (io == SR_IO_UNTRUSTED) hsm->peer = (struct sr_address){0};  // the address may belong to another host now
     hsm->failed_connects++;
     hsm->connect_result = io;
     strcpy(hsm->connect_error, attempt.error);

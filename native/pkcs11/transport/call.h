@@ -30,6 +30,8 @@ struct sr_call {
   struct sr_piece notices;  // frames with SR_NO_ID, which are sent before the request
   uint64_t patience;        // milliseconds that the HSM may be silent
   bool is_repeatable;       // repeating it is harmless, or the HSM recognises its number
+  bool needs_version_3;     // only HSMs with that version of the protocol recognise its number
+  bool was_lost;            // an earlier attempt may have taken effect
   bool is_movable;          // any HSM can answer it
   bool is_optional;         // when its patience ends, it leaves the link without breaking it
   unsigned attempts;        // how often it was sent

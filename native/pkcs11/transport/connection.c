@@ -6,12 +6,14 @@
 
 #include "base/fork.h"
 #include "base/protocol.g.h"
+#include "transport/lookup.h"
 
 enum {
   RECEIVE_SIZE = 64 << 10,
   RECORD_SIZE = 16 << 10,   // maximum plaintext of one TLS record
   BUFFER_KEPT = 256 << 10,  // a larger buffer is freed after use
-  MAX_ADDRESSES = 32,       // of one host name
+  PREFER_NEW = 200,         // milliseconds for a look-up, before the last address is tried
+  MAX_LOOKUP = 15000,       // a silent name server costs 5 s (resolv.conf(5)), and a host has up to three
   MAX_WAIT = 15000,         // milliseconds for all steps of a wait, even if the HSM is never silent for long
 };
 
@@ -226,24 +228,39 @@ static enum sr_io connect_to(struct sr_connection *c, const struct sr_address *a
   return sr_socket_was_refused() ? SR_IO_REFUSED : SR_IO_CLOSED;
 }
 
-static enum sr_io connect_host(struct sr_connection *c, const struct sr_hsm_address *to, struct sr_wait *wait,
-                               char *error, size_t error_size) {
-  struct sr_address found[MAX_ADDRESSES];
-  char port[8], cause[256] = "";
-  snprintf(port, sizeof port, "%u", to->port);
-  found[0] = c->peer;
-  unsigned count = c->peer.size > 0 ? 1 : sr_resolve(to->host, port, found, MAX_ADDRESSES, cause, sizeof cause);
+static enum sr_io connect_any(struct sr_connection *c, const struct sr_hsm_address *to, const struct sr_address *found,
+                              int count, struct sr_wait *wait, char *error, size_t error_size) {
+  char cause[256] = "";
   enum sr_io io = SR_IO_CLOSED;
   bool was_silent = false;
-  for (unsigned i = 0; i < count; i++) {
+  for (int i = 0; i < count; i++) {
     if ((io = connect_to(c, &found[i], wait)) == SR_IO_OK) return io;
     was_silent |= io == SR_IO_TIMEOUT;
     sr_socket_explain(cause, sizeof cause);
     drop_socket(c);
   }
-  if (count == 0) snprintf(error, error_size, "%s: %s", to->host, cause);
-  else snprintf(error, error_size, "%s port %s: %s", to->host, port, was_silent ? "Connection timed out" : cause);
+  snprintf(error, error_size, "%s port %u: %s", to->host, to->port, was_silent ? "Connection timed out" : cause);
   return was_silent ? SR_IO_TIMEOUT : io;
+}
+
+static enum sr_io connect_host(struct sr_connection *c, const struct sr_hsm_address *to, struct sr_wait *wait,
+                               char *error, size_t error_size) {
+  if (c->peer.size > 0) return connect_any(c, to, (struct sr_address[]){c->peer}, 1, wait, error, error_size);
+  struct sr_lookup *lookup = sr_lookup_begin(to);
+  if (lookup == NULL) return SR_IO_MEMORY;
+  enum sr_io io = SR_IO_CLOSED;
+  bool tries_last =
+      c->last_peer.size > 0 && (!sr_lookup_wait(lookup, PREFER_NEW, c->interrupted) || lookup->count == SR_AGAIN);
+  if (tries_last) io = connect_any(c, to, &c->last_peer, 1, wait, error, error_size);
+  if (io != SR_IO_OK) {
+    bool is_done = sr_lookup_wait(lookup, MAX_LOOKUP, c->interrupted);
+    if (is_done && lookup->count > 0) io = connect_any(c, to, lookup->found, lookup->count, wait, error, error_size);
+    else
+      snprintf(error, error_size, "%s: %s", to->host,
+               is_done ? lookup->error : "the name servers did not answer in time");
+  }
+  sr_lookup_end(lookup);
+  return io;
 }
 
 static enum sr_io shake_hands(struct sr_connection *c, struct sr_wait *wait, char *error, size_t error_size) {

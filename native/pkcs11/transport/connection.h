@@ -36,6 +36,8 @@ struct sr_connection {
   _Atomic int fd;                   // -1: not open
   _Atomic int spare;                // a Unix socket while the connection moves; otherwise -1
   struct sr_address peer;           // if it is set before the connection is opened, the name is not resolved
+  struct sr_address last_peer;      // may be set before the connection is opened; see sr_connection_open
+  uint64_t version;                 // of the protocol, after Hello
   const _Atomic bool *interrupted;  // set by C_Finalize: stop waiting at the next tick
   pthread_mutex_t tls_lock;         // guards the state in `tls`; never held during a system call
   struct sr_tls *tls;               // NULL on a Unix socket
@@ -60,6 +62,7 @@ const char *sr_io_cause(enum sr_io io);
 void sr_connection_init(struct sr_connection *c, const _Atomic bool *interrupted);
 void sr_connection_destroy(struct sr_connection *c);
 // Resolves the name, connects and performs the TLS handshake. The look-up does not count towards the wait's limit.
+// If the name servers are slow or fail, `last_peer` is tried meanwhile.
 // The connection owns `tls` afterwards. `key_hash` receives the hash of the server's public key.
 enum sr_io sr_connection_open(struct sr_connection *c, const struct sr_hsm_address *address, struct sr_tls *tls,
                               struct sr_wait *wait, uint8_t key_hash[32], char *error, size_t error_size);

@@ -1,5 +1,5 @@
 // A link is an open connection that many threads share. No request waits for the reply to another one, and replies may
-// come in any order. The library has no threads, so the callers do the work:
+// come in any order. A link has no thread of its own, so the callers do the work:
 // - One caller at a time is the writer. It sends all queued requests with one system call.
 // - One caller at a time is the reader. It passes each reply to its call, until its own has arrived.
 // - The others sleep.

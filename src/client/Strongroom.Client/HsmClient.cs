@@ -82,19 +82,14 @@ public sealed partial class HsmClient : IAsyncDisposable
             {
                 return await _pool.CallAsync<TRequest, TReply>(id, request, giveUp, cancel).InContext();
             }
-            catch (HsmUnreachableException e) when (e.MayHaveTakenEffect && !isRepeated && _options.TriesAgain && ProtocolRepeats.MayRepeat(TRequest.Function))
+            catch (HsmUnreachableException e) when (e.MayHaveTakenEffect && !isRepeated && _options.TriesAgain && MayRepeat(e))
             {
                 // The answer was lost, perhaps long after the request was sent. So start the time for finding an HSM again, but only
                 // once. A creation has a number, so repeating it creates no second key.
                 giveUp = new Deadline(_options.ReachWithin);
                 isRepeated = true;
             }
-            catch (HsmUnreachableException e)
-                when (_options.TriesAgain
-                    && !e.IsCertificateRefused
-                    && (!e.MayHaveTakenEffect || ProtocolRepeats.MayRepeat(TRequest.Function))
-                    && !giveUp.IsOver
-                )
+            catch (HsmUnreachableException e) when (_options.TriesAgain && !e.IsCertificateRefused && (!e.MayHaveTakenEffect || MayRepeat(e)) && !giveUp.IsOver)
             {
                 // The next round looks for an HSM that answers.
             }
@@ -123,5 +118,7 @@ public sealed partial class HsmClient : IAsyncDisposable
                 await OwnThreads.DelayAsync(HomeSearch.FirstPause.Length, cancel).InContext();
             }
         }
+
+        static bool MayRepeat(HsmUnreachableException lost) => lost.MayRepeatPart || ProtocolRepeats.MayRepeat(TRequest.Function);
     }
 }

@@ -20,4 +20,7 @@ public sealed class HsmUnreachableException : Exception
     public bool IsCertificateRefused { get; init; }
 
     internal bool IsCertificateExpired { get; init; }
+
+    /// <summary>Whether the request was a part of an operation, and its HSM would recognise a repetition.</summary>
+    internal bool MayRepeatPart { get; set; }
 }

@@ -244,6 +244,12 @@ internal sealed class ConnectionPool : IAsyncDisposable
 
             throw;
         }
+        catch (HsmUnreachableException lost) when (request is UpdateRequest or FinishRequest && connection?.Version >= 3)
+        {
+            // This HSM recognises a repeated part, and the others don't know the operation.
+            lost.MayRepeatPart = true;
+            throw;
+        }
         finally
         {
             attaching?.Leave();

@@ -161,6 +161,7 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
                 Hellos.Note(Stopwatch.GetElapsedTime(begun));
             }
 
+            connection.Version = hello.Version;
             connection.Visit = Login.VisitOf(hello.Hsm);
             return (connection, hello);
         }

@@ -87,12 +87,21 @@ internal sealed partial class LoginService(
     /// old PIN names (PKCS#11 3.2, 5.5.9: R/W public sessions).
     /// This instance stays logged in. All other logins of the user end.
     /// </summary>
-    public async ValueTask<Outcome> SetPinAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
+    public async ValueTask<Outcome> SetPinAsync(
+        CallingInstance caller,
+        ReadOnlyMemory<byte> oldPin,
+        ReadOnlyMemory<byte> newPin,
+        ulong request,
+        CancellationToken cancel
+    )
     {
         await caller.LoginGate.WaitAsync(cancel);
         try
         {
-            return await SetOwnPinAsync(caller, oldPin, newPin, cancel);
+            // After the change, the old PIN of a repeated request would count as a wrong password.
+            Outcome changed = request != 0 && request == caller.PinChangedBy ? Outcome.Ok : await SetOwnPinAsync(caller, oldPin, newPin, request, cancel);
+            caller.PinChangedBy = changed.IsOk ? request : caller.PinChangedBy;
+            return changed;
         }
         finally
         {
@@ -100,11 +109,17 @@ internal sealed partial class LoginService(
         }
     }
 
-    private async ValueTask<Outcome> SetOwnPinAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
+    private async ValueTask<Outcome> SetOwnPinAsync(
+        CallingInstance caller,
+        ReadOnlyMemory<byte> oldPin,
+        ReadOnlyMemory<byte> newPin,
+        ulong request,
+        CancellationToken cancel
+    )
     {
         if (logins.Current(caller) is not { } login)
         {
-            return await SetPinOfAsync(caller, oldPin, newPin, cancel);
+            return await SetPinOfAsync(caller, oldPin, newPin, request, cancel);
         }
 
         Outcome<ReadOnlyMemory<byte>> oldPassword = PasswordOf(oldPin, login);
@@ -114,7 +129,7 @@ internal sealed partial class LoginService(
             return (oldPassword.Cause ?? newPassword.Cause)!;
         }
 
-        Outcome<UserRecord> proven = await AuthenticateAsync(caller, login.Role, login.Name, oldPassword.Value, SecondFactor.NotAsked, request: 0, cancel);
+        Outcome<UserRecord> proven = await AuthenticateAsync(caller, login.Role, login.Name, oldPassword.Value, SecondFactor.NotAsked, request, cancel);
         if (!proven.IsOk)
         {
             return proven.WithoutValue();
@@ -131,7 +146,13 @@ internal sealed partial class LoginService(
         return changed.WithoutValue();
     }
 
-    private async ValueTask<Outcome> SetPinOfAsync(CallingInstance caller, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin, CancellationToken cancel)
+    private async ValueTask<Outcome> SetPinOfAsync(
+        CallingInstance caller,
+        ReadOnlyMemory<byte> oldPin,
+        ReadOnlyMemory<byte> newPin,
+        ulong request,
+        CancellationToken cancel
+    )
     {
         if (!users.IsActive)
         {
@@ -150,7 +171,7 @@ internal sealed partial class LoginService(
             split.Value.Name,
             split.Value.Password,
             SecondFactor.NotShown,
-            request: 0,
+            request,
             cancel
         );
         if (!proven.IsOk)

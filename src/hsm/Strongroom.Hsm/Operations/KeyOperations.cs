@@ -178,23 +178,30 @@ internal sealed class KeyOperations(
     }
 
     /// <summary>Processes one part. With a handle, the part is the value of that key (C_DigestKey).</summary>
-    public Outcome Update(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> data, ObjectHandle handle, IBufferWriter<byte> output) =>
-        session.Work(use, last: false, new Part(caller, session.Id, data, default, handle, output), (operation, part) =>
-            NoteRefusal(operation, part, part.Caller.Subject, Update(operation, part))
-        );
+    public Outcome Update(
+        CallingInstance caller,
+        Session session,
+        Use use,
+        ReadOnlySpan<byte> data,
+        ObjectHandle handle,
+        IBufferWriter<byte> output,
+        ulong request
+    ) =>
+        session
+            .Work(request, use, last: false, new Part(caller, session.Id, data, handle), output, (operation, part, into) =>
+                NoteRefusal(operation, part, part.Caller.Subject, Update(operation, part, into))
+            )
+            .WithoutValue();
 
     /// <summary>Ends an operation in several parts, or its first pass.</summary>
     /// <returns>Whether the caller must send all input again.</returns>
-    public Outcome<bool> Finish(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
-    {
-        bool goesOn = false;
-        Outcome ended = session.Work(use, last: true, new Part(caller, session.Id, default, signature, default, output), (operation, part) =>
+    public Outcome<bool> Finish(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output, ulong request) =>
+        session.Work(request, use, last: true, new Part(caller, session.Id, signature, default), output, (operation, part, into) =>
         {
             AuditSubject who = part.Caller.Subject;
             Outcome done = MayGoOn(operation, part.Caller);
-            done = done.IsOk ? operation.Work.Finish(part.Signature, part.Output) : done;
-            goesOn = done.IsOk && operation.Work.GoesOn;
-            if (goesOn)
+            done = done.IsOk ? operation.Work.Finish(part.Data, into) : done;
+            if (done.IsOk && operation.Work.GoesOn)
             {
                 return done;
             }
@@ -207,8 +214,6 @@ internal sealed class KeyOperations(
 
             return done;
         });
-        return ended.IsOk ? goesOn : ended.Cause;
-    }
 
     /// <summary>C_WrapKey.</summary>
     public Outcome<WrappedKey> Wrap(CallingInstance caller, SessionId session, in MechanismCall call, ObjectHandle wrappingKey, ObjectHandle handle)
@@ -317,7 +322,7 @@ internal sealed class KeyOperations(
         return permitted.IsOk ? default(KeyLease) : permitted.Cause;
     }
 
-    private Outcome Update(OpenOperation operation, Part part)
+    private Outcome Update(OpenOperation operation, Part part, IBufferWriter<byte> output)
     {
         if (MayGoOn(operation, part.Caller) is { IsOk: false } refusal)
         {
@@ -327,7 +332,7 @@ internal sealed class KeyOperations(
         if (part.Key == ObjectHandle.None)
         {
             operation.Data?.Update(part.Data);
-            return operation.Work.Update(part.Data, part.Output);
+            return operation.Work.Update(part.Data, output);
         }
 
         AuditSubject who = part.Caller.Subject;
@@ -379,14 +384,8 @@ internal sealed class KeyOperations(
         return outcome;
     }
 
-    private readonly ref struct Part(
-        CallingInstance caller,
-        SessionId session,
-        ReadOnlySpan<byte> data,
-        ReadOnlySpan<byte> signature,
-        ObjectHandle key,
-        IBufferWriter<byte> output
-    )
+    /// <param name="data">The input, or the signature to verify at the end.</param>
+    private readonly ref struct Part(CallingInstance caller, SessionId session, ReadOnlySpan<byte> data, ObjectHandle key)
     {
         public CallingInstance Caller { get; } = caller;
 
@@ -394,10 +393,6 @@ internal sealed class KeyOperations(
 
         public ReadOnlySpan<byte> Data { get; } = data;
 
-        public ReadOnlySpan<byte> Signature { get; } = signature;
-
         public ObjectHandle Key { get; } = key;
-
-        public IBufferWriter<byte> Output { get; } = output;
     }
 }

@@ -118,6 +118,7 @@ public static class Refusals
     );
     public static readonly Cause OperationOpen = new(Rv.OperationActive, "an operation of this kind is already open in the session");
     public static readonly Cause NoOperation = new(Rv.OperationNotInitialized, "no operation of this kind is open in the session");
+    public static readonly Cause PartForgotten = new(Rv.OperationNotInitialized, "the HSM no longer has its answer to this part; begin the operation again");
     public static readonly Cause TooManyOperations = new(Rv.DeviceMemory, "the instance has the maximum number of open operations");
     public static readonly Cause UseUnknown = new(Rv.ArgumentsBad, "unknown use of a key");
     public static readonly Cause KeyNotDigestible = new(Rv.KeyIndigestible, "only secret keys can be digested");

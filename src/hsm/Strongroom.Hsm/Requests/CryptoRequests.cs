@@ -89,10 +89,19 @@ public sealed class CryptoRequests
 
     /// <summary>Processes one part.</summary>
     /// <param name="key">For C_DigestKey the key whose value is the input; else None.</param>
-    public Outcome Update(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> data, ObjectHandle key, IBufferWriter<byte> output)
+    /// <param name="request">The request's number, which must grow within a session. A repeated request gets the same answer. 0: no number.</param>
+    public Outcome Update(
+        CallingInstance caller,
+        SessionId session,
+        Use use,
+        ReadOnlySpan<byte> data,
+        ObjectHandle key,
+        IBufferWriter<byte> output,
+        ulong request = 0
+    )
     {
         Outcome<Session> known = Known(caller, session, use);
-        return known.IsOk ? _operations.Update(caller, known.Value, use, data, key, output) : known.WithoutValue();
+        return known.IsOk ? _operations.Update(caller, known.Value, use, data, key, output, request) : known.WithoutValue();
     }
 
     /// <summary>Ends an operation in several parts.</summary>
@@ -101,10 +110,17 @@ public sealed class CryptoRequests
 
     /// <summary>Ends an operation in several parts, or its first pass over long input.</summary>
     /// <returns>Whether the client must send all input again. It then gets the output.</returns>
-    public Outcome<bool> FinishPass(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
+    public Outcome<bool> FinishPass(
+        CallingInstance caller,
+        SessionId session,
+        Use use,
+        ReadOnlySpan<byte> signature,
+        IBufferWriter<byte> output,
+        ulong request = 0
+    )
     {
         Outcome<Session> known = Known(caller, session, use);
-        return known.IsOk ? _operations.Finish(caller, known.Value, use, signature, output) : known.Cause;
+        return known.IsOk ? _operations.Finish(caller, known.Value, use, signature, output, request) : known.Cause;
     }
 
     /// <summary>Drops an operation in several parts. It succeeds even if no such operation is open.</summary>

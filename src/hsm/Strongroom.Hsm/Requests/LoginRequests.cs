@@ -166,16 +166,18 @@ public sealed class LoginRequests
         refusal == Refusals.NotLoggedIn || refusal == Refusals.LoginEnded ? _logins.WhatEnded(caller) ?? refusal : refusal;
 
     /// <summary>C_SetPIN. Changes the logged-in user's own password. Other logins of the user end. This login needs a new ticket.</summary>
+    /// <param name="request">The number of the request in its instance, by which a repetition is recognised. 0: no number.</param>
     public async ValueTask<Outcome> SetPinAsync(
         CallingInstance caller,
         SessionId session,
         ReadOnlyMemory<byte> oldPin,
         ReadOnlyMemory<byte> newPin,
-        CancellationToken cancel
+        CancellationToken cancel,
+        ulong request = 0
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome done = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, cancel) : Refusals.SessionReadOnly;
+        Outcome done = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, request, cancel) : Refusals.SessionReadOnly;
         (string target, Role role) =
             who.User.Length == 0 && UserNames.SplitPin(oldPin) is { IsOk: true } named && _users.NameForAudit(named.Value.Name, Role.CryptoUser) is { } known
                 ? (known, Role.CryptoUser)

@@ -8,4 +8,6 @@ internal sealed class Budget
     public Tally Objects { get; } = new(SessionLimits.Objects);
 
     public Tally Operations { get; } = new(SessionLimits.Operations);
+
+    public Tally KeptOutput { get; } = new(SessionLimits.KeptOutput);
 }

@@ -34,6 +34,9 @@ public sealed class CallingInstance
     /// <summary>Allows one login, logout or change of login at a time.</summary>
     internal SemaphoreSlim LoginGate { get; } = new(1, 1);
 
+    /// <summary>The number of the last request that has changed a PIN. Guarded by <see cref="LoginGate"/>.</summary>
+    internal ulong PinChangedBy { get; set; }
+
     internal ConcurrentDictionary<SessionId, Session> Sessions { get; } = new();
 
     internal SessionObjects Objects { get; }

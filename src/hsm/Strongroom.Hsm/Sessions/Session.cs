@@ -1,3 +1,4 @@
+using System.Buffers;
 using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Sessions;
@@ -6,13 +7,14 @@ namespace Strongroom.Hsm.Sessions;
 /// A session of an instance, with its open operations. A client should send only one request at a time in a session. The lock protects the
 /// HSM from clients that send several.
 /// </summary>
-internal sealed class Session(SessionId id, Tally operations) : IDisposable
+internal sealed class Session(SessionId id, Budget budget) : IDisposable
 {
     private const int Uses = (int)Use.Decapsulate + 1;
 
     // Held while an operation is processed, so that closing the session can't free it meanwhile.
     private readonly Lock _lock = new();
     private readonly OpenOperation?[] _operations = new OpenOperation?[Uses];
+    private readonly LastPart _lastPart = new(budget.KeptOutput);
     private bool _closed;
 
     public SessionId Id { get; } = id;
@@ -30,7 +32,7 @@ internal sealed class Session(SessionId id, Tally operations) : IDisposable
             Cause? refusal =
                 _closed ? Refusals.SessionUnknown
                 : _operations[(int)operation.Use] is not null ? Refusals.OperationOpen
-                : !operations.TryAdd() ? Refusals.TooManyOperations
+                : !budget.Operations.TryAdd() ? Refusals.TooManyOperations
                 : null;
             if (refusal is not null)
             {
@@ -60,30 +62,32 @@ internal sealed class Session(SessionId id, Tally operations) : IDisposable
     }
 
     /// <summary>Continues an open operation. An error ends it (PKCS#11 3.2, 5.1), and so does its last part.</summary>
-    public Outcome Work<TState>(Use use, bool last, TState state, Func<OpenOperation, TState, Outcome> work)
+    /// <param name="request">The request's number, by which a repetition is recognised. 0 if the client does not repeat parts.</param>
+    /// <returns>Whether the operation is still open.</returns>
+    public Outcome<bool> Work<TState>(
+        ulong request,
+        Use use,
+        bool last,
+        TState state,
+        IBufferWriter<byte> output,
+        Func<OpenOperation, TState, IBufferWriter<byte>, Outcome> work
+    )
         where TState : allows ref struct
     {
         lock (_lock)
         {
-            if (_operations[(int)use] is not { } operation)
-            {
-                return Refusals.NoOperation;
-            }
+            return request == 0 ? Work(use, last, state, output, work)
+                : _lastPart.HasSeen(request) ? _lastPart.Repeat(request, output)
+                : _lastPart.End(Work(use, last, state, _lastPart.Begin(request, output), work));
+        }
+    }
 
-            bool keep = false;
-            try
-            {
-                Outcome outcome = work(operation, state);
-                keep = outcome.IsOk && (!last || operation.Work.GoesOn);
-                return outcome;
-            }
-            finally
-            {
-                if (!keep)
-                {
-                    End(use);
-                }
-            }
+    /// <summary>See <see cref="LastPart.Age"/>.</summary>
+    public void AgeLastPart()
+    {
+        lock (_lock)
+        {
+            _lastPart.Age();
         }
     }
 
@@ -102,6 +106,7 @@ internal sealed class Session(SessionId id, Tally operations) : IDisposable
         ContextLogins.EndAll();
         lock (_lock)
         {
+            _lastPart.Forget();
             for (int use = 0; use < Uses; use++)
             {
                 End((Use)use);
@@ -118,12 +123,42 @@ internal sealed class Session(SessionId id, Tally operations) : IDisposable
         }
     }
 
+    private Outcome<bool> Work<TState>(
+        Use use,
+        bool last,
+        TState state,
+        IBufferWriter<byte> output,
+        Func<OpenOperation, TState, IBufferWriter<byte>, Outcome> work
+    )
+        where TState : allows ref struct
+    {
+        if (_operations[(int)use] is not { } operation)
+        {
+            return Refusals.NoOperation;
+        }
+
+        bool keep = false;
+        try
+        {
+            Outcome outcome = work(operation, state, output);
+            keep = outcome.IsOk && (!last || operation.Work.GoesOn);
+            return outcome.IsOk ? keep : outcome.Cause;
+        }
+        finally
+        {
+            if (!keep)
+            {
+                End(use);
+            }
+        }
+    }
+
     private void End(Use use)
     {
         if (_operations[(int)use] is { } operation)
         {
             _operations[(int)use] = null;
-            operations.Subtract();
+            budget.Operations.Subtract();
             operation.Dispose();
         }
     }

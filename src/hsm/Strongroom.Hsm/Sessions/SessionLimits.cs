@@ -21,6 +21,9 @@ internal static class SessionLimits
     /// <summary>Maximum number of operations in several parts of all instances together.</summary>
     public const int Operations = 65_536;
 
+    /// <summary>Maximum bytes of output that all sessions together keep for repeated parts (<see cref="LastPart"/>).</summary>
+    public const int KeptOutput = 128 << 20;
+
     /// <summary>Maximum number of results that are stored for repeated requests of an instance about session objects.</summary>
     public const int RecentCreations = 4_096;
 

@@ -29,7 +29,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
             return Refusals.TooManySessions;
         }
 
-        var fresh = new Session(id, caller.Budget.Operations);
+        var fresh = new Session(id, caller.Budget);
         if (caller.Sessions.TryAdd(id, fresh))
         {
             return fresh;

@@ -7,18 +7,18 @@ internal sealed class Tally(int limit)
 
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Increases the counter by one.</summary>
+    /// <summary>Increases the counter.</summary>
     /// <returns>False if the limit is reached. Then the counter does not change.</returns>
-    public bool TryAdd()
+    public bool TryAdd(int amount = 1)
     {
-        if (Interlocked.Increment(ref _count) <= limit)
+        if (Interlocked.Add(ref _count, amount) <= limit)
         {
             return true;
         }
 
-        Interlocked.Decrement(ref _count);
+        Subtract(amount);
         return false;
     }
 
-    public void Subtract() => Interlocked.Decrement(ref _count);
+    public void Subtract(int amount = 1) => Interlocked.Add(ref _count, -amount);
 }

@@ -40,6 +40,9 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     /// <summary>The head of the request.</summary>
     public RequestHead Head { get; private set; }
 
+    /// <summary>The request's id if the client may repeat parts and changes of PINs, which it does from version 3 on. Otherwise 0.</summary>
+    public ulong RepeatableId => Peer.Version >= 3 ? Head.Id : 0;
+
     /// <summary>Whether this HSM has read the store since the request arrived. If so, an object that it does not know does not exist.</summary>
     public bool HasCaughtUp { get; set; }
 

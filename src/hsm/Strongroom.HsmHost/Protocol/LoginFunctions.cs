@@ -44,9 +44,16 @@ internal static class LoginFunctions
     }
 
     public static async ValueTask<Outcome<SetPinReply>> SetPinAsync(Exchange exchange, SetPinRequest request, CancellationToken cancel) =>
-        (await exchange.Module.Logins.SetPinAsync(exchange.Caller, new SessionId(request.Session), request.OldPin, request.NewPin, cancel)).With(
-            new SetPinReply()
-        );
+        (
+            await exchange.Module.Logins.SetPinAsync(
+                exchange.Caller,
+                new SessionId(request.Session),
+                request.OldPin,
+                request.NewPin,
+                cancel,
+                exchange.RepeatableId
+            )
+        ).With(new SetPinReply());
 
     public static async ValueTask<Outcome<InitPinReply>> InitPinAsync(Exchange exchange, InitPinRequest request, CancellationToken cancel) =>
         (await exchange.Module.Users.InitPinAsync(exchange.Caller, new SessionId(request.Session), request.Pin, cancel)).With(new InitPinReply());

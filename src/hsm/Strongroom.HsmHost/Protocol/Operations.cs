@@ -108,7 +108,8 @@ internal static class Operations
                     use,
                     request.Data.Span,
                     new ObjectHandle(request.Key ?? 0),
-                    exchange.Scratch
+                    exchange.Scratch,
+                    exchange.RepeatableId
                 )
                 .With(new UpdateReply(exchange.Scratch.Written))
             : UnknownUse;
@@ -125,7 +126,8 @@ internal static class Operations
             new SessionId(request.Session),
             use,
             request.Signature is { } signature ? signature.Span : default,
-            exchange.Scratch
+            exchange.Scratch,
+            exchange.RepeatableId
         );
         return goesOn.IsOk ? new FinishReply(exchange.Scratch.Written, goesOn.Value) : goesOn.Cause;
     }

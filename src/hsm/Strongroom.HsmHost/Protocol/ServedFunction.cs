@@ -47,6 +47,11 @@ internal abstract class ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler, awaits);
 
+    /// <summary>Creates a function that first reads the store, so that it shows what another program has just changed at another HSM.</summary>
+    public static ServedFunction Listing<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply> => Immediate(handler, (exchange, _) => exchange.AwaitsAll());
+
     /// <summary>Creates a function that answers at once if the reply is short. A long reply waits until there is memory quota for it.</summary>
     public static ServedFunction Roomy<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<TRequest, int> replyBytes)
         where TRequest : IWireRequest<TRequest, TReply>

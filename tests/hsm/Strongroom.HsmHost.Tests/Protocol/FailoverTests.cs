@@ -174,9 +174,23 @@ public sealed class FailoverTests : IDisposable
         Assert.Equal((2, 1), (_hsms[0].Count(Function.Login), _hsms[0].Count(Function.RenewTicket)));
     }
 
+    [Theory]
+    [InlineData(2, 1)]
+    [InlineData(3, 2)]
+    public async Task Part_whose_answer_was_lost_is_repeated_only_at_an_HSM_that_recognises_it(ulong version, int sent)
+    {
+        (_hsms[0].Version, _hsms[0].LosesNextPart) = (version, true);
+        await using var client = Client(options => options with { FollowCluster = false });
+
+        var failure = await Record.ExceptionAsync(() => client.CallAsync<UpdateRequest, UpdateReply>(new(3, (ulong)Use.Sign, default), Cancel));
+
+        Assert.Equal((sent, sent == 1), (_hsms[0].Count(Function.Update), failure is HsmUnreachableException { MayHaveTakenEffect: true }));
+    }
+
     [Fact]
     public async Task Closing_an_idle_connection_does_not_fail_a_call_that_cannot_be_repeated()
     {
+        _hsms[0].Version = 2;
         await using var client = Client(options => options with { FollowCluster = false });
         await EchoAsync(client);
         await Waiting.UntilAsync(() => client.Connections.Single().SinceHeard > TimeSpan.FromSeconds(1));

@@ -86,6 +86,11 @@ internal sealed class FakeHsm : IDisposable
     /// <summary>Whether it executes the next Login, but drops the connection in place of the answer.</summary>
     public bool LosesNextLogin { get; set; }
 
+    /// <summary>The same for the next Update.</summary>
+    public bool LosesNextPart { get; set; }
+
+    public ulong Version { get; set; } = ProtocolLimits.Versions[^1];
+
     /// <summary>Whether it answers that its data is older than what the client has seen. A real HSM does so only when the store is slow.</summary>
     public bool IsBehind { get; set; }
 
@@ -216,6 +221,12 @@ internal sealed class FakeHsm : IDisposable
                 return;
             }
 
+            if (head.Function == Function.Update && LosesNextPart)
+            {
+                LosesNextPart = false;
+                return;
+            }
+
             var isWork = !echo.IsEmpty || head.Function is Function.Perform or Function.UseKeyToken;
             _ = SendAsync(
                 Answer(head, reader, echo),
@@ -241,7 +252,7 @@ internal sealed class FakeHsm : IDisposable
         switch (head.Function)
         {
             case Function.Hello:
-                return Reply(new HelloReply(ProtocolLimits.Versions[^1], new byte[32], TestHsm.Cluster, Id, ProtocolLimits.Frame));
+                return Reply(new HelloReply(Version, new byte[32], TestHsm.Cluster, Id, ProtocolLimits.Frame));
             case Function.Attach:
                 _isLoggedIn |= reader.Fields<AttachRequest>().Ticket is { IsEmpty: false } && !RefusesTickets;
                 return Reply(new AttachReply(_isLoggedIn, _isLoggedIn ? null : "no valid ticket"));

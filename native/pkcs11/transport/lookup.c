@@ -1,0 +1,63 @@
+#include "transport/lookup.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { MAX_THREADS = 32 };
+
+static _Atomic bool allows_threads = true;
+static _Atomic unsigned threads;
+
+void sr_lookups_allow_threads(bool allowed) { allows_threads = allowed; }
+
+void sr_lookups_after_fork(void) { threads = 0; }
+
+void sr_lookup_end(struct sr_lookup *lookup) {
+  if (atomic_fetch_sub(&lookup->owners, 1) == 1) free(lookup);
+}
+
+static void resolve(struct sr_lookup *lookup) {
+  char port[8];
+  snprintf(port, sizeof port, "%u", lookup->of.port);
+  lookup->count =
+      sr_resolve(lookup->of.host, port, lookup->found, SR_MAX_ADDRESSES, lookup->error, sizeof lookup->error);
+  lookup->is_done = true;
+}
+
+static void *resolve_beside(void *lookup) {
+  resolve(lookup);
+  sr_lookup_end(lookup);
+  threads--;
+  return NULL;
+}
+
+static bool is_address(const char *host) {
+  return strchr(host, ':') != NULL || host[strspn(host, "0123456789.")] == '\0';
+}
+
+struct sr_lookup *sr_lookup_begin(const struct sr_hsm_address *address) {
+  struct sr_lookup *lookup = calloc(1, sizeof *lookup);
+  if (lookup == NULL) return NULL;
+  lookup->of = *address;
+  if (!is_address(address->host) && allows_threads) {
+    lookup->owners = 2;
+    bool has_room = ++threads <= MAX_THREADS;
+    if (has_room && sr_thread_start(resolve_beside, lookup)) return lookup;
+    threads--;
+    if (!has_room) {
+      snprintf(lookup->error, sizeof lookup->error, "the name servers have not answered the earlier look-ups");
+      lookup->count = SR_AGAIN;
+      lookup->is_done = true;
+    }
+  }
+  lookup->owners = 1;
+  if (!lookup->is_done) resolve(lookup);
+  return lookup;
+}
+
+// It counts the pauses, not the time, so a program that was stopped does not blame the name servers.
+bool sr_lookup_wait(const struct sr_lookup *lookup, uint64_t milliseconds, const _Atomic bool *interrupted) {
+  for (uint64_t slept = 0, pause; !lookup->is_done && slept < milliseconds && !*interrupted; slept += pause)
+    sr_sleep(pause = slept < 20 ? 1 : 10);
+  return lookup->is_done;
+}

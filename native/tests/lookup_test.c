@@ -1,0 +1,103 @@
+// The name servers fail or are silent. This program's getaddrinfo replaces the system's.
+#include <dlfcn.h>
+#include <netdb.h>
+#include <pthread.h>
+#include <unistd.h>
+
+#include "application.h"
+#include "base/protocol.g.h"
+#include "check.h"
+#include "transport/lookup.h"
+
+static _Atomic enum { ANSWERS, FAILS, IS_SILENT, KNOWS_NO_NAME } name_server;
+static _Atomic int waiting, asked_beside;
+static pthread_t main_thread;
+
+int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints, struct addrinfo **list) {
+  int (*real)(const char *, const char *, const struct addrinfo *, struct addrinfo **);
+  *(void **)&real = dlsym(RTLD_NEXT, "getaddrinfo");
+  if (strcmp(host, "hsm.test") != 0 || hints->ai_flags & AI_NUMERICHOST) return real(host, port, hints, list);
+  asked_beside += !pthread_equal(pthread_self(), main_thread);
+  for (waiting++; name_server == IS_SILENT;) usleep(1000);
+  waiting--;
+  if (name_server != ANSWERS) return name_server == FAILS ? EAI_AGAIN : EAI_NONAME;
+  return real("127.0.0.1", port, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, list);
+}
+
+static void let_name_server_answer(void) {
+  name_server = ANSWERS;
+  while (waiting > 0) usleep(1000);
+}
+
+static CK_RV sign_on_a_new_connection(CK_SESSION_HANDLE h) {
+  hsm.control->fault_function = SR_FUNCTION_PERFORM;
+  hsm.control->fault = MOCK_CLOSE;
+  return sign(h, 1);
+}
+
+static void Last_address_is_used_only_while_the_name_servers_are_out(void) {
+  initialize();
+  CK_SESSION_HANDLE h = open_and_log_in();
+  for (name_server = FAILS; name_server < KNOWS_NO_NAME; name_server++)
+    CHECK_EQUAL(sign_on_a_new_connection(h), CKR_OK);
+  while (waiting > 0) usleep(1000);
+  CHECK_EQUAL(sign_on_a_new_connection(h), CKR_DEVICE_ERROR);
+  let_name_server_answer();
+  CHECK_EQUAL(sign(h, 1), CKR_OK);
+  finalize();
+}
+
+static void Wait_ends_at_its_limit(void) {
+  name_server = IS_SILENT;
+  struct sr_lookup *lookup = sr_lookup_begin(&(struct sr_hsm_address){"hsm.test", 1});
+  CHECK(!sr_lookup_wait(lookup, 30, &(_Atomic bool){false}));
+  sr_lookup_end(lookup);
+  let_name_server_answer();
+}
+
+static void *open_in_vain(void *unused) {
+  CHECK(C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &(CK_SESSION_HANDLE){0}) != CKR_OK);
+  return unused;
+}
+
+static void C_Finalize_does_not_wait_for_the_name_servers(void) {
+  initialize();
+  name_server = IS_SILENT;
+  pthread_t thread;
+  pthread_create(&thread, NULL, open_in_vain, NULL);
+  while (waiting == 0) usleep(1000);
+  finalize();
+  pthread_join(thread, NULL);
+  let_name_server_answer();
+}
+
+static void No_thread_is_started_if_the_application_forbids_it(void) {
+  asked_beside = 0;
+  CHECK_EQUAL(C_Initialize(&(CK_C_INITIALIZE_ARGS){.flags = CKF_LIBRARY_CANT_CREATE_OS_THREADS}), CKR_OK);
+  CHECK_EQUAL(sign(open_and_log_in(), 1), CKR_OK);
+  CHECK_EQUAL(asked_beside, 0);
+  finalize();
+}
+
+static void name_the_hsm(void) {
+  static char text[4096];
+  FILE *file = fopen(hsm.config, "r");
+  if (file == NULL || fread(text, 1, sizeof text - 1, file) == 0 || (file = freopen(hsm.config, "w", file)) == NULL)
+    abort();
+  char *at = strstr(text, "127.0.0.1");
+  fprintf(file, "%.*shsm.test%s", (int)(at - text), text, at + strlen("127.0.0.1"));
+  fclose(file);
+}
+
+int main(void) {
+  main_thread = pthread_self();
+  mock_retry_seconds = 2;
+  start_hsm();
+  name_the_hsm();
+  RUN_IN_REAL_TIME(Last_address_is_used_only_while_the_name_servers_are_out);
+  RUN(Wait_ends_at_its_limit);
+  RUN(C_Finalize_does_not_wait_for_the_name_servers);
+  RUN(No_thread_is_started_if_the_application_forbids_it);
+  mock_stop(&hsm);
+  return CHECK_END();
+}
