@@ -123,6 +123,7 @@ pages() {
 
 monitoring() {
     curl -sS --noproxy '*' "http://$address:9224/metrics" >metrics && grep -q ^strongroom_backup_failing metrics && grep -q ^strongroom_certificate_expiry metrics &&
+        grep -q '^strongroom_limit_max{limit="console-connections"} [1-9]' metrics && strongroom status --limits | has console-connections &&
         strongroom doctor && strongroom kms access "$key" --json | jq -e '.access[0] | (.principal | endswith("/admin")) and (.permissions | index("Decrypt"))' &&
         eventually eval 'strongroom trail list --operation CreateHsm | grep CreateHsm' && eventually strongroom trail verify
 }

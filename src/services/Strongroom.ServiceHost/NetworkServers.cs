@@ -76,7 +76,7 @@ internal sealed class NetworkServers : IDisposable
         {
             Calls = _logged,
         };
-        _health = new ServersHealth(kms, xks, vault, kmip, calls, () => _loops.Trouble ?? control.Ask(ControlRequests.DescribeState).Trouble, time);
+        _health = new ServersHealth(kms, xks, vault, kmip, calls, DescribeLoops, time);
         var metrics = new MetricsServer(() => AddressOf(xks), calls, _health, control, loggers, time);
         _servers =
         [
@@ -149,6 +149,8 @@ internal sealed class NetworkServers : IDisposable
 
     private Task ServeAsync(UnixSocketServer server, Func<Socket, CancellationToken, Task> answer, CancellationToken stop) =>
         server.ServeAsync(answer, MaxChanges, failed => _log.CommitNotAnswered(failed.Message), stop);
+
+    private ControlState DescribeLoops() => _loops.Trouble is { } own ? new(null, own, []) : _control.Ask(ControlRequests.DescribeState);
 
     private string[] TrailFailures() => [.. _trail.Failures.Concat(_control.Ask(ControlRequests.DescribeState).TrailFailures).Order(StringComparer.Ordinal)];
 

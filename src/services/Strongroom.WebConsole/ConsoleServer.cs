@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
 using Strongroom.Deployment;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.WebConsole.Logins;
 
@@ -19,6 +20,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
     private readonly ConsoleFiles _files = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);
     private readonly ILogger _log = loggers.CreateLogger("console");
+    private readonly ListenerLoad _load = new("console");
 
     /// <summary>Serves until it is stopped. Starts again when the settings change.</summary>
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the console", ServeAsync, _log, stop);
@@ -40,7 +42,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         var site = new Site(layout, settings, identities, endpoint.Region, time, _log);
         try
         {
-            await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), tls, new Gate(site).AnswerAsync, loggers);
+            await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), tls, new Gate(site).AnswerAsync, loggers, load: _load);
             await File.WriteAllTextAsync(_files.ServedFile, ConsoleFiles.MarkOf(settings), stop);
             _log.ConsoleServes(settings.PublicAddress);
             while (!HasChanged(mark))
@@ -49,6 +51,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
                 await site.Sessions.EndExpiredAsync();
                 await Withdrawals.SweepAsync(site);
                 site.Waiting.ForgetExpired();
+                await ReportLimitAsync(site.Control, stop);
             }
 
             return true;
@@ -57,6 +60,15 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         {
             await site.Sessions.EndAsync(_ => true);
         }
+    }
+
+    // A report that fails is replaced by the next one.
+    private async Task ReportLimitAsync(ControlPlaneClient control, CancellationToken stop)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        deadline.CancelAfter(Interval);
+        Task report = control.AskAsync(ControlRequests.NoteConsoleLimit, _load.ReadLimits().Single(), deadline.Token);
+        await report.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // If a file can't be read now, for example because of a typing error, the console continues with the settings that it has.

@@ -22,6 +22,7 @@ boot b c
 approved page b join
 approved page c join
 eventually page b status
+sr b status --json | jq -e '.limits[] | select(.name == "machines-connections") | .max > 0' >/dev/null
 grep 'survives the loss of any one machine' attempt
 
 step connect

@@ -19,6 +19,9 @@ public static class ControlRequests
 
     public static ControlRequest<string, ControlState> DescribeState { get; } = new(nameof(DescribeState));
 
+    /// <summary>The console sends this every second, because it has no port for metrics.</summary>
+    public static ControlRequest<LimitUse, bool> NoteConsoleLimit { get; } = new(nameof(NoteConsoleLimit));
+
     public static ControlRequest<string, MachineFacts> DescribeMachine { get; } = new(nameof(DescribeMachine));
 
     /// <summary>Gives DIR/env the administrator's present access key.</summary>
@@ -85,7 +88,8 @@ public static class ControlRequests
 
 /// <param name="ClockFault">Null unless most machines agree that this one's clock is wrong.</param>
 /// <param name="Trouble">Describes a loop that has failed recently.</param>
-public sealed record ControlState(string? ClockFault, string? Trouble, string[] TrailFailures);
+/// <param name="Limits">The limits of the console and of the port for other machines, if they serve.</param>
+public sealed record ControlState(string? ClockFault, string? Trouble, string[] TrailFailures, LimitUse[]? Limits = null);
 
 /// <param name="Name">The machine's name in the log of calls.</param>
 /// <param name="HsmAddress">The address of its first HSM.</param>
@@ -116,6 +120,7 @@ public sealed record HsmLoad(string Hsm, ulong Operations, ulong UptimeSeconds);
 [JsonSerializable(typeof(HsmLoad[]))]
 [JsonSerializable(typeof(KeyRuleFile))]
 [JsonSerializable(typeof(KmsPlace))]
+[JsonSerializable(typeof(LimitUse))]
 [JsonSerializable(typeof(MachineFacts))]
 [JsonSerializable(typeof(TrailMark))]
 [JsonSerializable(typeof(Trouble))]

@@ -35,6 +35,9 @@ public sealed class MachineServer(
 {
     private readonly ILogger _log = loggers.CreateLogger("machines");
 
+    /// <summary>Null until the port has been served.</summary>
+    public ListenerLoad? Load { get; private set; }
+
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the port for other machines", ServeAsync, _log, stop);
 
     private static async Task<T> ReadAsync<T>(HttpContext http, JsonTypeInfo<T> type) =>
@@ -58,7 +61,13 @@ public sealed class MachineServer(
             new IPEndPoint(IPAddress.Parse(list.Member.Address), MachinePort.Port)
         );
         var state = new CachedCheck<MachineState?>(ReadStateAsync, TimeSpan.FromSeconds(0.25), null, TimeProvider.System);
-        await using var server = LazyWebServer.Start(place, new TlsServer(() => certificate.Current), http => AnswerAsync(http, state), loggers);
+        await using var server = LazyWebServer.Start(
+            place,
+            new TlsServer(() => certificate.Current),
+            http => AnswerAsync(http, state),
+            loggers,
+            load: Load ??= new("machines")
+        );
         await LastingServer.WatchAsync(
             $"other machines at https://{place}",
             () => MachineList.Find(layout)?.Member.Store == list.Member.Store,

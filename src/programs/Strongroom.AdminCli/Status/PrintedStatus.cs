@@ -44,6 +44,8 @@ internal sealed record PrintedStatus(
     /// <summary>The limits on connections, handshakes and instances that are nearly reached.</summary>
     public string[] LimitWarnings { get; init; } = [];
 
+    public LimitStatus[] Limits { get; init; } = [];
+
     /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
     public Deployment.Machines.MachinesStatus? Machines { get; init; }
 
@@ -64,6 +66,7 @@ internal sealed record PrintedStatus(
         {
             ServersVersion = status.ServersVersion,
             Machines = status.Machines,
+            Limits = [.. NearLimits.All(status)],
             LimitWarnings = [.. NearLimits.Find(status).Select(finding => finding.Text)],
             SettingWarnings = [.. status.Settings.Select(finding => finding.Text)],
             VersionWarnings = [.. OlderPrograms.Find(status, InstalledPrograms.Version).Select(finding => finding.Text)],

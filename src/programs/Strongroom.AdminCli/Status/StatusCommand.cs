@@ -18,6 +18,12 @@ internal static class StatusCommand
     private static readonly string[] Etcd = ["etcd", "state", "address", "starts"];
     private static readonly string[] Elsewhere = ["on other machines", "zone", "state", "address"];
     private static readonly string[] Content = ["HSM", "users", "keys", "sessions", "signatures", "epoch/seq", "starts"];
+    private static readonly string[] Limit = ["limit", "of", "used", "max", "dropped", "refused"];
+
+    private static readonly Option<bool> Limits = new("--limits")
+    {
+        Description = "Also show the use of each limit on connections. --json always includes it.",
+    };
 
     public static Command Create() =>
         CommandLineOptions.Command(
@@ -26,6 +32,7 @@ internal static class StatusCommand
             "strongroom status --json",
             RunAsync,
             CommandLineOptions.Directory,
+            Limits,
             CommandLineOptions.Json
         );
 
@@ -176,6 +183,11 @@ internal static class StatusCommand
         {
             Show(status);
             CertificateCommand.Warn(parsed.Layout(), certificates);
+            if (parsed.GetValue(Limits))
+            {
+                Screen.Line();
+                Screen.Table(Limit, [.. NearLimits.All(status).Select(LimitRow)]);
+            }
         }
 
         return status.IsHealthy(certificates, now) ? 0 : 1;
@@ -234,6 +246,9 @@ internal static class StatusCommand
             $"{hsm.Epoch}/{hsm.Sequence}",
             hsm.Starts.ToString(CultureInfo.InvariantCulture),
         ];
+
+    private static Cell[] LimitRow(LimitStatus limit) =>
+        [limit.Name, limit.Of, Number(limit.Used), Number(limit.Max), Number(limit.Evicted), Number(limit.Refused)];
 
     private static string Number(ulong? value) => value?.ToString(CultureInfo.InvariantCulture) ?? "-";
 

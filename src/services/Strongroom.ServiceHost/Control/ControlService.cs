@@ -30,6 +30,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
     private readonly ClusterApi _api = new(layout, loggers.CreateLogger("cloudhsm"), time);
     private readonly TrailDelivery _trail = new(layout, loggers.CreateLogger("trail"), time);
     private readonly ClockWatch _clock = new(layout);
+    private readonly ConsoleLimit _console = new(TimeProvider.System);
 
     /// <summary>Sends a request to the servers. Returns null if they don't answer.</summary>
     public delegate Task<ChildReport[]?> AskServers(SupervisorVerb verb, CancellationToken cancel);
@@ -41,8 +42,9 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
     /// <param name="runServers">Must end after <paramref name="stop"/> is cancelled.</param>
     public async Task RunAsync(AskServers askServers, Func<Task> runServers, CancellationToken stop)
     {
-        AddAnswers();
         using var member = new MachineKeeper(layout, loggers.CreateLogger("machines"));
+        var machines = new MachineServer(layout, member, ReportAsync, loggers, time);
+        AddAnswers(machines);
         using var ended = new CancellationTokenSource();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, ended.Token);
         var answering = ControlPlaneSocket.ServeAsync(layout, answers, Shared?.User, failed => _log.RequestRefused(failed.Message), ended.Token);
@@ -61,7 +63,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
                 ("sharing settings", new SettingFollower(layout, askServers, _log).RunAsync),
                 ("keeping the member of etcd", member.RunAsync),
                 ("comparing the machines' clocks", _clock.RunAsync),
-                ("answering other machines", new MachineServer(layout, member, ReportAsync, loggers, time).RunAsync),
+                ("answering other machines", machines.RunAsync),
                 ("ending replaced access keys", new ReplacedKeys(layout, time).RunAsync),
                 ("measuring use", new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync),
                 ("following the HSMs' addresses", cancel => new HsmAddresses(layout).RunAsync(loggers.CreateLogger("addresses"), cancel)),
@@ -84,7 +86,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
 
     public void Dispose() => _api.Dispose();
 
-    private void AddAnswers()
+    private void AddAnswers(MachineServer machines)
     {
         var (console, endpoint) = (new ConsoleFiles(layout), new EndpointFiles(layout));
         var activity = new ActivityOperations(layout, console, time);
@@ -97,7 +99,14 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
             _api.Reload();
         });
         answers.AddAction(ControlRequests.WriteEnvironment, () => EndpointEnvironment.Write(layout));
-        answers.Add(ControlRequests.DescribeState, _ => new(_clock.Fault, _loops.Trouble, _trail.Failures));
+        answers.Add(ControlRequests.DescribeState, _ =>
+            new(_clock.Fault, _loops.Trouble, _trail.Failures, [.. _console.Read(), .. machines.Load?.ReadLimits() ?? []])
+        );
+        answers.Add(ControlRequests.NoteConsoleLimit, use =>
+        {
+            _console.Note(use);
+            return true;
+        });
         answers.Add(ControlRequests.DescribeMachine, _ => new(_trail.Machine, DeploymentFile.Read(layout).Hsms.FirstOrDefault()?.Address));
         answers.Add(ControlRequests.DescribeDeployment, (_, cancel) => new DeploymentReport(layout, time).WriteAsync(cancel));
         answers.Add(ControlRequests.LookUpEvents, (call, cancel) =>

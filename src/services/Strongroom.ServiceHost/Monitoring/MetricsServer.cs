@@ -140,6 +140,7 @@ internal sealed class MetricsServer(
                 .. await _certificates.AskAsync(),
                 .. calls.Read(),
                 .. calls.Listeners.SelectMany(listener => listener.Read()),
+                .. ((await control.AskAsync(ControlRequests.DescribeState, CancellationToken.None)).Limits ?? []).SelectMany(limit => limit.ToCounters()),
             ],
             calls.ReadLatencies(),
             ServersHelp.Of

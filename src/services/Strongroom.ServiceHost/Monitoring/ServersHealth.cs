@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Processes;
 using Strongroom.Kmip;
 using Strongroom.Kms;
@@ -15,7 +16,7 @@ internal sealed class ServersHealth(
     VaultServer vault,
     KmipServer kmip,
     CallCounters calls,
-    Func<string?> findLoopTrouble,
+    Func<ControlState> describeLoops,
     TimeProvider time
 )
 {
@@ -50,17 +51,18 @@ internal sealed class ServersHealth(
             kmip.FindTroubleAsync(deadline.Token),
             kms.FindStoreTroublesAsync(deadline.Token)
         );
+        var loops = describeLoops();
         return
         [
             Report(ChildReport.KmsName, await ofKms) with
             {
-                Limits = [.. calls.Listeners.SelectMany(listener => listener.ReadLimits())],
+                Limits = [.. calls.Listeners.SelectMany(listener => listener.ReadLimits()), .. loops.Limits ?? []],
             },
             .. Report("external key stores", xks.State.Now, await ofXks),
             .. Report("Vault's clients", vault.State.Now, await ofVault ?? vault.FindTroubleOfSecrets()),
             .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients()),
             .. kms.TroubleOfImport is { } late ? [Report("import", (false, late))] : Array.Empty<ChildReport>(),
-            .. findLoopTrouble() is { } failure ? [Report("background work", (false, failure))] : Array.Empty<ChildReport>(),
+            .. loops.Trouble is { } failure ? [Report("background work", (false, failure))] : Array.Empty<ChildReport>(),
             .. (await ofStores).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),
         ];
     }
