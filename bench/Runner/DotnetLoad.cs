@@ -5,7 +5,7 @@ using Strongroom.Client.Keys;
 
 namespace Strongroom.Bench;
 
-/// <summary>Like the work p256-sign of load/load.c, with synchronous calls of the .NET client. Prints the signatures a second for each line of input.</summary>
+/// <summary>Like the work p256-sign-token of load/load.c, with synchronous calls of the .NET client. Prints the signatures a second for each line of input.</summary>
 internal static class DotnetLoad
 {
     public static async Task RunAsync(int threads)

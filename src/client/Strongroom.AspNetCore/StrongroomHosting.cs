@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.Configuration;
@@ -29,6 +30,7 @@ public static class StrongroomHosting
                 .PostConfigure(one => one.Complete())
                 .ValidateOnStart();
             services.AddSingleton(new Added()).TryAddSingleton(CreateKeyStore);
+            services.AddOptions<Added>().Configure<IServiceProvider>((_, provider) => ReadFiles(provider)).ValidateOnStart();
         }
 
         return configure is null ? services : options.Configure(configure).Services;
@@ -51,6 +53,19 @@ public static class StrongroomHosting
         }
 
         return builder;
+    }
+
+    // Invalid files stop the start of the application.
+    private static void ReadFiles(IServiceProvider services)
+    {
+        try
+        {
+            services.GetRequiredService<HsmKeyStore>();
+        }
+        catch (InvalidDataException unknown) when (unknown.InnerException is SocketException)
+        {
+            // An outage of the name servers must not. The first call tries again.
+        }
     }
 
     private static HsmKeyStore CreateKeyStore(IServiceProvider services)

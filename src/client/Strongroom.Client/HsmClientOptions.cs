@@ -69,9 +69,10 @@ public sealed record HsmClientOptions
 
     /// <summary>
     /// Maximum number of connections to each HSM. An HSM serves the quick calls of a connection on one core, so several connections make a
-    /// program with many simultaneous calls faster. A program that makes one call at a time uses only one.
+    /// program with many simultaneous calls faster. A program that makes one call at a time uses only one. The default is this
+    /// machine's number of cores, but at least 2 and at most 4.
     /// </summary>
-    public int Connections { get; init; } = 4;
+    public int Connections { get; init; } = Math.Clamp(Environment.ProcessorCount, 2, 4);
 
     /// <summary>
     /// Maximum number of additional connections to each HSM for calls with asymmetric KMS keys. These calls take longer, and would delay the

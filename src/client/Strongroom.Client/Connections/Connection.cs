@@ -1,10 +1,10 @@
+using System.Buffers;
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Pkcs11;
 
 namespace Strongroom.Client.Connections;
 
@@ -14,34 +14,22 @@ namespace Strongroom.Client.Connections;
 /// </summary>
 internal sealed class Connection : IAsyncDisposable
 {
-    // If the peer accepts no bytes for so long, the connection is lost. Each call has its own shorter limit.
-    private static readonly TimeSpan WriteWithin = TimeSpan.FromSeconds(60);
-
     // When a paused program continues, its timers fire before it has read the replies that arrived meanwhile.
     private static readonly TimeSpan LastRead = TimeSpan.FromMilliseconds(250);
 
     private readonly Stream _stream;
     private readonly string _peer;
-    private readonly bool _hasOwnThread;
+    private readonly Outbox _outbox;
     private readonly SeenPosition _seen;
     private readonly PipeReader _input;
     private readonly ConcurrentDictionary<ulong, PendingCall> _pending = new();
     private readonly CancellationTokenSource _closed = new();
     private readonly Task _reading;
 
-    // Guards the writer, the checker, both buffers and _isSending. Never held during a write.
-    private readonly Lock _sending = new();
-    private readonly FrameWriter _writer = new();
-    private readonly FrameReader _checker = new();
-    private FrameBuffer _next = new();
-    private FrameBuffer _underWay = new();
-    private bool _isSending;
-
     private int _calls;
     private int _load;
     private int _reads;
     private long _silenceTicks;
-    private long _unansweredBytes;
 
     // When the last data arrived. From Environment.TickCount64.
     private long _heardAt = Environment.TickCount64;
@@ -58,15 +46,14 @@ internal sealed class Connection : IAsyncDisposable
         _peer = peer;
         _seen = seen;
         _input = PipeReader.Create(hasOwnThread ? new OwnThreadReads(stream) : stream, new StreamPipeReaderOptions(bufferSize: 16384, leaveOpen: true));
-
-        _hasOwnThread = hasOwnThread;
+        _outbox = new(stream, hasOwnThread, Break, _closed.Token);
 
         // Nobody disposes a connection that is retired or broken. Callbacks run in reverse order, so ShutDown runs before Dispose.
         _closed.Token.Register(stream.Dispose);
         if (hasOwnThread && stream is TlsSocketStream blocking)
         {
             _closed.Token.Register(blocking.ShutDown);
-            stream.WriteTimeout = (int)WriteWithin.TotalMilliseconds;
+            stream.WriteTimeout = (int)Outbox.WriteWithin.TotalMilliseconds;
         }
 
         _reading = hasOwnThread ? OwnThreads.Enter(() => OwnThreads.Start(ReadAsync)) : Task.Run(ReadAsync);
@@ -85,8 +72,11 @@ internal sealed class Connection : IAsyncDisposable
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
-    // These four properties are set before the connection gets calls of the program.
+    // These five properties are set before the connection gets calls of the program.
     public HsmVisit? Visit { get; set; }
+
+    /// <summary>The version of the protocol, after Hello.</summary>
+    public ulong Version { get; set; }
 
     public Lane Lane { get; set; }
 
@@ -111,7 +101,7 @@ internal sealed class Connection : IAsyncDisposable
     public TimeSpan Silence => TimeSpan.FromTicks(Volatile.Read(ref _silenceTicks));
 
     /// <summary>How many bytes were sent since data last arrived.</summary>
-    public long UnansweredBytes => Volatile.Read(ref _unansweredBytes);
+    public long UnansweredBytes => _outbox.UnansweredBytes;
 
     /// <summary>Sends a request and waits for its reply.</summary>
     /// <param name="id">Not used by any other pending call of this connection. A repeated request keeps its id, so that the HSM recognises
@@ -156,7 +146,7 @@ internal sealed class Connection : IAsyncDisposable
             }
 
             var (sentAt, inFlight) = kind == CallKind.Anywhere ? (Stopwatch.GetTimestamp(), Hsm!.Connections.Load) : default;
-            Send<TRequest, TReply>(id, request);
+            _outbox.Send<TRequest, TReply>(id, _seen.Newest, request);
             TReply reply;
             try
             {
@@ -219,104 +209,6 @@ internal sealed class Connection : IAsyncDisposable
 
     private void Close() => Break(new ObjectDisposedException(nameof(Connection), "the connection was closed"));
 
-    private void Send<TRequest, TReply>(ulong id, TRequest request)
-        where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply>
-    {
-        var (epoch, sequence) = _seen.Newest;
-        lock (_sending)
-        {
-            Append<TRequest, TReply>(id, epoch, sequence, request);
-            if (_isSending)
-            {
-                // Another thread is writing. It sends this frame in its next write.
-                return;
-            }
-
-            _isSending = true;
-        }
-
-        if (OwnThreads.IsBlockingCaller)
-        {
-            _ = SendAllAsync();
-            return;
-        }
-
-        if (_hasOwnThread)
-        {
-            OwnThreads.Queue(static connection => _ = ((Connection)connection!).SendAllAsync(), this);
-            return;
-        }
-
-        // Queued behind the work that already waits for a thread. On a busy machine that work adds more frames, and all leave in the same
-        // write.
-        ThreadPool.UnsafeQueueUserWorkItem(static connection => _ = connection.SendAllAsync(), this, preferLocal: false);
-    }
-
-    // An HSM closes the connection if a request exceeds a limit, and all other calls on it would fail too. So each frame is first read as
-    // the HSM will read it.
-    private void Append<TRequest, TReply>(ulong id, ulong epoch, ulong sequence, in TRequest request)
-        where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply>
-    {
-        var start = _next.Written.Length;
-        try
-        {
-            _writer.Request<TRequest, TReply>(_next, id, epoch, sequence, request);
-            _checker.Request(_next.Written[(start + Frames.PrefixSize)..]);
-            _checker.Fields<TRequest>();
-        }
-        catch (WireFormatException tooLong)
-        {
-            CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(_next.Written[start..]).Span);
-            _next.Advance(start - _next.Written.Length);
-            throw new HsmRefusedException(TRequest.Function.ToString(), Ckr.ArgumentsBad, $"the request is too long and was not sent ({tooLong.Message})");
-        }
-    }
-
-    // Writes until no frame is left. Frames that are added during a write are sent together in the next one.
-    private async Task SendAllAsync()
-    {
-        while (true)
-        {
-            lock (_sending)
-            {
-                if (_next.Written.IsEmpty)
-                {
-                    _isSending = false;
-                    return;
-                }
-
-                (_next, _underWay) = (_underWay, _next);
-                Interlocked.Add(ref _unansweredBytes, _underWay.Written.Length);
-            }
-
-            try
-            {
-                if (_hasOwnThread)
-                {
-                    _stream.Write(_underWay.Written.Span);
-                    continue;
-                }
-
-                // A partly written frame would corrupt the connection. So callers can't cancel the write.
-                using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_closed.Token);
-                deadline.CancelAfter(WriteWithin);
-                await _stream.WriteAsync(_underWay.Written, deadline.Token).InContext();
-            }
-            catch (Exception e)
-            {
-                // Nobody awaits this task, so report the failure to the calls here. _isSending stays true, so that nothing more is written.
-                Break(e);
-                return;
-            }
-            finally
-            {
-                _underWay.Wipe();
-            }
-        }
-    }
-
     private async Task ReadAsync()
     {
         var reader = new FrameReader();
@@ -328,18 +220,9 @@ internal sealed class Connection : IAsyncDisposable
                 var received = result.Buffer;
                 Volatile.Write(ref _heardAt, Environment.TickCount64);
                 Volatile.Write(ref _silenceTicks, 0);
-                Volatile.Write(ref _unansweredBytes, 0);
+                _outbox.NoteAnswer();
                 Interlocked.Increment(ref _reads);
-                while (Frames.TryTake(ref received, out var frame))
-                {
-                    // The byte strings of a reply are slices of this array, so each frame needs its own array.
-                    Dispatch(reader, System.Buffers.BuffersExtensions.ToArray(frame));
-                    foreach (var part in frame)
-                    {
-                        CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(part).Span);
-                    }
-                }
-
+                Deliver(reader, ref received);
                 _input.AdvanceTo(received.Start, received.End);
                 if (result.IsCompleted)
                 {
@@ -350,6 +233,30 @@ internal sealed class Connection : IAsyncDisposable
         catch (Exception e)
         {
             Break(e);
+        }
+    }
+
+    private void Deliver(FrameReader reader, ref ReadOnlySequence<byte> received)
+    {
+        // The first woken caller must not send while the others are still being woken.
+        BlockedCaller.WakerOfThread = _outbox;
+        _outbox.Waking();
+        try
+        {
+            while (Frames.TryTake(ref received, out var frame))
+            {
+                // The byte strings of a reply are slices of this array, so each frame needs its own array.
+                Dispatch(reader, frame.ToArray());
+                foreach (var part in frame)
+                {
+                    CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(part).Span);
+                }
+            }
+        }
+        finally
+        {
+            BlockedCaller.WakerOfThread = null;
+            _outbox.Awake();
         }
     }
 

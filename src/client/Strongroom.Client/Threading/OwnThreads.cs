@@ -43,12 +43,11 @@ internal sealed class OwnThreads : SynchronizationContext
             _isBlockingCaller = false;
         }
 
-        // Threads of the pool wait for the task, because the pool then starts another thread. Other threads avoid the spinning of that wait.
-        if (!task.IsCompleted && !Thread.CurrentThread.IsThreadPoolThread)
+        if (!task.IsCompleted)
         {
-            using var done = new ManualResetEventSlim(false, spinCount: 0);
-            Enter(() => WhenDone(task, done.Set));
-            done.Wait();
+            var caller = new BlockedCaller();
+            Enter(() => WhenDone(task, caller.Wake));
+            caller.Wait();
         }
 
         return task.GetAwaiter().GetResult();

@@ -170,10 +170,10 @@ public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILogger
     [InlineData("Unknown setting Strongroom:Pasword", "User=app", "Pasword=x")]
     [InlineData("Run configure-pkcs11", "User=app", "Password=x", "ConfigurationFile=absent")]
     [InlineData("with the id other", "User=app", "Password=x", "Cluster=other")]
-    public void Wrong_setting_is_named(string cause, params string[] settings)
+    public void Wrong_setting_stops_the_start_and_is_named(string cause, params string[] settings)
     {
         using var services = Start(settings);
-        Assert.Contains(cause, Record.Exception(services.GetRequiredService<HsmKeyStore>)?.Message, StringComparison.Ordinal);
+        Assert.Contains(cause, Record.Exception(services.GetRequiredService<Microsoft.Extensions.Options.IStartupValidator>().Validate)?.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,176 @@
+using System.Runtime.InteropServices;
+using Strongroom.Pkcs11;
+
+namespace Strongroom.Client.Connections;
+
+/// <summary>Writes the requests of one connection. Requests that are made at the same time share a write. Thread-safe.</summary>
+/// <param name="hasOwnThread">Whether <see cref="OwnThreads"/> and blocking callers write, with blocking calls.</param>
+/// <param name="fail">Called if a write fails. Nothing is written afterwards.</param>
+internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception> fail, CancellationToken closed) : BlockedCaller.IWaker
+{
+    /// <summary>If the peer accepts no bytes for so long, the connection is lost. Each call has its own shorter limit.</summary>
+    public static readonly TimeSpan WriteWithin = TimeSpan.FromSeconds(60);
+
+    // So many bytes fit into the socket's buffer, so writing them does not block.
+    private const int FewBytes = 8 << 10;
+
+    // Guards the writer, the checker, both buffers, _isSending and _waking. Never held during a write.
+    private readonly Lock _lock = new();
+    private readonly FrameWriter _writer = new();
+    private readonly FrameReader _checker = new();
+    private FrameBuffer _next = new();
+    private FrameBuffer _underWay = new();
+    private bool _isSending;
+    private int _waking;
+    private long _unansweredBytes;
+
+    /// <summary>How many bytes were sent since <see cref="NoteAnswer"/>.</summary>
+    public long UnansweredBytes => Volatile.Read(ref _unansweredBytes);
+
+    public void NoteAnswer() => Volatile.Write(ref _unansweredBytes, 0);
+
+    /// <exception cref="HsmRefusedException">The request is too long.</exception>
+    public void Send<TRequest, TReply>(ulong id, (ulong Epoch, ulong Sequence) seen, TRequest request)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        lock (_lock)
+        {
+            Append<TRequest, TReply>(id, seen.Epoch, seen.Sequence, request);
+            if (!TakeTurn())
+            {
+                return;
+            }
+        }
+
+        Start(isHere: OwnThreads.IsBlockingCaller);
+    }
+
+    public void Waking()
+    {
+        if (hasOwnThread)
+        {
+            lock (_lock)
+            {
+                _waking++;
+            }
+        }
+    }
+
+    public void Awake()
+    {
+        if (!hasOwnThread)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            _waking--;
+            if (!TakeTurn())
+            {
+                return;
+            }
+        }
+
+        // This thread has its reply, or reads the replies, so it must not wait for a full socket.
+        _ = SendAllAsync(onlyFewBytes: true);
+    }
+
+    // If this returns false, the thread that is writing or the last one that wakes up sends the frames.
+    private bool TakeTurn()
+    {
+        var isDue = !_isSending && _waking == 0 && !_next.Written.IsEmpty;
+        _isSending |= isDue;
+        return isDue;
+    }
+
+    private void Start(bool isHere)
+    {
+        if (isHere)
+        {
+            _ = SendAllAsync();
+        }
+        else if (hasOwnThread)
+        {
+            OwnThreads.Queue(static outbox => _ = ((Outbox)outbox!).SendAllAsync(), this);
+        }
+        else
+        {
+            // Queued behind the work that already waits for a thread. On a busy machine that work adds more frames, and all leave in the
+            // same write.
+            ThreadPool.UnsafeQueueUserWorkItem(static outbox => _ = outbox.SendAllAsync(), this, preferLocal: false);
+        }
+    }
+
+    // An HSM closes the connection if a request exceeds a limit, and all other calls on it would fail too. So each frame is first read as
+    // the HSM will read it.
+    private void Append<TRequest, TReply>(ulong id, ulong epoch, ulong sequence, in TRequest request)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        var start = _next.Written.Length;
+        try
+        {
+            _writer.Request<TRequest, TReply>(_next, id, epoch, sequence, request);
+            _checker.Request(_next.Written[(start + Frames.PrefixSize)..]);
+            _checker.Fields<TRequest>();
+        }
+        catch (WireFormatException tooLong)
+        {
+            CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(_next.Written[start..]).Span);
+            _next.Advance(start - _next.Written.Length);
+            throw new HsmRefusedException(TRequest.Function.ToString(), Ckr.ArgumentsBad, $"the request is too long and was not sent ({tooLong.Message})");
+        }
+    }
+
+    // Writes until no frame is left. Frames that are added during a write are sent together in the next one.
+    private async Task SendAllAsync(bool onlyFewBytes = false)
+    {
+        while (true)
+        {
+            lock (_lock)
+            {
+                _isSending = false;
+                if (!TakeTurn())
+                {
+                    return;
+                }
+
+                if (onlyFewBytes && UnansweredBytes + _next.Written.Length > FewBytes)
+                {
+                    break;
+                }
+
+                (_next, _underWay) = (_underWay, _next);
+                Interlocked.Add(ref _unansweredBytes, _underWay.Written.Length);
+            }
+
+            try
+            {
+                if (hasOwnThread)
+                {
+                    stream.Write(_underWay.Written.Span);
+                    continue;
+                }
+
+                // A partly written frame would corrupt the connection. So callers can't cancel the write.
+                using var deadline = CancellationTokenSource.CreateLinkedTokenSource(closed);
+                deadline.CancelAfter(WriteWithin);
+                await stream.WriteAsync(_underWay.Written, deadline.Token).InContext();
+            }
+            catch (Exception e)
+            {
+                // Nobody awaits this task, so report the failure here. _isSending stays true, so that nothing more is written.
+                fail(e);
+                return;
+            }
+            finally
+            {
+                _underWay.Wipe();
+            }
+        }
+
+        Start(isHere: false);
+    }
+}

@@ -1,0 +1,76 @@
+namespace Strongroom.Client.Threading;
+
+/// <summary>
+/// A thread of the program that waits for the end of its call. Such a thread usually calls again as soon as it runs. So the connection
+/// that wakes it holds other requests back until then, and they share a write.
+/// </summary>
+internal sealed class BlockedCaller
+{
+    private static readonly object HasLeft = new();
+
+    [ThreadStatic]
+    private static IWaker? _wakerOfThread;
+
+    // Creating the monitor of a new event would cost more than the wait.
+    [ThreadStatic]
+    private static ManualResetEventSlim? _eventOfThread;
+
+    // Threads of the pool wait for a task, because the pool then starts another thread. Other threads avoid the spinning of that wait.
+    private readonly TaskCompletionSource? _ofPool = Thread.CurrentThread.IsThreadPoolThread ? new() : null;
+    private readonly ManualResetEventSlim _event = _eventOfThread ??= new(false, spinCount: 0);
+
+    // The waker or HasLeft, whichever was written last. The second writer calls Awake.
+    private object? _meeting;
+
+    public interface IWaker
+    {
+        void Waking();
+
+        void Awake();
+    }
+
+    /// <summary>Told of each caller that this thread wakes.</summary>
+    public static IWaker? WakerOfThread
+    {
+        set => _wakerOfThread = value;
+    }
+
+    public void Wake()
+    {
+        var waker = _wakerOfThread;
+        waker?.Waking();
+        if (Interlocked.Exchange(ref _meeting, waker) == HasLeft)
+        {
+            waker?.Awake();
+        }
+        else if (_ofPool is null)
+        {
+            _event.Set();
+        }
+        else
+        {
+            _ofPool.SetResult();
+        }
+    }
+
+    /// <summary>It can return too early if the thread's previous wait was interrupted.</summary>
+    public void Wait()
+    {
+        try
+        {
+            if (_ofPool is null)
+            {
+                _event.Wait();
+                _event.Reset();
+            }
+            else
+            {
+                _ofPool.Task.Wait();
+            }
+        }
+        finally
+        {
+            (Interlocked.Exchange(ref _meeting, HasLeft) as IWaker)?.Awake();
+        }
+    }
+}
