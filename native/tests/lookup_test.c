@@ -24,9 +24,12 @@ int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints
   return real("127.0.0.1", port, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, list);
 }
 
+// No unused look-up is left for the next test.
 static void let_name_server_answer(void) {
   name_server = ANSWERS;
-  while (waiting > 0) usleep(1000);
+  struct sr_lookup *lookup = sr_lookup_begin(&(struct sr_hsm_address){"hsm.test", (uint16_t)hsm.port});
+  CHECK(sr_lookup_wait(lookup, UINT64_MAX, &(_Atomic bool){false}));
+  sr_lookup_end(lookup, false);
 }
 
 static CK_RV sign_on_a_new_connection(CK_SESSION_HANDLE h) {
@@ -47,11 +50,17 @@ static void Last_address_is_used_only_while_the_name_servers_are_out(void) {
   finalize();
 }
 
-static void Wait_ends_at_its_limit(void) {
+static void Wait_ends_at_its_limit_and_the_next_one_gets_the_late_answer(void) {
   name_server = IS_SILENT;
   struct sr_lookup *lookup = sr_lookup_begin(&(struct sr_hsm_address){"hsm.test", 1});
   CHECK(!sr_lookup_wait(lookup, 30, &(_Atomic bool){false}));
-  sr_lookup_end(lookup);
+  sr_lookup_end(lookup, true);
+  name_server = ANSWERS;
+  while (!lookup->is_done) usleep(1000);
+  name_server = FAILS;
+  lookup = sr_lookup_begin(&(struct sr_hsm_address){"hsm.test", 1});
+  CHECK(lookup->is_done && lookup->count > 0);
+  sr_lookup_end(lookup, false);
   let_name_server_answer();
 }
 
@@ -95,7 +104,7 @@ int main(void) {
   start_hsm();
   name_the_hsm();
   RUN_IN_REAL_TIME(Last_address_is_used_only_while_the_name_servers_are_out);
-  RUN(Wait_ends_at_its_limit);
+  RUN(Wait_ends_at_its_limit_and_the_next_one_gets_the_late_answer);
   RUN(C_Finalize_does_not_wait_for_the_name_servers);
   RUN(No_thread_is_started_if_the_application_forbids_it);
   mock_stop(&hsm);

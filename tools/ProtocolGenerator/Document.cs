@@ -32,7 +32,7 @@ internal static class Document
             "- From version 2 on an instance gives each request an id that none of its others has, whichever HSM gets it, and a repeated request keeps its id: by it the cluster carries out a change once, and counts a wrong password once."
         );
         Line(
-            "- From version 3 on, the ids of a session's requests must grow. An HSM answers a repeated Update, Finish or SetPin as it answered the first request, without a second effect. It keeps the output of a session's newest part for 30 to 60 seconds, and at most 128 MiB for all sessions."
+            "- From version 3 on, the ids of a session's requests must grow. If an HSM has executed an Update, Finish or SetPin, it gives a repetition the same answer, without a second effect. It keeps the output of a session's newest part for 30 to 60 seconds, and at most 128 MiB for all sessions."
         );
         Line("- Reply: `[id, rv, epoch, sequence, field …]`. Replies come in any order. Where rv is not 0 there is one field, the cause in words.");
         Line("- rv is a return value of PKCS#11 (CKR_…). An absent optional field is null. A struct is an array of its fields.");

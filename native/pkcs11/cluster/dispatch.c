@@ -38,7 +38,7 @@ static void attempt(struct sr_caller *caller, struct sr_call *call, uint64_t whe
                     struct sr_lease *lease) {
   if (!sr_pool_borrow(caller, where, lease, call)) return;
   if (call->needs_version_3) call->is_repeatable = lease->place->link.connection.version >= 3;
-  if (!call->is_repeatable && !is_alive(caller->cluster, &lease->place->link)) {
+  if ((!call->is_repeatable || call->needs_version_3) && !is_alive(caller->cluster, &lease->place->link)) {
     sr_call_fail(call, SR_UNSENT, sr_io_cause(SR_IO_TIMEOUT));
     sr_pool_return(caller, lease, call, false);
     return;

@@ -1,4 +1,4 @@
-// The cluster's regular tasks. The library has no threads, so they run at the end of the application's calls.
+// The cluster's regular tasks. They have no thread, so they run at the end of the application's calls.
 #ifndef STRONGROOM_UPKEEP_H
 #define STRONGROOM_UPKEEP_H
 

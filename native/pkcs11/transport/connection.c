@@ -249,17 +249,18 @@ static enum sr_io connect_host(struct sr_connection *c, const struct sr_hsm_addr
   struct sr_lookup *lookup = sr_lookup_begin(to);
   if (lookup == NULL) return SR_IO_MEMORY;
   enum sr_io io = SR_IO_CLOSED;
+  bool is_done = false;
   bool tries_last =
       c->last_peer.size > 0 && (!sr_lookup_wait(lookup, PREFER_NEW, c->interrupted) || lookup->count == SR_AGAIN);
   if (tries_last) io = connect_any(c, to, &c->last_peer, 1, wait, error, error_size);
   if (io != SR_IO_OK) {
-    bool is_done = sr_lookup_wait(lookup, MAX_LOOKUP, c->interrupted);
+    is_done = sr_lookup_wait(lookup, MAX_LOOKUP, c->interrupted);
     if (is_done && lookup->count > 0) io = connect_any(c, to, lookup->found, lookup->count, wait, error, error_size);
     else
       snprintf(error, error_size, "%s: %s", to->host,
                is_done ? lookup->error : "the name servers did not answer in time");
   }
-  sr_lookup_end(lookup);
+  sr_lookup_end(lookup, !is_done);
   return io;
 }
 

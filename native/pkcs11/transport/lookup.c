@@ -3,17 +3,39 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { MAX_THREADS = 32 };
+enum { MAX_THREADS = 32, PLACES = 2 * SR_MAX_HSMS, VALID_FOR = 60000 /* milliseconds */ };
 
 static _Atomic bool allows_threads = true;
 static _Atomic unsigned threads;
+// Each place owns its look-up. A thread takes it out before it looks at it.
+static _Atomic(struct sr_lookup *) unused[PLACES];
 
 void sr_lookups_allow_threads(bool allowed) { allows_threads = allowed; }
 
-void sr_lookups_after_fork(void) { threads = 0; }
+void sr_lookups_after_fork(void) {
+  threads = 0;
+  for (unsigned i = 0; i < PLACES; i++) free(atomic_exchange(&unused[i], NULL));
+}
 
-void sr_lookup_end(struct sr_lookup *lookup) {
+static void release(struct sr_lookup *lookup) {
   if (atomic_fetch_sub(&lookup->owners, 1) == 1) free(lookup);
+}
+
+void sr_lookup_end(struct sr_lookup *lookup, bool is_unused) {
+  for (unsigned i = 0; is_unused && i < PLACES; i++)
+    if (atomic_compare_exchange_strong(&unused[i], &(struct sr_lookup *){NULL}, lookup)) return;
+  release(lookup);
+}
+
+static struct sr_lookup *take_unused(const struct sr_hsm_address *address) {
+  for (unsigned i = 0; i < PLACES; i++) {
+    struct sr_lookup *lookup = atomic_exchange(&unused[i], NULL);
+    if (lookup == NULL) continue;
+    bool is_useful = !lookup->is_done || (lookup->count > 0 && sr_now() - lookup->done_at < VALID_FOR);
+    if (is_useful && lookup->of.port == address->port && strcmp(lookup->of.host, address->host) == 0) return lookup;
+    sr_lookup_end(lookup, is_useful);
+  }
+  return NULL;
 }
 
 static void resolve(struct sr_lookup *lookup) {
@@ -21,12 +43,13 @@ static void resolve(struct sr_lookup *lookup) {
   snprintf(port, sizeof port, "%u", lookup->of.port);
   lookup->count =
       sr_resolve(lookup->of.host, port, lookup->found, SR_MAX_ADDRESSES, lookup->error, sizeof lookup->error);
+  lookup->done_at = sr_now();
   lookup->is_done = true;
 }
 
 static void *resolve_beside(void *lookup) {
   resolve(lookup);
-  sr_lookup_end(lookup);
+  release(lookup);
   threads--;
   return NULL;
 }
@@ -36,8 +59,8 @@ static bool is_address(const char *host) {
 }
 
 struct sr_lookup *sr_lookup_begin(const struct sr_hsm_address *address) {
-  struct sr_lookup *lookup = calloc(1, sizeof *lookup);
-  if (lookup == NULL) return NULL;
+  struct sr_lookup *lookup = take_unused(address);
+  if (lookup != NULL || (lookup = calloc(1, sizeof *lookup)) == NULL) return lookup;
   lookup->of = *address;
   if (!is_address(address->host) && allows_threads) {
     lookup->owners = 2;

@@ -15,6 +15,7 @@ struct sr_lookup {
   _Atomic unsigned owners;
   struct sr_hsm_address of;
   _Atomic bool is_done;
+  uint64_t done_at;
   int count;  // as sr_resolve returns it
   struct sr_address found[SR_MAX_ADDRESSES];
   char error[256];
@@ -24,8 +25,9 @@ struct sr_lookup {
 struct sr_lookup *sr_lookup_begin(const struct sr_hsm_address *address);
 // Returns whether the look-up is done.
 bool sr_lookup_wait(const struct sr_lookup *lookup, uint64_t milliseconds, const _Atomic bool *interrupted);
-// A look-up that is not done continues, and frees its memory itself.
-void sr_lookup_end(struct sr_lookup *lookup);
+// `is_unused`: the caller has not waited for the result. The look-up then continues, and the next sr_lookup_begin for
+// this host returns it. So even name servers that are always slow lead to a moved HSM.
+void sr_lookup_end(struct sr_lookup *lookup, bool is_unused);
 
 // Applications can forbid threads with CKF_LIBRARY_CANT_CREATE_OS_THREADS.
 void sr_lookups_allow_threads(bool allowed);

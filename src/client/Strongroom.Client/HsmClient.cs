@@ -106,7 +106,7 @@ public sealed partial class HsmClient : IAsyncDisposable
                 catchUp ??= _options.CatchUpWithin is { } within ? new Deadline(within) : giveUp;
                 if (giveUp.IsOver || catchUp.Value.IsOver)
                 {
-                    throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: false, e);
+                    throw new HsmUnreachableException(e.Message, mayHaveTakenEffect: isRepeated, e);
                 }
 
                 // The home gets a second chance, because it usually catches up within milliseconds.

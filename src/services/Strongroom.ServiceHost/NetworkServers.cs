@@ -150,7 +150,18 @@ internal sealed class NetworkServers : IDisposable
     private Task ServeAsync(UnixSocketServer server, Func<Socket, CancellationToken, Task> answer, CancellationToken stop) =>
         server.ServeAsync(answer, MaxChanges, failed => _log.CommitNotAnswered(failed.Message), stop);
 
-    private ControlState DescribeLoops() => _loops.Trouble is { } own ? new(null, own, []) : _control.Ask(ControlRequests.DescribeState);
+    private ControlState DescribeLoops()
+    {
+        try
+        {
+            var state = _control.Ask(ControlRequests.DescribeState);
+            return state with { Trouble = _loops.Trouble ?? state.Trouble };
+        }
+        catch (DeploymentException) when (_loops.Trouble is { } own)
+        {
+            return new(null, own, []);
+        }
+    }
 
     private string[] TrailFailures() => [.. _trail.Failures.Concat(_control.Ask(ControlRequests.DescribeState).TrailFailures).Order(StringComparer.Ordinal)];
 

@@ -256,7 +256,7 @@ internal sealed class Connection : IAsyncDisposable
         finally
         {
             BlockedCaller.WakerOfThread = null;
-            _outbox.Awake();
+            _outbox.Delivered();
         }
     }
 

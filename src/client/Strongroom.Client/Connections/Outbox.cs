@@ -11,7 +11,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     /// <summary>If the peer accepts no bytes for so long, the connection is lost. Each call has its own shorter limit.</summary>
     public static readonly TimeSpan WriteWithin = TimeSpan.FromSeconds(60);
 
-    // So many bytes fit into the socket's buffer, so writing them does not block.
+    // So many bytes usually fit into the socket's buffer.
     private const int FewBytes = 8 << 10;
 
     // Guards the writer, the checker, both buffers, _isSending and _waking. Never held during a write.
@@ -59,22 +59,34 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
 
     public void Awake()
     {
+        // This thread has its reply, so it should not wait for a full socket.
+        if (EndWaking())
+        {
+            _ = SendAllAsync(onlyFewBytes: true);
+        }
+    }
+
+    /// <summary>Like <see cref="Awake"/>, for the thread that reads the replies. If it blocked in a write, the HSM could block too.</summary>
+    public void Delivered()
+    {
+        if (EndWaking())
+        {
+            Start(isHere: false);
+        }
+    }
+
+    private bool EndWaking()
+    {
         if (!hasOwnThread)
         {
-            return;
+            return false;
         }
 
         lock (_lock)
         {
             _waking--;
-            if (!TakeTurn())
-            {
-                return;
-            }
+            return TakeTurn();
         }
-
-        // This thread has its reply, or reads the replies, so it must not wait for a full socket.
-        _ = SendAllAsync(onlyFewBytes: true);
     }
 
     // If this returns false, the thread that is writing or the last one that wakes up sends the frames.

@@ -87,7 +87,8 @@ internal sealed partial class LoginService(
     /// old PIN names (PKCS#11 3.2, 5.5.9: R/W public sessions).
     /// This instance stays logged in. All other logins of the user end.
     /// </summary>
-    public async ValueTask<Outcome> SetPinAsync(
+    /// <returns>Null if this is a repetition of the request that has made the instance's last change. Its old PIN is no longer right.</returns>
+    public async ValueTask<Outcome?> SetPinAsync(
         CallingInstance caller,
         ReadOnlyMemory<byte> oldPin,
         ReadOnlyMemory<byte> newPin,
@@ -98,9 +99,14 @@ internal sealed partial class LoginService(
         await caller.LoginGate.WaitAsync(cancel);
         try
         {
-            // After the change, the old PIN of a repeated request would count as a wrong password.
-            Outcome changed = request != 0 && request == caller.PinChangedBy ? Outcome.Ok : await SetOwnPinAsync(caller, oldPin, newPin, request, cancel);
-            caller.PinChangedBy = changed.IsOk ? request : caller.PinChangedBy;
+            var tag = (attempts.TagOf(caller.Instance, request, "old", oldPin.Span), attempts.TagOf(caller.Instance, request, "new", newPin.Span));
+            if (request != 0 && tag == caller.LastPinChange)
+            {
+                return null;
+            }
+
+            Outcome changed = await SetOwnPinAsync(caller, oldPin, newPin, request, cancel);
+            caller.LastPinChange = changed.IsOk ? tag : caller.LastPinChange;
             return changed;
         }
         finally

@@ -177,7 +177,12 @@ public sealed class LoginRequests
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome done = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, request, cancel) : Refusals.SessionReadOnly;
+        Outcome? first = session.IsReadWrite ? await _loginService.SetPinAsync(caller, oldPin, newPin, request, cancel) : (Outcome)Refusals.SessionReadOnly;
+        if (first is not { } done)
+        {
+            return Outcome.Ok;
+        }
+
         (string target, Role role) =
             who.User.Length == 0 && UserNames.SplitPin(oldPin) is { IsOk: true } named && _users.NameForAudit(named.Value.Name, Role.CryptoUser) is { } known
                 ? (known, Role.CryptoUser)

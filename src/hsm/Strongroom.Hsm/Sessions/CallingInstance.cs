@@ -34,8 +34,8 @@ public sealed class CallingInstance
     /// <summary>Allows one login, logout or change of login at a time.</summary>
     internal SemaphoreSlim LoginGate { get; } = new(1, 1);
 
-    /// <summary>The number of the last request that has changed a PIN. Guarded by <see cref="LoginGate"/>.</summary>
-    internal ulong PinChangedBy { get; set; }
+    /// <summary>The tags of the last request that has changed a PIN. Guarded by <see cref="LoginGate"/>.</summary>
+    internal (ulong Old, ulong New) LastPinChange { get; set; }
 
     internal ConcurrentDictionary<SessionId, Session> Sessions { get; } = new();
 

@@ -113,7 +113,8 @@ internal sealed class DeferredRequests(
     {
         exchange.Start(frame);
         exchange.HasCaughtUp = true;
-        if (!await hsm.Module.CatchUpAsync(new Position(exchange.Head.Epoch, exchange.Head.Sequence), stopping) && !function.IsFromAnyView)
+        var seen = new Position(exchange.Head.Epoch, exchange.Head.Sequence);
+        if (!await hsm.Module.CatchUpAsync(seen, stopping) && !function.IsFromAnyView && !(function.IsListing && hsm.Module.IsCurrent(seen)))
         {
             exchange.Refuse(Redirection.Behind);
         }

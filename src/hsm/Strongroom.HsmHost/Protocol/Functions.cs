@@ -30,7 +30,7 @@ internal static class Functions
         Immediate<GetAttributesRequest, GetAttributesReply>(Objects.GetAttributes, (exchange, request) => exchange.Awaits(request.Handle)),
         Immediate<PrefetchAttributesRequest, PrefetchAttributesReply>(Objects.Prefetch),
         Deferred<SetAttributesRequest, SetAttributesReply>(Objects.SetAttributesAsync),
-        Listing<FindObjectsRequest, FindObjectsReply>(Objects.Find),
+        Immediate<FindObjectsRequest, FindObjectsReply>(Objects.Find, (exchange, _) => exchange.AwaitsAll()),
         Deferred<SearchKeysRequest, SearchKeysReply>(KeySearches.SearchAsync),
         Immediate<GetObjectSizeRequest, GetObjectSizeReply>(Objects.GetSize, (exchange, request) => exchange.Awaits(request.Handle)),
         Deferred<GenerateKeyRequest, GenerateKeyReply>(Keys.GenerateAsync),

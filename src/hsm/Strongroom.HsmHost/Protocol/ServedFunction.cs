@@ -15,6 +15,9 @@ internal abstract class ServedFunction
     /// <summary>Whether the function is also served while this HSM can't read the store.</summary>
     public bool IsFromAnyView { get; private set; }
 
+    /// <summary>Whether the function is served if reading the store fails, as long as this HSM's view is still valid.</summary>
+    public bool IsListing { get; private set; }
+
     /// <summary>Returns the maximum length of the reply to a short request, in bytes. 0 if the reply is always short.</summary>
     /// <param name="request">A request for this function. If the result is not 0, the caller must start the exchange again before it serves
     /// the request.</param>
@@ -47,10 +50,17 @@ internal abstract class ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new ImmediateFunction<TRequest, TReply>(handler, awaits);
 
-    /// <summary>Creates a function that first reads the store, so that it shows what another program has just changed at another HSM.</summary>
+    /// <summary>
+    /// Creates a function that first tries to read the store, so that it shows what another program has just changed at another HSM.
+    /// </summary>
     public static ServedFunction Listing<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler)
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply> => Immediate(handler, (exchange, _) => exchange.AwaitsAll());
+        where TReply : IWireFields<TReply>
+    {
+        var function = Immediate(handler, (exchange, _) => exchange.AwaitsAll());
+        function.IsListing = true;
+        return function;
+    }
 
     /// <summary>Creates a function that answers at once if the reply is short. A long reply waits until there is memory quota for it.</summary>
     public static ServedFunction Roomy<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<TRequest, int> replyBytes)

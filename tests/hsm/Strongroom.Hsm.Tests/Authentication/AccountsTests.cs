@@ -202,6 +202,32 @@ public sealed class AccountsTests
         }
     }
 
+    [Theory]
+    [InlineData(7, "alice", "a-new-password", true)]
+    [InlineData(8, "alice", "a-new-password", false)]
+    [InlineData(7, "bob", "a-new-password", false)]
+    [InlineData(7, "alice", "another-password", false)]
+    public async Task SetPin_is_a_repetition_only_with_the_same_number_and_PINs(ulong request, string user, string next, bool isRepetition)
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        TestInstance alice = await hsm.UserAsync("alice");
+        Assert.True(await SetAsync(7, "alice", "a-new-password"));
+
+        Assert.Equal(isRepetition, await SetAsync(request, user, next));
+
+        async Task<bool> SetAsync(ulong number, string name, string password) =>
+            (
+                await hsm.Module.Logins.SetPinAsync(
+                    alice.Caller,
+                    alice.ReadWrite,
+                    TestHsm.Bytes($"{name}:{TestHsm.UserPassword}"),
+                    TestHsm.Bytes(password),
+                    TestHsm.Cancel,
+                    number
+                )
+            ).IsOk;
+    }
+
     [Fact]
     public async Task SetPin_needs_the_old_password_and_keeps_only_this_login()
     {

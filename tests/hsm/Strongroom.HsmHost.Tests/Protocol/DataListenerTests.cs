@@ -144,7 +144,7 @@ public sealed class DataListenerTests(TestHsm hsm) : IClassFixture<TestHsm>, IAs
     public async Task Client_of_another_version_gets_a_version_error()
     {
         using var raw = await RawConnection.OpenAsync(hsm.EndPoint);
-        await raw.SendAsync<HelloRequest, HelloReply>(1, new([3, 4], raw.Key.PublicKey, "from the future"));
+        await raw.SendAsync<HelloRequest, HelloReply>(1, new([ProtocolLimits.Versions[^1] + 1], raw.Key.PublicKey, "from the future"));
         Assert.NotEqual(0UL, (await raw.ReceiveAsync()).Rv);
         Assert.Contains("version", raw.Reader.Cause(), StringComparison.Ordinal);
         Assert.True(await raw.IsClosedAsync());
