@@ -11,23 +11,33 @@ namespace Strongroom.AspNetCore;
 /// ASP.NET decrypts a key at its first use. If that fails, its key manager remembers the failure for as long as it exists. So after an
 /// outage of the HSMs, the key's cookies would stay unreadable. This class reads such a key again with a new key manager.
 /// </summary>
-internal sealed class RereadingKeyManager(IServiceProvider services) : IDeletableKeyManager
+internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
 {
-    private readonly XmlKeyManager _keys = ActivatorUtilities.CreateInstance<XmlKeyManager>(services);
+    private readonly IServiceProvider _services;
+    private readonly XmlKeyManager _keys;
+    private readonly KeyRingWatch _watch;
 
     private volatile RereadKey[] _latest = [];
 
+    public RereadingKeyManager(IServiceProvider services)
+    {
+        (_services, _keys) = (services, ActivatorUtilities.CreateInstance<XmlKeyManager>(services));
+        _watch = new(_keys, services);
+    }
+
     public bool CanDeleteKeys => _keys.CanDeleteKeys;
 
-    public CancellationToken GetCacheExpirationToken() => _keys.GetCacheExpirationToken();
+    public CancellationToken GetCacheExpirationToken() =>
+        CancellationTokenSource.CreateLinkedTokenSource(_keys.GetCacheExpirationToken(), _watch.Changed).Token;
 
     // ASP.NET replaces a key that it can't read, and uses the new one at once. The other replicas would not know that one for up to a day.
     public IKey CreateNewKey(DateTimeOffset activationDate, DateTimeOffset expirationDate) =>
-        _latest.Any(key => key.IsUnavailable && !key.IsRevoked && key.ExpirationDate > activationDate)
-            ? throw new HsmKeyUnavailableException("No new key is created, because the present one could not be decrypted during an outage of the HSMs.")
+        _latest.Where(key => !key.IsRevoked && key.ExpirationDate > activationDate).Select(key => key.Outage).FirstOrDefault(outage => outage is not null)
+            is { } cause
+            ? throw new HsmKeyUnavailableException($"No new key is created, because the present one can't be decrypted now: {cause.Message}", cause)
             : _keys.CreateNewKey(activationDate, expirationDate);
 
-    public IReadOnlyCollection<IKey> GetAllKeys() => _latest = [.. _keys.GetAllKeys().Select(key => new RereadKey(key, services))];
+    public IReadOnlyCollection<IKey> GetAllKeys() => _latest = [.. _keys.GetAllKeys().Select(key => new RereadKey(key, _services))];
 
     public void RevokeKey(Guid keyId, string? reason = null) => _keys.RevokeKey(keyId, reason);
 
@@ -35,12 +45,14 @@ internal sealed class RereadingKeyManager(IServiceProvider services) : IDeletabl
 
     public bool DeleteKeys(Func<IKey, bool> shouldDelete) => _keys.DeleteKeys(shouldDelete);
 
+    public void Dispose() => _watch.Dispose();
+
     private sealed class RereadKey(IKey key, IServiceProvider services) : IKey
     {
         private volatile IKey? _reread;
 
-        /// <summary>Whether the last use has failed because of an outage.</summary>
-        public bool IsUnavailable { get; private set; }
+        /// <summary>Not null if the last use has failed because no HSM served this user.</summary>
+        public HsmKeyUnavailableException? Outage { get; private set; }
 
         public Guid KeyId => key.KeyId;
 
@@ -60,12 +72,12 @@ internal sealed class RereadingKeyManager(IServiceProvider services) : IDeletabl
         {
             try
             {
-                IsUnavailable = false;
+                Outage = null;
                 return UseOrReread(use);
             }
-            catch (HsmKeyUnavailableException)
+            catch (HsmKeyUnavailableException outage)
             {
-                IsUnavailable = true;
+                Outage = outage;
                 throw;
             }
         }

@@ -36,6 +36,8 @@ public sealed partial class HsmClient : IAsyncDisposable
     /// <summary>Id of the home HSM. Empty if no HSM was reached yet.</summary>
     internal string Home => _pool.Home;
 
+    internal TimeSpan ReachWithin => _options.ReachWithin;
+
     internal bool IsOfKeyStore => _options.HasOwnThreads;
 
     internal ILogger Logger => _pool.Connector.Logger;
@@ -86,7 +88,7 @@ public sealed partial class HsmClient : IAsyncDisposable
             {
                 // The answer was lost, perhaps long after the request was sent. So start the time for finding an HSM again, but only
                 // once. A creation has a number, so repeating it creates no second key.
-                giveUp = new Deadline(_options.ReachWithin);
+                giveUp = e.InnerException is OutageException ? giveUp : new Deadline(_options.ReachWithin);
                 isRepeated = true;
             }
             catch (HsmUnreachableException e) when (_options.TriesAgain && !e.IsCertificateRefused && (!e.MayHaveTakenEffect || MayRepeat(e)) && !giveUp.IsOver)

@@ -182,6 +182,8 @@ internal sealed class Connection : IAsyncDisposable
     /// <summary>Fails the pending calls as unreachable, because the HSM no longer answers.</summary>
     public void GiveUp(string cause) => Break(new IOException(cause));
 
+    public void GiveUp(OutageException cause) => Break(cause);
+
     /// <summary>Fails only the calls that another HSM can serve.</summary>
     public void GiveUpStatelessCalls(string cause) => Fail(call => call.Kind == CallKind.Anywhere, new IOException(cause));
 

@@ -37,7 +37,18 @@ internal sealed class ConnectionPool : IAsyncDisposable
         _hsms = new KnownHsms(options.Hsms, options.Zone ?? "", options.FollowCluster, TimeProvider.System);
         _watch = new SilenceWatch(connection => _check!.ExamineAsync(connection), options.HasOwnThreads ? OwnTimers.Shared : TimeProvider.System);
         _scouts = new Scouts(options, Connector, _hsms, _watch, _disposed.Token);
-        _check = new SilenceCheck(options.Patience, Connector, _hsms, _state, _watch, _scouts, _disposed.Token);
+
+        // The synchronous calls of a key store can't be cancelled, so they must end in time.
+        _check = new SilenceCheck(
+            options.Patience,
+            options.HasOwnThreads ? options.ReachWithin : null,
+            Connector,
+            _hsms,
+            _state,
+            _watch,
+            _scouts,
+            _disposed.Token
+        );
         _lag = new LagCheck(options.Patience, Connector, _hsms, _disposed.Token);
         _home = new Home(options.ListInterval, Connector, _hsms, _state, _scouts, _ownsConnector);
         _search = new HomeSearch(options, Connector, _hsms, _state, _home, _watch);
@@ -174,7 +185,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
             // An HSM that lacks an epoch key of the KMS is behind too.
             _hsms.LoseUnlessHome(away.Hsm!);
         }
-        catch (HsmUnreachableException)
+        catch (HsmUnreachableException e) when (e.InnerException is not OutageException)
         {
             // Perhaps the HSM has only closed an idle connection. The next scout finds out.
         }

@@ -34,7 +34,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        lock (_lock)
+        using (Enter())
         {
             Append<TRequest, TReply>(id, seen.Epoch, seen.Sequence, request);
             if (!TakeTurn())
@@ -50,7 +50,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     {
         if (hasOwnThread)
         {
-            lock (_lock)
+            using (Enter())
             {
                 _waking++;
             }
@@ -75,6 +75,25 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         }
     }
 
+    // If Thread.Interrupt ended the wait for the lock, a caller could keep its turn forever. So the interrupt waits for the thread's next wait.
+    private Lock.Scope Enter()
+    {
+        for (var isInterrupted = false; ; isInterrupted = true)
+        {
+            try
+            {
+                var scope = _lock.EnterScope();
+                if (isInterrupted)
+                {
+                    Thread.CurrentThread.Interrupt();
+                }
+
+                return scope;
+            }
+            catch (ThreadInterruptedException) { }
+        }
+    }
+
     private bool EndWaking()
     {
         if (!hasOwnThread)
@@ -82,7 +101,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
             return false;
         }
 
-        lock (_lock)
+        using (Enter())
         {
             _waking--;
             return TakeTurn();
@@ -141,7 +160,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     {
         while (true)
         {
-            lock (_lock)
+            using (Enter())
             {
                 _isSending = false;
                 if (!TakeTurn())

@@ -4,10 +4,12 @@ namespace Strongroom.Client.Connections;
 
 /// <summary>
 /// Finds out why a connection is silent. A busy HSM answers a ping. If it answers only on a new connection, a firewall may have forgotten the
-/// old one. If it does not answer at all while another HSM does, it has failed. The only HSM of a cluster is never given up.
+/// old one. If it does not answer at all while another HSM does, it has failed. The only HSM of a cluster is never left.
 /// </summary>
+/// <param name="outageAfter">The silence of all HSMs after which the waiting calls fail. Null: they wait for their replies.</param>
 internal sealed class SilenceCheck(
     TimeSpan patience,
+    TimeSpan? outageAfter,
     Connector connector,
     KnownHsms hsms,
     HomeState state,
@@ -57,6 +59,10 @@ internal sealed class SilenceCheck(
                     if (await FindOtherAsync(hsm, within).InContext() is not { } other)
                     {
                         excused = null;
+                        if (connection.Silence >= outageAfter && IsSilent())
+                        {
+                            connection.GiveUp(new OutageException($"no HSM has answered for {outageAfter.Value.TotalSeconds:0} s"));
+                        }
                     }
                     else if (connector.Hellos.Timeout(AnswerWithin) < 2 * within && IsSilent())
                     {

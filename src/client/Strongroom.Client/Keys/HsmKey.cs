@@ -27,12 +27,15 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
             mechanism,
             async shared =>
             {
+                var giveUp = new Deadline(shared.Client.ReachWithin);
                 try
                 {
                     return await DecryptInPartsAsync(shared.Client, mechanism, data, cancel).InContext();
                 }
                 catch (Exception lost)
-                    when (lost is HsmUnreachableException { MayHaveTakenEffect: true } or HsmRefusedException { Rv: Ckr.OperationNotInitialized })
+                    when (lost is HsmRefusedException { Rv: Ckr.OperationNotInitialized }
+                        || (lost is HsmUnreachableException { MayHaveTakenEffect: true } && !giveUp.IsOver)
+                    )
                 {
                     // Another HSM can't continue the operation, so it starts again.
                     return await DecryptInPartsAsync(shared.Client, mechanism, data, cancel).InContext();

@@ -39,7 +39,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     /// <summary>Ignores shared keys. Otherwise another user could choose the program's key by sharing one first.</summary>
     public async Task<ulong> GetOrCreateAsync(KeyTemplate template, CancellationToken cancel)
     {
-        RequireLabel(template.Name);
+        RequireLabel(template.Name.Label);
         for (var attempt = 1; ; attempt++)
         {
             var own = await login.FindOwnAsync(template.Name.Search, cancel).InContext();
@@ -84,7 +84,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     /// <summary>The key goes first. So if the HSM refuses to delete it, its public key and its certificate stay too.</summary>
     public async Task<bool> DeleteOneAsync(KeyName name, CancellationToken cancel)
     {
-        RequireLabel(name);
+        RequireLabel(name.Label);
         var own = await login.FindOwnAsync(name.Search, cancel).InContext();
         var handle = own is [var only] ? only : throw (own is [] ? Missing(name) : Several(name, own.Count));
         var publicKey = (await login.TryReadAsync(handle, [Cka.PublicKeyInfo], cancel).InContext() ?? throw Missing(name))[0];
@@ -111,6 +111,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
 
     public async Task<bool> DeleteAllAsync(string label, CancellationToken cancel)
     {
+        RequireLabel(label);
         var isFound = false;
         foreach (var objectClass in (ulong[])[Cko.PrivateKey, Cko.SecretKey, Cko.PublicKey])
         {
@@ -125,7 +126,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
     }
 
     // An empty label usually comes from a missing setting, and would match all keys without a label.
-    private static void RequireLabel(KeyName name) => ArgumentException.ThrowIfNullOrEmpty(name.Label, "label");
+    private static void RequireLabel(string label) => ArgumentException.ThrowIfNullOrEmpty(label);
 
     private static KeyNotFoundException Missing(KeyName name) => new($"The user has no {name.Adjective} key of this type with the label {name.Label}.");
 

@@ -63,6 +63,53 @@ public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILogger
     }
 
     [Fact]
+    public async Task Replica_learns_of_the_key_of_another_one_without_seeing_its_cookies()
+    {
+        string[] settings = [$"User={await hsms.AddUserAsync()}", $"Password={TwoHsms.Password}"];
+        using ServiceProvider first = Start(settings),
+            second = Start(settings);
+        var ring = first.GetRequiredService<Microsoft.AspNetCore.DataProtection.KeyManagement.Internal.IKeyRingProvider>();
+        ring.GetCurrentKeyRing();
+
+        var key = second.GetRequiredService<IKeyManager>().CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90));
+
+        await Waiting.UntilAsync(() => ring.GetCurrentKeyRing().GetAuthenticatedEncryptorByKeyId(key.KeyId, out _) is not null);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(null)]
+    public async Task Missing_label_deletes_and_creates_nothing(string? label)
+    {
+        await using var keys = await hsms.OpenAsync(await hsms.AddUserAsync());
+        await Assert.ThrowsAnyAsync<ArgumentException>(() => keys.DeleteAsync(label!, Cancel));
+        await Assert.ThrowsAnyAsync<ArgumentException>(() => keys.DeleteKeyAsync(label!, HsmKeyKind.Aes, Cancel));
+        await Assert.ThrowsAnyAsync<ArgumentException>(() => keys.GetOrCreateAesGcmAsync(label!, Cancel));
+    }
+
+    [Fact]
+    public async Task Call_fails_when_all_HSMs_have_been_silent_for_the_time_to_reach_one()
+    {
+        var user = await hsms.AddUserAsync();
+        var options = hsms.Cluster.Options(Used) with { FollowCluster = false, ReachWithin = TimeSpan.FromSeconds(5), AnswerWithin = TimeSpan.FromHours(1) };
+        await using var keys = await HsmKeyStore.OpenAsync(options, user, TwoHsms.Password, Cancel);
+        var aes = await keys.CreateAesGcmAsync("data", Cancel);
+        await hsms.Cluster.SuspendAsync(Used);
+        try
+        {
+            await Assert.ThrowsAsync<HsmKeyUnavailableException>(() =>
+                aes.EncryptAsync(new byte[1], default, Cancel).WaitAsync(TimeSpan.FromMinutes(2), Cancel)
+            );
+        }
+        finally
+        {
+            Used.Process!.Signal("CONT");
+        }
+
+        await Waiting.UntilAsync(() => Record.Exception(() => aes.Encrypt(new byte[1])) is null);
+    }
+
+    [Fact]
     public async Task New_password_is_read_and_the_old_one_is_tried_once()
     {
         var user = await hsms.AddUserAsync();
@@ -173,7 +220,11 @@ public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILogger
     public void Wrong_setting_stops_the_start_and_is_named(string cause, params string[] settings)
     {
         using var services = Start(settings);
-        Assert.Contains(cause, Record.Exception(services.GetRequiredService<Microsoft.Extensions.Options.IStartupValidator>().Validate)?.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            cause,
+            Record.Exception(services.GetRequiredService<Microsoft.Extensions.Options.IStartupValidator>().Validate)?.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -1,0 +1,51 @@
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Strongroom.AspNetCore;
+
+/// <summary>
+/// Makes ASP.NET read its keys again when another replica has changed them. Replicas that start together each create a key. ASP.NET looks
+/// for an unknown key only in its first two minutes, and then once a day (dotnet/aspnetcore, issue 28475).
+/// </summary>
+internal sealed class KeyRingWatch : IDisposable
+{
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
+
+    // Neither is ever disposed. They have no handle and no timer.
+    private readonly CancellationTokenSource _disposed = new();
+    private volatile CancellationTokenSource _changed = new();
+
+    public KeyRingWatch(IKeyManager stored, IServiceProvider services) => _ = WatchAsync(stored, services);
+
+    /// <summary>Cancelled at the next change.</summary>
+    public CancellationToken Changed => _changed.Token;
+
+    public void Dispose() => _disposed.Cancel();
+
+    private async Task WatchAsync(IKeyManager stored, IServiceProvider services)
+    {
+        HashSet<(Guid, bool)> known = [];
+        for (var pause = FirstPause; ; pause = pause * 2 < MaxPause ? pause * 2 : MaxPause)
+        {
+            await Task.Delay(pause, _disposed.Token).ConfigureAwait(false);
+            try
+            {
+                HashSet<(Guid, bool)> now = [.. stored.GetAllKeys().Select(key => (key.KeyId, key.IsRevoked))];
+                if (!now.SetEquals(known))
+                {
+                    await Interlocked.Exchange(ref _changed, new()).CancelAsync().ConfigureAwait(false);
+
+                    // ASP.NET answers from the old keys while it reads. So it must begin now, not at the first unknown cookie.
+                    services.GetRequiredService<IKeyRingProvider>().GetCurrentKeyRing();
+                    known = now;
+                }
+            }
+            catch (Exception)
+            {
+                // The keys can be in any kind of store. The next round tries again.
+            }
+        }
+    }
+}
