@@ -13,8 +13,8 @@ public sealed partial class ClientThreadingTests
             where !source.Contains("/Threading/", StringComparison.Ordinal) && NeedsPool().IsMatch(File.ReadAllText(source))
             select Path.GetFileNameWithoutExtension(source);
 
-        // Connection has a branch for each kind of thread.
-        Assert.Equal(["ClusterProbe", "Connection", "ControlClient", "SingleCall"], found.Order(StringComparer.Ordinal));
+        // Connection and Outbox have a branch for each kind of thread.
+        Assert.Equal(["ClusterProbe", "Connection", "ControlClient", "Outbox", "SingleCall"], found.Order(StringComparer.Ordinal));
     }
 
     [GeneratedRegex(@"ConfigureAwait\(|Task\.(Run|Delay)\(|ContinueWith|SemaphoreSlim|CancelAfter|CancelAsync\(\)|new Timer\(|ThreadPool\.")]

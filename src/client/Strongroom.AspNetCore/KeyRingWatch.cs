@@ -35,12 +35,13 @@ internal sealed class KeyRingWatch : IDisposable
                 HashSet<(Guid, bool)> now = [.. stored.GetAllKeys().Select(key => (key.KeyId, key.IsRevoked))];
                 if (!now.SetEquals(known))
                 {
+                    (known, pause) = (now, FirstPause / 2);
                     await Interlocked.Exchange(ref _changed, new()).CancelAsync().ConfigureAwait(false);
-
-                    // ASP.NET answers from the old keys while it reads. So it must begin now, not at the first unknown cookie.
-                    services.GetRequiredService<IKeyRingProvider>().GetCurrentKeyRing();
-                    known = now;
                 }
+
+                // ASP.NET reads in the background, and answers from the old keys meanwhile. One call starts that, and a later one takes the
+                // result. These must not be the calls for a cookie with the new key.
+                services.GetRequiredService<IKeyRingProvider>().GetCurrentKeyRing();
             }
             catch (Exception)
             {

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Strongroom.Client;
 using Strongroom.Client.Keys;
@@ -21,10 +22,11 @@ internal sealed class ProtectionCalls(IServiceProvider services)
     {
         var keys = services.GetRequiredService<HsmKeyStore>();
         RequireNoOutage(keys);
-        using var deadline = new CancellationTokenSource(AnswerWithin);
+        using var deadline = new CancellationTokenSource();
+        var begun = Stopwatch.GetTimestamp();
         try
         {
-            return use(find(keys, deadline.Token).GetAwaiter().GetResult(), deadline.Token).GetAwaiter().GetResult();
+            return Wait(use(Wait(find(keys, deadline.Token)), deadline.Token));
         }
         catch (Exception failed)
             when (failed is OperationCanceledException or HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or HsmKeyUnavailableException
@@ -33,6 +35,17 @@ internal sealed class ProtectionCalls(IServiceProvider services)
             var message = failed is OperationCanceledException ? $"No HSM has answered within {AnswerWithin.TotalSeconds} s." : failed.Message;
             _outage = new(message, keys.CheckAsync());
             throw new HsmKeyUnavailableException(message, failed);
+        }
+
+        // The timer of a token would need a thread of the pool.
+        T Wait<T>(Task<T> call)
+        {
+            if (Task.WaitAny([call], (int)Math.Max(0, (AnswerWithin - Stopwatch.GetElapsedTime(begun)).TotalMilliseconds)) < 0)
+            {
+                deadline.Cancel();
+            }
+
+            return call.GetAwaiter().GetResult();
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     private const int FewBytes = 8 << 10;
 
     // Guards the writer, the checker, both buffers, _isSending and _waking. Never held during a write.
-    private readonly Lock _lock = new();
+    private readonly object _lock = new();
     private readonly FrameWriter _writer = new();
     private readonly FrameReader _checker = new();
     private FrameBuffer _next = new();
@@ -34,7 +34,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
-        using (Enter())
+        using (new FirmLock(_lock))
         {
             Append<TRequest, TReply>(id, seen.Epoch, seen.Sequence, request);
             if (!TakeTurn())
@@ -50,7 +50,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     {
         if (hasOwnThread)
         {
-            using (Enter())
+            using (new FirmLock(_lock))
             {
                 _waking++;
             }
@@ -75,25 +75,6 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         }
     }
 
-    // If Thread.Interrupt ended the wait for the lock, a caller could keep its turn forever. So the interrupt waits for the thread's next wait.
-    private Lock.Scope Enter()
-    {
-        for (var isInterrupted = false; ; isInterrupted = true)
-        {
-            try
-            {
-                var scope = _lock.EnterScope();
-                if (isInterrupted)
-                {
-                    Thread.CurrentThread.Interrupt();
-                }
-
-                return scope;
-            }
-            catch (ThreadInterruptedException) { }
-        }
-    }
-
     private bool EndWaking()
     {
         if (!hasOwnThread)
@@ -101,7 +82,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
             return false;
         }
 
-        using (Enter())
+        using (new FirmLock(_lock))
         {
             _waking--;
             return TakeTurn();
@@ -160,7 +141,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     {
         while (true)
         {
-            using (Enter())
+            using (new FirmLock(_lock))
             {
                 _isSending = false;
                 if (!TakeTurn())

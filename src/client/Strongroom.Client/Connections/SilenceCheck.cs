@@ -61,7 +61,9 @@ internal sealed class SilenceCheck(
                         excused = null;
                         if (connection.Silence >= outageAfter && IsSilent())
                         {
-                            connection.GiveUp(new OutageException($"no HSM has answered for {outageAfter.Value.TotalSeconds:0} s"));
+                            // On an idle connection, a repeated call would wait as long again.
+                            var outage = new OutageException($"no HSM has answered for {outageAfter.Value.TotalSeconds:0} s");
+                            watch.Connections.ToList().ForEach(any => any.GiveUp(outage));
                         }
                     }
                     else if (connector.Hellos.Timeout(AnswerWithin) < 2 * within && IsSilent())

@@ -104,7 +104,7 @@ internal sealed class OwnThreads : SynchronizationContext
 
     public override void Post(SendOrPostCallback d, object? state)
     {
-        lock (_work)
+        using (new FirmLock(_work))
         {
             _work.Enqueue((d, state));
             WakeOne();

@@ -71,9 +71,11 @@ public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILogger
         var ring = first.GetRequiredService<Microsoft.AspNetCore.DataProtection.KeyManagement.Internal.IKeyRingProvider>();
         ring.GetCurrentKeyRing();
 
-        var key = second.GetRequiredService<IKeyManager>().CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90));
-
-        await Waiting.UntilAsync(() => ring.GetCurrentKeyRing().GetAuthenticatedEncryptorByKeyId(key.KeyId, out _) is not null);
+        for (var change = 0; change < 2; change++)
+        {
+            var key = second.GetRequiredService<IKeyManager>().CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90));
+            await Waiting.UntilAsync(() => ring.GetCurrentKeyRing().GetAuthenticatedEncryptorByKeyId(key.KeyId, out _) is not null);
+        }
     }
 
     [Theory]

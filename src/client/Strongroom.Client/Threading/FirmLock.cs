@@ -1,0 +1,31 @@
+namespace Strongroom.Client.Threading;
+
+/// <summary>
+/// Like the statement <c>lock</c>, but <see cref="Thread.Interrupt"/> takes effect only at the thread's next wait. A caller that does work for
+/// other callers must finish it.
+/// </summary>
+internal readonly ref struct FirmLock
+{
+    private readonly object _monitor;
+
+    public FirmLock(object monitor)
+    {
+        _monitor = monitor;
+        for (var isInterrupted = false; ; isInterrupted = true)
+        {
+            try
+            {
+                Monitor.Enter(monitor);
+                if (isInterrupted)
+                {
+                    Thread.CurrentThread.Interrupt();
+                }
+
+                return;
+            }
+            catch (ThreadInterruptedException) { }
+        }
+    }
+
+    public void Dispose() => Monitor.Exit(_monitor);
+}
