@@ -12,6 +12,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -169,6 +170,8 @@ static int dump(int signal_number, char **program) {
   }
   char line[8];
   int status;
+  while (poll(&(struct pollfd){.events = POLLIN}, 1, 50) == 0)
+    if (waitpid(child, &status, WNOHANG) == child) return fprintf(stderr, "it has ended by itself: 0x%x\n", status), 1;
   if (fgets(line, sizeof line, stdin) == NULL) return 1;
   kill(child, signal_number);
   waitpid(child, &status, 0);

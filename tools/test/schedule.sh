@@ -24,6 +24,16 @@ start_suite() { # NAME
     suite_of_job[$!]=$1
 }
 
+# Most suites wait for the programs, whose last compiler uses only one core. Until then, one suite at a time uses the other core.
+has_room_for() { # NAME
+    local name
+    [ ${#suite_of_job[@]} -lt "$max_running" ] || return
+    [[ ${tier_of[$1]} != build && " ${chosen[*]} " == *" programs "* && ${state_of[programs]:-running} == running ]] || return 0
+    for name in "${suite_of_job[@]}"; do
+        [ "${tier_of[$name]}" = build ] || return
+    done
+}
+
 start_if_ready() { # NAME
     local build
     for build in ${waits_for[$1]}; do
@@ -33,7 +43,7 @@ start_if_ready() { # NAME
             *) return ;;
         esac
     done
-    [ ${#suite_of_job[@]} -lt "$max_running" ] || return
+    has_room_for "$1" || return
     if is_unchanged "$1"; then state_of[$1]=ok && report_unchanged "$1"; else start_suite "$1"; fi
 }
 

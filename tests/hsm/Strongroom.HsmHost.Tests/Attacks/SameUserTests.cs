@@ -83,7 +83,13 @@ public sealed class SameUserTests : IAsyncLifetime
                 .. RunHsm[..^1],
             ]
         );
-        await _hsm.WaitForAsync(State, _ => true, hasExited: () => crashing.HasExited);
+        var failure = await Record.ExceptionAsync(() => _hsm.WaitForAsync(State, _ => true, hasExited: () => crashing.HasExited));
+        if (failure is not null)
+        {
+            crashing.Kill(entireProcessTree: true);
+            Assert.Fail($"{failure.Message} The second HSM has written: {await crashing.StandardError.ReadToEndAsync(Cancel)}");
+        }
+
         await crashing.StandardInput.WriteLineAsync("now");
         Assert.Equal("no core", (await crashing.StandardOutput.ReadToEndAsync(Cancel)).Trim());
 
