@@ -99,23 +99,32 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
         }
     }
 
-    public Task<ClusterSnapshot> DescribeAsync(string cluster, CancellationToken cancel)
+    /// <summary>Runs once, after the HSMs have answered and before the caller gets their answers.</summary>
+    public Func<Task>? DuringNextDescription { get; set; }
+
+    public async Task<ClusterSnapshot> DescribeAsync(string cluster, CancellationToken cancel)
+    {
+        var (snapshot, meanwhile) = (Describe(cluster), DuringNextDescription);
+        DuringNextDescription = null;
+        await (meanwhile?.Invoke() ?? Task.CompletedTask);
+        return snapshot;
+    }
+
+    private ClusterSnapshot Describe(string cluster)
     {
         lock (_lock)
         {
-            return Task.FromResult(
-                new ClusterSnapshot([
-                    .. _hsms
-                        .Where(hsm => hsm.Record.Cluster == cluster)
-                        .Select(hsm => new HsmSnapshot(
-                            hsm.Record.Hsm,
-                            hsm.Record.Zone,
-                            hsm.Record.Address,
-                            hsm.State,
-                            hsm.State is null ? "It does not answer." : ""
-                        )),
-                ])
-            );
+            return new ClusterSnapshot([
+                .. _hsms
+                    .Where(hsm => hsm.Record.Cluster == cluster)
+                    .Select(hsm => new HsmSnapshot(
+                        hsm.Record.Hsm,
+                        hsm.Record.Zone,
+                        hsm.Record.Address,
+                        hsm.State,
+                        hsm.State is null ? "It does not answer." : ""
+                    )),
+            ]);
         }
     }
 

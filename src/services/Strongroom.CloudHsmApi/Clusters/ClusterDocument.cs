@@ -26,7 +26,7 @@ internal static class ClusterDocument
                 ["CreateTimestamp"] = Members.Seconds(cluster.Created),
                 ["Hsms"] = Members.Array([
                     .. snapshot.Hsms.Select(hsm => WriteHsm(cluster, hsm, trouble)),
-                    .. NotMade(cluster, snapshot).Select(task => WriteHsm(cluster, task, trouble)),
+                    .. TasksWithoutHsm(cluster, snapshot).Select(task => WriteHsm(cluster, task, trouble)),
                 ]),
                 ["HsmType"] = cluster.HsmType,
                 ["PreCoPassword"] = cluster.ActivationCode,
@@ -62,7 +62,7 @@ internal static class ClusterDocument
             _ => snapshot.Hsms.FirstOrDefault(hsm => !hsm.IsServing) is { } down ? ("DEGRADED", $"{down.Hsm}: {Cause(down)}") : ("ACTIVE", null),
         };
 
-    /// <summary>Writes an HSM that is still to be created.</summary>
+    /// <summary>Writes an HSM that is still to be created, or whose deletion is nearly done.</summary>
     public static JsonObject WriteHsm(ClusterEntry cluster, HsmTask task, string? trouble) =>
         WriteHsm(cluster, new HsmSnapshot(task.Hsm, task.Zone, task.Address ?? "", HsmState.Blank, ""), trouble);
 
@@ -97,8 +97,9 @@ internal static class ClusterDocument
         );
     }
 
-    private static IEnumerable<HsmTask> NotMade(ClusterEntry cluster, ClusterSnapshot snapshot) =>
-        cluster.Tasks.Where(task => !task.IsDeletion && snapshot.Hsms.All(hsm => hsm.Hsm != task.Hsm));
+    // An HSM is listed until its task has ended, because other operations count it until then.
+    private static IEnumerable<HsmTask> TasksWithoutHsm(ClusterEntry cluster, ClusterSnapshot snapshot) =>
+        cluster.Tasks.Where(task => snapshot.Hsms.All(hsm => hsm.Hsm != task.Hsm));
 
     private static string Cause(HsmSnapshot hsm) =>
         hsm.State switch

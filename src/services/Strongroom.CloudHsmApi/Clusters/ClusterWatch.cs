@@ -39,7 +39,22 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     public async Task<(ClusterEntry Cluster, ClusterSnapshot Snapshot)> LookAsync(ClusterEntry cluster, CancellationToken cancel)
     {
         _looked[cluster.Cluster] = time.GetTimestamp();
-        var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
+        while (true)
+        {
+            var before = records.Current.Find(cluster.Cluster) ?? cluster;
+            var snapshot = await fleet.DescribeAsync(cluster.Cluster, cancel);
+            var after = RecordStage(cluster, snapshot);
+
+            // If a task has ended meanwhile, the snapshot can lack a new HSM or show a deleted one.
+            if (before.Tasks.All(task => after.Tasks.Any(open => open.Hsm == task.Hsm)))
+            {
+                return (after, snapshot);
+            }
+        }
+    }
+
+    private ClusterEntry RecordStage(ClusterEntry cluster, ClusterSnapshot snapshot)
+    {
         var record = records.Current;
         if (record.Find(cluster.Cluster) is { } known && snapshot.Stage > known.Stage)
         {
@@ -50,7 +65,7 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
             );
         }
 
-        return (record.Find(cluster.Cluster) ?? cluster, snapshot);
+        return record.Find(cluster.Cluster) ?? cluster;
     }
 
     // The HSMs may have been deleted since they were asked. The users of a new cluster are then deleted too.
