@@ -339,6 +339,7 @@ public sealed partial class Module : IAsyncDisposable
             new Counter("strongroom_open_operations", (ulong)_parts.Budget.Operations.Count, IsGauge: true),
             new Counter("strongroom_instances", _parts.Instances.ReadLimit().Used, IsGauge: true),
             .. _parts.Instances.ReadLimit().ToCounters(),
+            .. _parts.Budget.ReadLimits().SelectMany(limit => limit.ToCounters()),
             new Counter("strongroom_live_keys", (ulong)_parts.Live.Count, IsGauge: true),
             .. StoreMembers.Select(member => new Counter(
                 $"strongroom_store_member_up{{member=\"{Label(member.Name, 30)}\",address=\"{Label(member.Address, 50)}\"}}",

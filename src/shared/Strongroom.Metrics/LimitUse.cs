@@ -15,10 +15,10 @@ public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted,
     /// <summary>The explanations of the metrics.</summary>
     public static IEnumerable<KeyValuePair<string, string>> Help =>
         [
-            new(UsedMetric, "Connections, handshakes or instances that count towards a limit."),
+            new(UsedMetric, "Connections, sessions or other entries that count towards a limit."),
             new(MaxMetric, "The value of a limit."),
             new(EvictedMetric, "Idle connections, handshakes or instances that were dropped to make room at a limit."),
-            new(RefusedMetric, "New connections or instances that were refused at a limit, because nothing was idle."),
+            new(RefusedMetric, "New entries that were refused at a limit, because nothing was idle."),
         ];
 
     public static LimitUse Of(string name, (int Count, int Max, ulong Evicted, ulong Refused) read) =>

@@ -1,3 +1,5 @@
+using Strongroom.Metrics;
+
 namespace Strongroom.Hsm.Sessions;
 
 /// <summary>Limits for all instances together.</summary>
@@ -10,4 +12,7 @@ internal sealed class Budget
     public Tally Operations { get; } = new(SessionLimits.Operations);
 
     public Tally KeptOutput { get; } = new(SessionLimits.KeptOutput);
+
+    public LimitUse[] ReadLimits() =>
+        [Sessions.Read("sessions"), Objects.Read("session-objects"), Operations.Read("operations"), KeptOutput.Read("kept-output-bytes")];
 }
