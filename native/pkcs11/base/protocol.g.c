@@ -778,6 +778,28 @@ bool sr_read_move_to_local_socket(sr_reader *r, sr_arena *a, sr_move_to_local_so
     return true;
 }
 
+bool sr_write_get_lost_reply(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_lost_reply_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GET_LOST_REPLY);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->request);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_get_lost_reply(sr_reader *r, sr_arena *a, sr_get_lost_reply_reply *out)
+{
+    (void)a;
+    if (!sr_get_bytes(r, &out->frame, 65536u)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_login(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_login_request *r)
 {
     size_t mark = sr_frame_begin(w);

@@ -109,6 +109,7 @@
 #define SR_FUNCTION_ECHO 3u
 #define SR_FUNCTION_CONNECT_LOCAL_SOCKET 4u
 #define SR_FUNCTION_MOVE_TO_LOCAL_SOCKET 5u
+#define SR_FUNCTION_GET_LOST_REPLY 6u
 #define SR_FUNCTION_LOGIN 10u
 #define SR_FUNCTION_LOGIN_FOR_USE 15u
 #define SR_FUNCTION_LOGOUT 11u
@@ -250,6 +251,7 @@
 #define SR_RETRY_OF_echo SR_RETRY_ALWAYS
 #define SR_RETRY_OF_connect_local_socket SR_RETRY_ALWAYS
 #define SR_RETRY_OF_move_to_local_socket SR_RETRY_ALWAYS
+#define SR_RETRY_OF_get_lost_reply SR_RETRY_ALWAYS
 #define SR_RETRY_OF_login SR_RETRY_ALWAYS
 #define SR_RETRY_OF_login_for_use SR_RETRY_ALWAYS
 #define SR_RETRY_OF_logout SR_RETRY_ALWAYS
@@ -701,6 +703,18 @@ typedef struct sr_move_to_local_socket_reply {
 } sr_move_to_local_socket_reply;
 bool sr_write_move_to_local_socket(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_move_to_local_socket_request *r);
 bool sr_read_move_to_local_socket(sr_reader *r, sr_arena *a, sr_move_to_local_socket_reply *out);
+
+/* Returns the reply to a request that can't be sent again, and waits for it if the request still runs. An HSM keeps the replies to the newest eight such requests of each instance, except Update and Finish. */
+typedef struct sr_get_lost_reply_request {
+    uint64_t request; /* the id of that request */
+} sr_get_lost_reply_request;
+
+/* Answers GetLostReply. */
+typedef struct sr_get_lost_reply_reply {
+    sr_bytes frame; /* without its length; empty if this HSM does not know the request */
+} sr_get_lost_reply_reply;
+bool sr_write_get_lost_reply(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_lost_reply_request *r);
+bool sr_read_get_lost_reply(sr_reader *r, sr_arena *a, sr_get_lost_reply_reply *out);
 
 /* C_Login. All sessions of the instance are then logged in. */
 typedef struct sr_login_request {

@@ -18,6 +18,12 @@ internal static class ClusterConfigurationFile
 
     public static HsmClientOptions Read(string path, string? cluster)
     {
+        var (options, fullPath) = (Read(path, cluster, ReadOptions), Path.GetFullPath(path));
+        return options with { Trust = options.Trust.RenewedBy(_ => Task.FromResult(Read(fullPath, options.ClusterId, ReadTrust))) };
+    }
+
+    private static T Read<T>(string path, string? cluster, Func<JsonNode, T> read)
+    {
         if (new FileInfo(path) is { Exists: true, Length: > MaxSize })
         {
             throw new InvalidDataException($"{path} is larger than {MaxSize} bytes.");
@@ -28,7 +34,7 @@ internal static class ClusterConfigurationFile
             JsonNode[] known = [.. SavedJson.ReadNode(path)!["clusters"]!.AsArray().OfType<JsonNode>()];
             JsonNode[] wanted = [.. known.Where(entry => cluster is null || Text(entry["cluster"] ?? entry, "cluster_id") == cluster)];
             return wanted is [var only]
-                ? Read(only)
+                ? read(only)
                 : throw new InvalidDataException(
                     $"{path} has {wanted.Length} clusters{(cluster is null ? "; specify the id of one of them" : $" with the id {cluster}")}."
                 );
@@ -49,18 +55,24 @@ internal static class ClusterConfigurationFile
         }
     }
 
-    private static HsmClientOptions Read(JsonNode entry)
+    private static ClusterTrust ReadTrust(JsonNode entry)
     {
-        var (cluster, ca, hsms, host) = entry["cluster"] is { } inner ? (inner, "hsm_ca_file", "servers", "hostname") : (entry, "ca_file", "hsms", "address");
+        var (cluster, ca) = entry["cluster"] is { } inner ? (inner, "hsm_ca_file") : (entry, "ca_file");
+        return Text(cluster, "cluster_key_sha256") is { } key
+            ? ClusterTrust.FromFile(Text(cluster, ca)!, key, Text(cluster, "next_cluster_key_sha256"))
+            : ClusterTrust.FromFile(Text(cluster, ca)!, null);
+    }
+
+    private static HsmClientOptions ReadOptions(JsonNode entry)
+    {
+        var (cluster, hsms, host) = entry["cluster"] is { } inner ? (inner, "servers", "hostname") : (entry, "hsms", "address");
         return new()
         {
             ClusterId = Text(cluster, "cluster_id"),
             Hsms = Resolve([.. cluster[hsms]!.AsArray().Where(hsm => (bool?)hsm!["enable"] ?? true).Select(hsm => (Text(hsm!, host)!, Port(hsm!["port"])))]),
             Zone = Text(cluster, "zone"),
             TriesAgain = cluster["options"] is not JsonObject options || Text(options, "retry_mode") != "off",
-            Trust = Text(cluster, "cluster_key_sha256") is { } key
-                ? ClusterTrust.FromFile(Text(cluster, ca)!, key, Text(cluster, "next_cluster_key_sha256"))
-                : ClusterTrust.FromFile(Text(cluster, ca)!, null),
+            Trust = ReadTrust(entry),
             ClientCertificate = (Text(cluster, "client_cert_hsm_tls_path") ?? Text(cluster, "client_cert_path")) is { } certificate
                 ? ClientCertificateFile.Read(certificate, Text(cluster, "client_key_hsm_tls_path") ?? Text(cluster, "client_key_path"))
                 : null,

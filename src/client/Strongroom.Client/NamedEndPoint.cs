@@ -14,6 +14,9 @@ public sealed class NamedEndPoint(string host, IPAddress address, int port) : IP
     /// <summary>The HSM's name.</summary>
     public string Host { get; } = host;
 
+    /// <summary>Tests replace it with a slow name server.</summary>
+    internal Func<string, IPAddress[]> LookUp { get; init; } = Dns.GetHostAddresses;
+
     /// <summary>Resolves a name now. If the host is an IP address, the result is a plain <see cref="IPEndPoint"/>.</summary>
     /// <exception cref="System.Net.Sockets.SocketException">The name does not resolve.</exception>
     public static IPEndPoint Resolve(string host, int port) =>

@@ -143,6 +143,7 @@ public enum Function : ulong
     Echo = 3,
     ConnectLocalSocket = 4,
     MoveToLocalSocket = 5,
+    GetLostReply = 6,
     Login = 10,
     LoginForUse = 15,
     Logout = 11,
@@ -1559,6 +1560,48 @@ public readonly record struct MoveToLocalSocketReply() : IWireFields<MoveToLocal
 
     public void Write(CborWriter writer)
     {
+    }
+}
+
+/// <summary>Returns the reply to a request that can't be sent again, and waits for it if the request still runs. An HSM keeps the replies to the newest eight such requests of each instance, except Update and Finish.</summary>
+/// <param name="Request">the id of that request</param>
+public readonly record struct GetLostReplyRequest(ulong Request) : IWireRequest<GetLostReplyRequest, GetLostReplyReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GetLostReplyRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetLostReplyRequest, GetLostReplyReply>.Function => Function.GetLostReply;
+
+    public static GetLostReplyRequest Read(CborReader reader)
+    {
+        var @request = Fields.UInt(reader);
+        return new GetLostReplyRequest(@request);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Request);
+    }
+}
+
+/// <summary>Answers GetLostReply.</summary>
+/// <param name="Frame">without its length; empty if this HSM does not know the request</param>
+public readonly record struct GetLostReplyReply(ReadOnlyMemory<byte> Frame) : IWireFields<GetLostReplyReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GetLostReplyReply>.Count => FieldCount;
+
+    public static GetLostReplyReply Read(CborReader reader)
+    {
+        var @frame = Fields.Bytes(reader, 65536, "GetLostReplyReply.Frame");
+        return new GetLostReplyReply(@frame);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Frame);
     }
 }
 

@@ -23,12 +23,14 @@ public sealed class TestHsm : IAsyncLifetime
 
     internal IPEndPoint EndPoint { get; } = new(RandomLoopback(), 2223);
 
+    internal string KeySha256 => ClusterTrust.KeySha256(X509Certificate2.CreateFromPem(_clusterCertificate));
+
     internal HsmClientOptions Options =>
         new()
         {
             ClusterId = Cluster,
             Hsms = [EndPoint],
-            Trust = Trust(Customer, ClusterTrust.KeySha256(X509Certificate2.CreateFromPem(_clusterCertificate))),
+            Trust = Trust(Customer, KeySha256),
             ReachWithin = TimeSpan.FromSeconds(60),
         };
 

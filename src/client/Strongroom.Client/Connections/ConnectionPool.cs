@@ -240,7 +240,10 @@ internal sealed class ConnectionPool : IAsyncDisposable
                 attaching = connection.Visit.Attaching;
             }
 
-            var reply = await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home).InContext();
+            var reply =
+                _options.TriesAgain && LostReplies.AreKept(TRequest.Function, connection)
+                    ? await new LostReplies(Connector, _options.AnswerWithin).CallAsync<TRequest, TReply>(connection, id, request, cancel).InContext()
+                    : await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home).InContext();
             _state.Note(request, reply);
             NoteLogin(request, reply, connection);
             return reply;

@@ -32,6 +32,16 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
         {
             return hsms.Home?.Connections.Pick() ?? await SearchAsync(giveUp, cancel).InContext();
         }
+        catch (HsmUnreachableException e) when (!e.IsCertificateRefused)
+        {
+            // Look-ups have their own time limit. The time that was spent on outdated addresses does not count.
+            if (!await HasAnyMovedAsync(cancel).InContext())
+            {
+                throw;
+            }
+
+            return await SearchAsync(new Deadline(options.ReachWithin), cancel).InContext();
+        }
         finally
         {
             home.Changing.Leave();
@@ -39,6 +49,13 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
     }
 
     private string Cluster => options.ClusterId ?? "the cluster";
+
+    private async Task<bool> HasAnyMovedAsync(CancellationToken cancel)
+    {
+        var moved = await Task.WhenAll(hsms.All.ToArray().Select(hsm => hsm.Location.HasMovedAsync(cancel))).InContext();
+        cancel.ThrowIfCancellationRequested();
+        return moved.Contains(true);
+    }
 
     // Tries every HSM once, and then pauses. Each pause is twice as long as the one before.
     private async Task<Connection> SearchAsync(Deadline giveUp, CancellationToken cancel)

@@ -12,42 +12,57 @@ internal sealed class HsmLocation(IPEndPoint first)
     // The resolver waits 5 s for each silent name server (resolv.conf(5)).
     private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(12);
 
-    private readonly string? _host = (first as NamedEndPoint)?.Host;
+    private readonly NamedEndPoint? _named = first as NamedEndPoint;
 
-    // Guards _lookUp. Connections that are opened at the same time share one look-up.
+    // Guards the look-up and its deadline. Connections that are opened at the same time share one look-up.
     private readonly Lock _lock = new();
-    private Task _lookUp = Task.CompletedTask;
+    private volatile Task _lookUp = Task.CompletedTask;
+    private Deadline _shortWait;
     private volatile IPEndPoint _last = first;
+    private volatile IPEndPoint _tried = first;
 
     /// <summary>The last known address.</summary>
     public IPEndPoint Last => _last;
 
     /// <summary>Returns the address for a new connection. If the look-up fails or takes too long, this is the last known address.</summary>
-    /// <param name="isDown">Whether the last known address has failed. Then it is worth waiting longer.</param>
+    /// <param name="isDown">Whether the last known address has failed.</param>
     public async ValueTask<IPEndPoint> ResolveAsync(bool isDown, CancellationToken cancel)
     {
-        if (_host is not null)
+        if (_named is { } named)
         {
-            Task lookUp;
+            TimeSpan left;
             lock (_lock)
             {
-                lookUp = _lookUp = _lookUp.IsCompleted ? LookUpAsync(_host, isDown) : _lookUp;
+                if (_lookUp.IsCompleted)
+                {
+                    (_lookUp, _shortWait) = (LookUpAsync(named, isDown), new Deadline(ShortWait));
+                }
+
+                left = _shortWait.Left;
             }
 
-            await lookUp.WaitAsync(isDown ? LongWait : ShortWait, OwnThreads.Time, cancel).InContextQuietly();
+            await _lookUp.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, OwnThreads.Time, cancel).InContextQuietly();
         }
 
-        return _last;
+        return _tried = _last;
+    }
+
+    /// <summary>Waits for a late answer of the name server. Returns whether it has an address that no connection has tried yet.</summary>
+    public async Task<bool> HasMovedAsync(CancellationToken cancel)
+    {
+        var tried = _tried;
+        await _lookUp.WaitAsync(LongWait, OwnThreads.Time, cancel).InContextQuietly();
+        return !tried.Equals(_last);
     }
 
     // A name can have several addresses. Keep the last one while it works, and else try the next one.
-    private async Task LookUpAsync(string host, bool isDown)
+    private async Task LookUpAsync(NamedEndPoint named, bool isDown)
     {
         try
         {
             // On Linux, the asynchronous look-up blocks a thread of the pool. A silent name server would then delay the calls on open connections.
             var found = await Task
-                .Factory.StartNew(() => Dns.GetHostAddresses(host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .Factory.StartNew(() => named.LookUp(named.Host), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)
                 .InContext();
             var at = Array.IndexOf(found, _last.Address);
             if (found.Length > 0 && (at < 0 || isDown))

@@ -65,8 +65,15 @@ internal sealed class DeferredRequests(
         var reply = new FrameBuffer();
         var exchange = new Exchange(peer, reply);
         var tellsOfEvents = true;
+        TaskCompletionSource<byte[]>? kept = null;
         try
         {
+            if (KeptReplies.Keeps(function.Function))
+            {
+                exchange.Start(frame);
+                kept = hsm.KeptReplies.Expect(exchange.Caller, exchange.Head.Id);
+            }
+
             if (slowKey is null)
             {
                 await CatchUpAndServeAsync(function, frame, exchange);
@@ -101,6 +108,7 @@ internal sealed class DeferredRequests(
             }
         }
 
+        kept?.SetResult(reply.Written.ToArray());
         await replies.SendLaterAsync(reply, tellsOfEvents);
         CryptographicOperations.ZeroMemory(frame);
         exchange.Scratch.Wipe();

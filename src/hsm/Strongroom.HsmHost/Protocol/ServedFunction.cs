@@ -8,9 +8,9 @@ internal abstract class ServedFunction
 
     /// <summary>
     /// Whether the function writes to the store, hashes a password, or computes for long. Then it runs outside the reading loop, on a copy
-    /// of its frame.
+    /// of its frame. So does a function whose reply is kept.
     /// </summary>
-    public virtual bool IsDeferred => false;
+    public virtual bool IsDeferred => KeptReplies.Keeps(Function);
 
     /// <summary>Whether the function is also served while this HSM can't read the store.</summary>
     public bool IsFromAnyView { get; private set; }

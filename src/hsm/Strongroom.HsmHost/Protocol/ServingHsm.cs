@@ -41,6 +41,8 @@ internal sealed record ServingHsm(
     /// <summary>The limits on connections.</summary>
     public ConnectionLimits Limits { get; } = new();
 
+    public KeptReplies KeptReplies { get; } = new();
+
     /// <summary>The memory quota for long frames.</summary>
     public FrameMemoryQuota FrameMemoryQuota => field ??= new FrameMemoryQuota(Limits);
 }

@@ -53,6 +53,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         ),
         (Function.MoveToLocalSocket, Rejected, Rejected, Rejected, (hsm, _, _) => AskAsync<MoveToLocalSocketRequest, MoveToLocalSocketReply>(hsm, new())),
         (Function.Echo, Ok, Ok, Ok, (hsm, _, _) => AskAsync<EchoRequest, EchoReply>(hsm, new("x"u8.ToArray()))),
+        (Function.GetLostReply, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetLostReplyRequest, GetLostReplyReply>(hsm, new(1))),
         (Function.GetTokenInfo, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetTokenInfoRequest, GetTokenInfoReply>(hsm, new())),
         (Function.GetMechanisms, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetMechanismsRequest, GetMechanismsReply>(hsm, new())),
         (Function.GetClusterInfo, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetClusterInfoRequest, GetClusterInfoReply>(hsm, new())),

@@ -208,6 +208,31 @@ public sealed class FailoverTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Call_waits_for_a_new_address_when_the_name_server_is_slower_than_the_time_limit(bool triesAgain)
+    {
+        var answered = RealTime.PassAsync(TimeSpan.FromSeconds(6));
+        var moved = new NamedEndPoint("hsm", IPAddress.Parse("127.0.0.9"), _hsms[0].EndPoint.Port) { LookUp = _ => After(answered) };
+        await using var client = Client(options =>
+            options with
+            {
+                Hsms = [moved],
+                FollowCluster = false,
+                TriesAgain = triesAgain,
+                ReachWithin = TimeSpan.FromSeconds(5),
+            }
+        );
+        await EchoAsync(client);
+
+        static IPAddress[] After(Task wait)
+        {
+            wait.Wait(Cancel);
+            return [IPAddress.Loopback];
+        }
+    }
+
+    [Theory]
     [InlineData("restarted")]
     [InlineData("added")]
     public async Task Client_moves_to_its_best_HSM_when_it_no_longer_has_a_session_key(string best)

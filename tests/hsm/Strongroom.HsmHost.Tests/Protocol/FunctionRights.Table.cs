@@ -113,7 +113,7 @@ internal static class FunctionRights
         ),
         // Every client.
         Alone(Permission.UseLocalSocket, OwnConnection, ConnectLocalSocket, MoveToLocalSocket),
-        Alone(null, OwnConnection, Hello, Attach, Echo, Login, LoginForUse, BeginMfaLogin, LoginWithMfa, Logout, RenewTicket),
+        Alone(null, OwnConnection, Hello, Attach, Echo, GetLostReply, Login, LoginForUse, BeginMfaLogin, LoginWithMfa, Logout, RenewTicket),
         Alone(null, OwnConnection, OpenSession, CloseSession, CloseAllSessions, GetSessionInfo, Cancel),
         Alone(null, "it needs the one-time code, and the cluster has no admin yet", Activate),
         Alone(null, "it needs the signature of a member", CompareHeads),
