@@ -14,15 +14,13 @@ namespace Strongroom.Client.Connections;
 /// </summary>
 internal sealed class Connection : IAsyncDisposable
 {
-    // When a paused program continues, its timers fire before it has read the replies that arrived meanwhile.
-    private static readonly TimeSpan LastRead = TimeSpan.FromMilliseconds(250);
-
     private readonly Stream _stream;
     private readonly string _peer;
     private readonly Outbox _outbox;
     private readonly SeenPosition _seen;
     private readonly PipeReader _input;
     private readonly ConcurrentDictionary<ulong, PendingCall> _pending = new();
+    private readonly ReplyDeadlines _deadlines;
     private readonly CancellationTokenSource _closed = new();
     private readonly Task _reading;
 
@@ -47,6 +45,8 @@ internal sealed class Connection : IAsyncDisposable
         _seen = seen;
         _input = PipeReader.Create(hasOwnThread ? new OwnThreadReads(stream) : stream, new StreamPipeReaderOptions(bufferSize: 16384, leaveOpen: true));
         _outbox = new(stream, hasOwnThread, Break, _closed.Token);
+        _deadlines = new(_pending, hasOwnThread ? OwnTimers.Shared : TimeProvider.System);
+        _closed.Token.Register(_deadlines.Dispose);
 
         // Nobody disposes a connection that is retired or broken. Callbacks run in reverse order, so ShutDown runs before Dispose.
         _closed.Token.Register(stream.Dispose);
@@ -122,7 +122,7 @@ internal sealed class Connection : IAsyncDisposable
         where TReply : IWireFields<TReply>
     {
         cancel.ThrowIfCancellationRequested();
-        var call = new PendingCall<TReply>(TRequest.Function) { Kind = kind };
+        var call = new PendingCall<TReply>(TRequest.Function) { Kind = kind, DueAt = ReplyDeadlines.DueAfter(within) };
         _pending[id] = call;
         if (Interlocked.Increment(ref _calls) == 1)
         {
@@ -147,16 +147,8 @@ internal sealed class Connection : IAsyncDisposable
 
             var (sentAt, inFlight) = kind == CallKind.Anywhere ? (Stopwatch.GetTimestamp(), Hsm!.Connections.Load) : default;
             _outbox.Send<TRequest, TReply>(id, _seen.Newest, request);
-            TReply reply;
-            try
-            {
-                reply = await call.Task.WaitAsync(within, OwnThreads.Time, cancel).InContext();
-            }
-            catch (TimeoutException)
-            {
-                reply = await call.Task.WaitAsync(LastRead, OwnThreads.Time, cancel).InContext();
-            }
-
+            _deadlines.Watch(call);
+            var reply = await call.Task.WaitAsync(cancel).InContext();
             if (inFlight > 0)
             {
                 Hsm!.Pace.Note(Stopwatch.GetElapsedTime(sentAt), inFlight);

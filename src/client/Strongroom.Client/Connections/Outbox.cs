@@ -14,7 +14,10 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     // So many bytes usually fit into the socket's buffer.
     private const int FewBytes = 8 << 10;
 
-    // Guards the writer, the checker, both buffers, _isSending and _waking. Never held during a write.
+    // So many requests don't wait for callers that are waking up. With larger batches, the client and the HSM would work in turn.
+    private const int FullBatch = 3;
+
+    // Guards the writer, the checker, both buffers, _isSending and both counts. Never held during a write.
     private readonly object _lock = new();
     private readonly FrameWriter _writer = new();
     private readonly FrameReader _checker = new();
@@ -22,6 +25,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     private FrameBuffer _underWay = new();
     private bool _isSending;
     private int _waking;
+    private int _queued;
     private long _unansweredBytes;
 
     /// <summary>How many bytes were sent since <see cref="NoteAnswer"/>.</summary>
@@ -37,6 +41,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
         using (new FirmLock(_lock))
         {
             Append<TRequest, TReply>(id, seen.Epoch, seen.Sequence, request);
+            _queued++;
             if (!TakeTurn())
             {
                 return;
@@ -92,7 +97,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
     // If this returns false, the thread that is writing or the last one that wakes up sends the frames.
     private bool TakeTurn()
     {
-        var isDue = !_isSending && _waking == 0 && !_next.Written.IsEmpty;
+        var isDue = !_isSending && (_waking == 0 || _queued >= FullBatch) && !_next.Written.IsEmpty;
         _isSending |= isDue;
         return isDue;
     }
@@ -154,7 +159,7 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
                     break;
                 }
 
-                (_next, _underWay) = (_underWay, _next);
+                (_next, _underWay, _queued) = (_underWay, _next, 0);
                 Interlocked.Add(ref _unansweredBytes, _underWay.Written.Length);
             }
 

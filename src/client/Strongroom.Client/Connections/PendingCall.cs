@@ -5,10 +5,15 @@ internal abstract class PendingCall
 {
     public CallKind Kind { get; init; }
 
+    /// <summary>From Environment.TickCount64. While the call is pending, only <see cref="ReplyDeadlines"/> changes this and <see cref="IsLate"/>.</summary>
+    public long DueAt { get; set; }
+
+    public bool IsLate { get; set; }
+
     /// <summary>Completes the call with its reply. Called by the connection's reading loop.</summary>
     public abstract void Complete(FrameReader reader, in ReplyHead head);
 
-    /// <summary>Fails the call because the connection broke.</summary>
+    /// <summary>Fails the call because the connection broke or the time is over.</summary>
     public abstract void Fail(Exception cause);
 }
 

@@ -18,7 +18,7 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
         );
 
     public Task<byte[]> PerformAsync(Use use, WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
-        UseAsync(use, mechanism, async session => Take((await session.PerformAsync(use, mechanism, handle, data, cancel).InContext()).Data), cancel);
+        UseAsync(use, mechanism, session => session.PerformAsync(use, mechanism, handle, data, cancel), static reply => Take(reply.Data), cancel);
 
     /// <summary>Decrypts a ciphertext that does not fit into one request.</summary>
     public Task<byte[]> DecryptInPartsAsync(WireMechanism mechanism, ReadOnlyMemory<byte> data, CancellationToken cancel) =>
@@ -141,11 +141,14 @@ internal sealed class HsmKey(StandingLogin login, ulong handle, string label)
     }
 
     private Task<byte[]> UseAsync(Use use, WireMechanism mechanism, Func<HsmSession, Task<byte[]>> ask, CancellationToken cancel) =>
+        UseAsync(use, mechanism, ask, static output => output, cancel);
+
+    private Task<byte[]> UseAsync<T>(Use use, WireMechanism mechanism, Func<HsmSession, Task<T>> ask, Func<T, byte[]> output, CancellationToken cancel) =>
         Telemetry.MeasureAsync(Enum.GetName(use)!, label, async () =>
         {
             try
             {
-                return await login.AskAsync(ask, cancel).InContext();
+                return output(await login.AskAsync(ask, cancel).InContext());
             }
             catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
             {

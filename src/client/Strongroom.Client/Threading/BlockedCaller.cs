@@ -2,7 +2,7 @@ namespace Strongroom.Client.Threading;
 
 /// <summary>
 /// A thread of the program that waits for the end of its call. Such a thread usually calls again as soon as it runs. So the connection
-/// that wakes it holds other requests back until then, and they share a write.
+/// that wakes it holds a few requests back until then, and they share a write.
 /// </summary>
 internal sealed class BlockedCaller
 {
@@ -11,13 +11,13 @@ internal sealed class BlockedCaller
     [ThreadStatic]
     private static IWaker? _wakerOfThread;
 
-    // Creating the monitor of a new event would cost more than the wait.
+    // Creating an event would cost more than the wait. A ManualResetEventSlim wakes its thread under a lock, on which that thread then blocks.
     [ThreadStatic]
-    private static ManualResetEventSlim? _eventOfThread;
+    private static AutoResetEvent? _eventOfThread;
 
     // Threads of the pool wait for a task, because the pool then starts another thread. Other threads avoid the spinning of that wait.
     private readonly TaskCompletionSource? _ofPool = Thread.CurrentThread.IsThreadPoolThread ? new() : null;
-    private readonly ManualResetEventSlim _event = _eventOfThread ??= new(false, spinCount: 0);
+    private readonly AutoResetEvent _event = _eventOfThread ??= new(false);
 
     // The waker or HasLeft, whichever was written last. The second writer calls Awake.
     private object? _meeting;
@@ -60,8 +60,7 @@ internal sealed class BlockedCaller
         {
             if (_ofPool is null)
             {
-                _event.Wait();
-                _event.Reset();
+                _event.WaitOne();
             }
             else
             {

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+
+namespace Strongroom.Client.Connections;
+
+/// <summary>Fails the overdue calls of a connection with a <see cref="TimeoutException"/>. A timer for each call would slow all calls.</summary>
+internal sealed class ReplyDeadlines : IDisposable
+{
+    // When a paused program continues, its timers fire before it has read the replies that arrived meanwhile.
+    private const long LastReadMilliseconds = 250;
+
+    private readonly ConcurrentDictionary<ulong, PendingCall> _pending;
+    private readonly ITimer _timer;
+
+    // Guards the timer and writes to _nextLook. All times are from Environment.TickCount64.
+    private readonly object _lock = new();
+    private long _nextLook = long.MaxValue;
+
+    public ReplyDeadlines(ConcurrentDictionary<ulong, PendingCall> pending, TimeProvider time) =>
+        (_pending, _timer) = (pending, time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
+
+    public static long DueAfter(TimeSpan time) => time == Timeout.InfiniteTimeSpan ? long.MaxValue : Environment.TickCount64 + (long)time.TotalMilliseconds;
+
+    /// <param name="call">It must already be among the pending calls.</param>
+    public void Watch(PendingCall call)
+    {
+        if (call.DueAt >= Volatile.Read(ref _nextLook))
+        {
+            return;
+        }
+
+        using (new FirmLock(_lock))
+        {
+            var due = Math.Min(call.DueAt, _nextLook);
+            _timer.Change(TimeSpan.FromMilliseconds(Math.Clamp(due - Environment.TickCount64, 1, int.MaxValue)), Timeout.InfiniteTimeSpan);
+            Volatile.Write(ref _nextLook, due);
+        }
+    }
+
+    public void Dispose() => _timer.Dispose();
+
+    private void Look()
+    {
+        lock (_lock)
+        {
+            // A call that begins now either sets the timer itself, or is found below.
+            Interlocked.Exchange(ref _nextLook, long.MaxValue);
+            var now = Environment.TickCount64;
+            foreach (var entry in _pending.ToArray())
+            {
+                var call = entry.Value;
+                if (call.DueAt <= now && !call.IsLate)
+                {
+                    (call.DueAt, call.IsLate) = (now + LastReadMilliseconds, true);
+                }
+
+                if (call.DueAt > now)
+                {
+                    Watch(call);
+                }
+                else if (_pending.TryRemove(entry))
+                {
+                    call.Fail(new TimeoutException());
+                }
+            }
+        }
+    }
+}
