@@ -31,7 +31,8 @@ public sealed class ReferenceTests
         ("services", "Xks", "Wire Client Aws"),
         ("manage", "Volumes", "Aws"),
         ("manage", "Deployment", "Audit Forwarding Metrics Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks"),
-        ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kms Deployment"),
+        ("manage", "Devices", "Aws Deployment"),
+        ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kms Deployment Devices"),
         ("manage", "Evidence", "Trail Audit Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),
         ("services", "WebConsole", "Audit Crypto Metrics Wire Client AuditClient Aws Deployment"),
@@ -40,7 +41,7 @@ public sealed class ReferenceTests
         (
             "programs",
             "AdminCli",
-            "Audit Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Volumes Deployment Migration Evidence WebConsole ServiceHost"
+            "Audit Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Volumes Deployment Devices Migration Evidence WebConsole ServiceHost"
         ),
     ];
 

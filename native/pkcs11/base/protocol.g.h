@@ -1397,7 +1397,7 @@ typedef struct sr_get_cluster_info_reply {
     uint64_t state; /* HsmState */
     sr_bytes mode; /* FIPS or NON_FIPS */
     bool fips_provider; /* whether a FIPS provider is loaded and its self-test ran */
-    sr_bytes root_of_trust; /* file, passphrase, shares, tpm2 or tpm2+passphrase */
+    sr_bytes root_of_trust; /* file, passphrase, shares, tpm2, tpm2+passphrase, pkcs11 or kms */
     sr_bytes version; /* of the HSM's software */
 } sr_get_cluster_info_reply;
 bool sr_write_get_cluster_info(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_cluster_info_request *r);

@@ -1,6 +1,7 @@
 using Strongroom.Files;
 using Strongroom.HsmHost.CommandLine;
 using Strongroom.HsmHost.Start;
+using Strongroom.HsmHost.Trust.External;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
@@ -38,6 +39,7 @@ static async Task<int> RunAsync(string[] words, bool isStep)
             "create-shares" => SplitKeyCommand.Run(arguments),
             "set-root-of-trust" => await SetHsmRootCommand.RunAsync(arguments),
             "zeroize" => await ZeroizeHsmCommand.RunAsync(arguments),
+            "try-external-key" => TryExternalKeyCommand.Run(arguments),
             "try-fips" => TryFipsCommand.Run(arguments),
             _ => Usage.Print(Console.Out),
         };
@@ -53,6 +55,7 @@ static async Task<int> RunAsync(string[] words, bool isStep)
                 is PassphraseException
                     or ShareException
                     or TpmException
+                    or ExternalKeyException
                     or StartRefusedException
                     or StateException
                     or StoreException

@@ -18,7 +18,15 @@ using Strongroom.AdminCli.Trail;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
+using Strongroom.Devices.ExternalKeys;
 using Strongroom.Volumes;
+
+// Only strongroom-hsm makes this call. It is not a command for people.
+if (args is ["external-key-call", .. var call])
+{
+    await ExternalKeyCall.AnswerAsync(call, Console.OpenStandardInput(), CancellationToken.None);
+    return 0;
+}
 
 KeypadMode.LeaveUnchanged();
 OwnCommand.Program = CalledCommand.Program;

@@ -302,6 +302,7 @@ public enum Function : ulong
     GiveShare = 221,
     SetRootOfTrust = 222,
     Zeroize = 223,
+    SetExternalRoot = 224,
     RenewCertificate = 230,
     RenewTrustAnchor = 231,
     RenewIdentity = 232,
@@ -3784,7 +3785,7 @@ public readonly record struct GetClusterInfoRequest() : IWireRequest<GetClusterI
 /// <param name="State">HsmState</param>
 /// <param name="Mode">FIPS or NON_FIPS</param>
 /// <param name="FipsProvider">whether a FIPS provider is loaded and its self-test ran</param>
-/// <param name="RootOfTrust">file, passphrase, shares, tpm2 or tpm2+passphrase</param>
+/// <param name="RootOfTrust">file, passphrase, shares, tpm2, tpm2+passphrase, pkcs11 or kms</param>
 /// <param name="Version">of the HSM's software</param>
 public readonly record struct GetClusterInfoReply(string Cluster, string Hsm, ulong State, string Mode, bool FipsProvider, string RootOfTrust, string Version) : IWireFields<GetClusterInfoReply>
 {
@@ -7825,7 +7826,7 @@ public readonly record struct DescribeHsmRequest() : IWireRequest<DescribeHsmReq
 /// <param name="Cluster">cluster id, or empty</param>
 /// <param name="State">HsmState</param>
 /// <param name="Cause">why the HSM is Failed, Sealed or Unaccepted, or can't read the store; else empty</param>
-/// <param name="RootOfTrust">file, passphrase, shares, tpm2 or tpm2+passphrase</param>
+/// <param name="RootOfTrust">file, passphrase, shares, tpm2, tpm2+passphrase, pkcs11 or kms</param>
 /// <param name="Address">address at which it serves applications</param>
 /// <param name="Uptime">seconds</param>
 /// <param name="Counters">the same values as in /metrics</param>
@@ -8936,6 +8937,69 @@ public readonly record struct ZeroizeReply() : IWireFields<ZeroizeReply>
 
     public void Write(CborWriter writer)
     {
+    }
+}
+
+/// <summary>Like SetRootOfTrust, for a key in a device or in another KMS.</summary>
+/// <param name="RootOfTrust">pkcs11 or kms</param>
+/// <param name="ShareSet">content of share-set.json; the present set if absent</param>
+/// <param name="Key">a PKCS#11 URI or an ARN; as before if absent</param>
+/// <param name="VariablesFile">path of the file with the key's variables; as before if absent</param>
+/// <param name="Passphrase">the present passphrase, or empty</param>
+/// <param name="Shares">the combined shares of the present set, or empty</param>
+/// <param name="NewShares">the combined shares of the new set; empty if the set does not change</param>
+public readonly record struct SetExternalRootRequest(string RootOfTrust, string? ShareSet, string? Key, string? VariablesFile, ReadOnlyMemory<byte> Passphrase, ReadOnlyMemory<byte> Shares, ReadOnlyMemory<byte> NewShares) : IWireRequest<SetExternalRootRequest, SetExternalRootReply>
+{
+    public const int FieldCount = 7;
+
+    static int IWireFields<SetExternalRootRequest>.Count => FieldCount;
+
+    static Function IWireRequest<SetExternalRootRequest, SetExternalRootReply>.Function => Function.SetExternalRoot;
+
+    public static SetExternalRootRequest Read(CborReader reader)
+    {
+        var @rootOfTrust = Fields.Text(reader, 16, "SetExternalRootRequest.RootOfTrust");
+        var @shareSet = Fields.OptionalText(reader, 16384, "SetExternalRootRequest.ShareSet");
+        var @key = Fields.OptionalText(reader, 512, "SetExternalRootRequest.Key");
+        var @variablesFile = Fields.OptionalText(reader, 512, "SetExternalRootRequest.VariablesFile");
+        var @passphrase = Fields.Bytes(reader, 1024, "SetExternalRootRequest.Passphrase");
+        var @shares = Fields.Bytes(reader, 48, "SetExternalRootRequest.Shares");
+        var @newShares = Fields.Bytes(reader, 48, "SetExternalRootRequest.NewShares");
+        return new SetExternalRootRequest(@rootOfTrust, @shareSet, @key, @variablesFile, @passphrase, @shares, @newShares);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, RootOfTrust);
+        Fields.Write(writer, ShareSet);
+        Fields.Write(writer, Key);
+        Fields.Write(writer, VariablesFile);
+        Fields.Write(writer, Passphrase);
+        Fields.Write(writer, Shares);
+        Fields.Write(writer, NewShares);
+    }
+}
+
+/// <summary>Answers SetExternalRoot.</summary>
+/// <param name="Description">the new root of trust, for people</param>
+/// <param name="Warning">the data that the earlier secret still opens, or empty</param>
+public readonly record struct SetExternalRootReply(string Description, string Warning) : IWireFields<SetExternalRootReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<SetExternalRootReply>.Count => FieldCount;
+
+    public static SetExternalRootReply Read(CborReader reader)
+    {
+        var @description = Fields.Text(reader, 256, "SetExternalRootReply.Description");
+        var @warning = Fields.Text(reader, 1024, "SetExternalRootReply.Warning");
+        return new SetExternalRootReply(@description, @warning);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Description);
+        Fields.Write(writer, Warning);
     }
 }
 

@@ -14,13 +14,27 @@ internal sealed class Arguments
         ["set-root-of-trust"] = ["--state"],
         ["zeroize"] = ["--state", "--hsm"],
         ["try-fips"] = ["--fips-module", "--fips-config"],
+        ["try-external-key"] = ["--state"],
         ["help"] = [],
     };
 
     private static readonly Dictionary<string, string[]> Optional = new()
     {
-        ["create"] = ["--zone", "--share-set", "--tpm", "--pcrs", "--like", "--fips-module", "--fips-config", "--fips-certificate", "--fips-like"],
-        ["set-root-of-trust"] = ["--root-of-trust", "--share-set", "--tpm", "--pcrs"],
+        ["create"] =
+        [
+            "--zone",
+            "--share-set",
+            "--tpm",
+            "--pcrs",
+            "--external-key",
+            "--external-key-env",
+            "--like",
+            "--fips-module",
+            "--fips-config",
+            "--fips-certificate",
+            "--fips-like",
+        ],
+        ["set-root-of-trust"] = ["--root-of-trust", "--share-set", "--tpm", "--pcrs", "--external-key", "--external-key-env"],
         ["zeroize"] = ["--reason"],
         ["restore"] = ["--root-key", "--kms-store", "--kms-files", "--at-least"],
     };

@@ -40,10 +40,10 @@ internal static class CreateCommand
         var passphrase = choice.Kind.HasPassphrase() ? PassphraseInput.ReadNew(hsm.Hsm, arguments.Has("--passphrase-stdin")) : default;
         try
         {
-            // Without a TPM, the new HSM does nothing until somebody has unsealed it. That shows that its passphrase or shares work.
-            if (choice.Kind.HasTpm() && choice.NeedsProofOfShares(like, arePresentSharesGiven: false))
+            // With other types, the new HSM does nothing until somebody has unsealed it. That shows that its passphrase or shares work.
+            if (choice.Kind.HasRecoveryShares() && choice.NeedsProofOfShares(like, arePresentSharesGiven: false))
             {
-                RequireRecoveryShares(choice.Set!, hsm.Hsm, arguments.Has("--passphrase-stdin"));
+                RequireRecoveryShares(choice.Kind, choice.Set!, hsm.Hsm, arguments.Has("--passphrase-stdin"));
             }
 
             using var state = StateDirectory.Create(path, hsm);
@@ -73,17 +73,18 @@ internal static class CreateCommand
     public static RootChoice ReadChoice(Arguments arguments, RootOfTrustKind usual, RootFile? existing) =>
         RootChoice.Of(
             arguments.Find("--root-of-trust") is { } name
-                ? RootOfTrustKinds.Find(name) ?? throw new UsageException($"{name} is not a root of trust: {RootOfTrustKinds.Names}")
+                ? RootOfTrustKinds.Find(name) ?? throw new UsageException($"{name} is not a root of trust: {RootOfTrustKinds.NamesOf(_ => true)}")
                 : usual,
             arguments.Find("--share-set") is { } set ? ShareSet.Read(set) : null,
             arguments.Find("--tpm"),
             arguments.Find("--pcrs"),
+            (arguments.Find("--external-key"), arguments.Find("--external-key-env") is var file && file is { Length: > 0 } ? Path.GetFullPath(file) : file),
             existing
         );
 
-    private static void RequireRecoveryShares(ShareSet set, string hsm, bool fromPipe)
+    private static void RequireRecoveryShares(RootOfTrustKind kind, ShareSet set, string hsm, bool fromPipe)
     {
-        Console.Error.WriteLine($"Only the recovery shares open {hsm} if its TPM fails, and only they open its backups. So they are checked now.");
+        Console.Error.WriteLine($"Only the recovery shares open {hsm} and its backups if its {kind.Unsealer()} is lost. So they are checked now.");
         var combined = ShareInput.ReadEnough(set, fromPipe, "to check the recovery shares");
         try
         {

@@ -1,5 +1,6 @@
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Control;
+using Strongroom.HsmHost.Trust.External;
 using Strongroom.HsmHost.Trust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
@@ -36,6 +37,30 @@ internal static class RestoreHsmCommand
         }
 
         return await RestoreAsync(arguments, atLeast);
+    }
+
+    // The sets must be the same. Otherwise, access to the key would be enough to replace the share holders.
+    private static Memory<byte>? TryExternalKey(string state, BackupReader backup)
+    {
+        if (
+            RootFile.Find(state) is not { External.Key: var key } own
+            || ShareSlot.Decode(backup.Opener) is not { External: { Format: 1 } envelope, Set: var set }
+            || set.Statement != own.Shares!.Set.Statement
+        )
+        {
+            return null;
+        }
+
+        try
+        {
+            using var secret = new ExternalKeyProgram(own.Kind, key, state, backup.Header.Hsm).Unwrap(envelope.Wrapped);
+            return PassphraseInput.Pinned(secret.Span);
+        }
+        catch (ExternalKeyException refused)
+        {
+            Console.Error.WriteLine($"This backup needs its recovery shares, because {refused.Message}");
+            return null;
+        }
     }
 
     private static async Task<int> RestoreAsync(Arguments arguments, (ulong Epoch, ulong Sequence, ulong KmsSequence)? atLeast)
@@ -80,7 +105,10 @@ internal static class RestoreHsmCommand
         var secrets = reader.Header.RootOfTrust switch
         {
             "passphrase" => PassphraseInput.ReadExisting(fromPipe, $"Passphrase of {reader.Header.Hsm}, which made the backup: "),
-            "shares" => [ShareInput.ReadEnough(ShareSlot.Decode(reader.Opener).Set, fromPipe, "to open the backup")],
+            "shares" =>
+            [
+                TryExternalKey(arguments["--state"], reader) ?? ShareInput.ReadEnough(ShareSlot.Decode(reader.Opener).Set, fromPipe, "to open the backup"),
+            ],
             _ => [default],
         };
         var refused = await PassphraseInput.SendEachAsync(secrets, atLeast is null ? SendAsync : CheckAndSendAsync);

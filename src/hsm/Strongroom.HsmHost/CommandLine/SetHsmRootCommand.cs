@@ -17,7 +17,7 @@ internal static class SetHsmRootCommand
         var choice = CreateCommand.ReadChoice(arguments, present.Kind, present.Described);
         if (choice.Kind == RootOfTrustKind.File)
         {
-            throw new StateException("the root of trust can't be changed to file. Add --root-of-trust with passphrase, shares, tpm2 or tpm2+passphrase");
+            throw new StateException($"the root of trust can't be changed to file. Add --root-of-trust with {RootOfTrustKinds.NamesWithoutFile}");
         }
 
         var presentSet = present.Described?.Shares?.Set;
@@ -66,7 +66,7 @@ internal static class SetHsmRootCommand
                 keepsPassphrase ? passphrase : newPassphrase,
                 newShares
             );
-            var (reply, refused) = await OwnRequests.CallAsync<SetRootOfTrustRequest, SetRootOfTrustReply>(state, request);
+            var (reply, refused) = await CallAsync(state, request, choice);
             if (refused is null)
             {
                 await Console.Error.WriteLineAsync($"the root of trust is now {reply.Description}");
@@ -80,5 +80,19 @@ internal static class SetHsmRootCommand
 
             return refused;
         }
+    }
+
+    private static async Task<(SetRootOfTrustReply, string?)> CallAsync(string state, SetRootOfTrustRequest request, RootChoice choice)
+    {
+        if (choice.External is not { } key)
+        {
+            return await OwnRequests.CallAsync<SetRootOfTrustRequest, SetRootOfTrustReply>(state, request);
+        }
+
+        var (reply, refused) = await OwnRequests.CallAsync<SetExternalRootRequest, SetExternalRootReply>(
+            state,
+            new(request.RootOfTrust, request.ShareSet, key.Name, key.VariablesFile, request.Passphrase, request.Shares, request.NewShares)
+        );
+        return (new(reply.Description, reply.Warning), refused);
     }
 }

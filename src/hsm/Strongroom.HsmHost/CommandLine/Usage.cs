@@ -6,11 +6,11 @@ internal static class Usage
     private const string Text = """
         strongroom-hsm: one HSM of a Strongroom cluster, in one process. "strongroom up" starts it for you.
 
-        strongroom-hsm create --state DIRECTORY --hsm ID --address IP --store STORE --root-of-trust TYPE [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--like PATH] [--zone ZONE] [--store-exists | --store-later] [--passphrase-stdin]
+        strongroom-hsm create --state DIRECTORY --hsm ID --address IP --store STORE --root-of-trust TYPE [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--external-key KEY] [--external-key-env FILE] [--like PATH] [--zone ZONE] [--store-exists | --store-later] [--passphrase-stdin]
             Draws the identity of a new HSM. The passphrase is asked for on the terminal. With --store-exists it refuses if there is no store yet. With --store-later it does not ask the store.
             --fips-module FILE --fips-config FILE [--fips-certificate NUMBER] choose a FIPS provider. --fips-like DIRECTORY takes that of another HSM.
-            TYPE is file, passphrase, shares, tpm2 or tpm2+passphrase. --like takes the share set, TPM and PCRs from another HSM's directory, or the set from a backup.
-            With a TPM, it also asks for the recovery shares, unless --like names an HSM or backup with the same set.
+            TYPE is file, passphrase, shares, tpm2, tpm2+passphrase, pkcs11 or kms. --like takes the share set, TPM, PCRs and external key from another HSM's directory, or the set from a backup.
+            With a TPM or an external key, it also asks for the recovery shares, unless --like names an HSM or backup with the same set.
         strongroom-hsm run --state DIRECTORY [--exit-with-parent]
             Serves. With --exit-with-parent it stops when its standard input ends. It starts with a cleared environment only.
         strongroom-hsm unseal --state DIRECTORY [--shares] [--siblings] [--unattended] [--passphrase-stdin]
@@ -21,8 +21,10 @@ internal static class Usage
             Runs create, unseal and restore for "strongroom", so that a pipe needs each secret only once.
         strongroom-hsm create-shares --out FOLDER --holders NAME[=password|=card:FILE|=age1…],… --threshold NUMBER
             Creates a set of shares and the transcript of the ceremony.
-        strongroom-hsm set-root-of-trust --state DIRECTORY [--root-of-trust TYPE] [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--shares] [--passphrase-stdin]
+        strongroom-hsm set-root-of-trust --state DIRECTORY [--root-of-trust TYPE] [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--external-key KEY] [--external-key-env FILE] [--shares] [--passphrase-stdin]
             Changes the root of trust of the HSM that runs on this directory. "strongroom hsm set-root-of-trust" calls it for you.
+        strongroom-hsm try-external-key --state DIRECTORY
+            Checks that the HSM's key in a device or another KMS still opens its root key. "strongroom doctor" calls it for you.
         strongroom-hsm try-fips --fips-module FILE --fips-config FILE
             Loads a FIPS provider, runs the self-tests, and prints its name. "strongroom doctor" calls it for you.
         strongroom-hsm zeroize --state DIRECTORY --hsm ID [--reason TEXT]

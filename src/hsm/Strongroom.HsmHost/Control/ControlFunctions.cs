@@ -48,6 +48,10 @@ internal static class ControlFunctions
         Of<SetRootOfTrustRequest, SetRootOfTrustReply>(
             async (hsm, request, cancel) => await hsm.RootOfTrust.SetAsync(request, cancel) is { } changed ? changed : NotProven
         ),
+        Of<SetExternalRootRequest, SetExternalRootReply>(
+            async (hsm, request, cancel) =>
+                await hsm.RootOfTrust.SetAsync(request, cancel) is { } changed ? new SetExternalRootReply(changed.Description, changed.Warning) : NotProven
+        ),
         Of<ZeroizeRequest, ZeroizeReply>(
             async (hsm, request, _) =>
             {

@@ -41,11 +41,11 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
         try
         {
             counter.Advance(head);
-            (_counted, trust.TpmTrouble) = (head.Position, null);
+            (_counted, trust.Trouble) = (head.Position, null);
         }
         catch (Exception failed) when (failed is TpmException or StateException)
         {
-            trust.TpmTrouble = failed.Message;
+            trust.Trouble = failed.Message;
             Log.NotCounted(logger, failed.Message);
         }
 

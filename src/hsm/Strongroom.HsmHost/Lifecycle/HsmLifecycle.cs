@@ -136,7 +136,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                     .Append(new Counter("strongroom_copied_records", _backups.Copied, IsGauge: true))
                     .Concat(
                         _trust.Name.StartsWith("tpm2", StringComparison.Ordinal)
-                            ? [new Counter("strongroom_tpm_unused", _trust.IsRecovered || _trust.TpmTrouble is not null ? 1ul : 0, IsGauge: true)]
+                            ? [new Counter("strongroom_tpm_unused", _trust.IsRecovered || _trust.Trouble is not null ? 1ul : 0, IsGauge: true)]
                             : []
                     )
                     .Concat(_running.Cluster is { UsesFormerMemberKey: true } ? [new Counter("strongroom_former_root_opens_store", 1, IsGauge: true)] : [])

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.Trust.External;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store;
@@ -22,7 +23,17 @@ internal sealed class RootOfTrustSteps(
 {
     /// <summary>Replaces the root of trust, the root key and the cluster key. The caller must prove that it can open the present root of trust.</summary>
     /// <returns>Null if the proof is wrong.</returns>
-    public Task<SetRootOfTrustReply?> SetAsync(SetRootOfTrustRequest request, CancellationToken cancel) =>
+    public Task<SetRootOfTrustReply?> SetAsync(SetRootOfTrustRequest request, CancellationToken cancel) => SetAsync(request, default, cancel);
+
+    /// <inheritdoc cref="SetAsync(SetRootOfTrustRequest, CancellationToken)"/>
+    public Task<SetRootOfTrustReply?> SetAsync(SetExternalRootRequest request, CancellationToken cancel) =>
+        SetAsync(
+            new(request.RootOfTrust, request.ShareSet, null, null, request.Passphrase, request.Shares, default, request.NewShares),
+            (request.Key, request.VariablesFile),
+            cancel
+        );
+
+    private Task<SetRootOfTrustReply?> SetAsync(SetRootOfTrustRequest request, (string?, string?) external, CancellationToken cancel) =>
         steps.RunAsync<SetRootOfTrustReply?>(
             async () =>
             {
@@ -31,7 +42,7 @@ internal sealed class RootOfTrustSteps(
                 var (wanted, previous) = (RootOfTrustKinds.Find(request.RootOfTrust)?.Name() ?? "an unknown type", trust.Current);
                 try
                 {
-                    var choice = ChoiceOf(request);
+                    var choice = ChoiceOf(request, external);
                     if (!await IsProvenAsync(request, choice, cancel))
                     {
                         await guesses.PunishAsync(cancel);
@@ -52,7 +63,8 @@ internal sealed class RootOfTrustSteps(
                     steps.Fail(new StateException(cause));
                     throw new NotNowException(StepRunner.Shorten(cause));
                 }
-                catch (Exception refused) when (refused is StateException or TpmException or StoreException or IOException && IsInstalled(previous))
+                catch (Exception refused)
+                    when (refused is StateException or TpmException or ExternalKeyException or StoreException or IOException && IsInstalled(previous))
                 {
                     throw new NotNowException(StepRunner.Shorten($"the root of trust was not changed: {refused.Message}"));
                 }
@@ -68,10 +80,17 @@ internal sealed class RootOfTrustSteps(
             cancel
         );
 
-    private RootChoice ChoiceOf(SetRootOfTrustRequest request) =>
+    private RootChoice ChoiceOf(SetRootOfTrustRequest request, (string?, string?) external) =>
         RootOfTrustKinds.Find(request.RootOfTrust) is { } kind and not RootOfTrustKind.File
-            ? RootChoice.Of(kind, request.ShareSet is { } set ? ShareSet.Parse(set, "the set") : null, request.Tpm, request.Pcrs, trust.Current.Described)
-            : throw new StateException($"'{request.RootOfTrust}' can't be chosen. Choose passphrase, shares, tpm2 or tpm2+passphrase");
+            ? RootChoice.Of(
+                kind,
+                request.ShareSet is { } set ? ShareSet.Parse(set, "the set") : null,
+                request.Tpm,
+                request.Pcrs,
+                external,
+                trust.Current.Described
+            )
+            : throw new StateException($"'{request.RootOfTrust}' can't be chosen. Choose {RootOfTrustKinds.NamesWithoutFile}");
 
     private async Task<bool> IsProvenAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
@@ -93,27 +112,35 @@ internal sealed class RootOfTrustSteps(
                 : trust.Current.OpenUnattended();
             return opened is not null && opened.IsSameAs(running.Root!);
         }
-        catch (TpmException refused)
+        catch (Exception refused) when (refused is TpmException or ExternalKeyException)
         {
-            throw new TpmException($"{refused.Message}. Add --shares to use the recovery shares");
+            throw new StateException($"{refused.Message}. Add --shares to use the recovery shares");
         }
     }
 
-    // The TPM or a passphrase proves only that the caller may start the HSM. With other shares or another TPM, the caller could open its backups or its key.
+    // A TPM, external key or passphrase proves only that the caller may start the HSM. With other shares, another TPM or another external key,
+    // the caller could open its backups or its key.
     private async Task RequireHoldersAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
         if (
             !request.Shares.IsEmpty
             || !ClusterIdentity.Exists(state)
             || trust.Current.Described is not { Shares.Set: var set } present
-            || (choice.Set?.Statement == set.Statement && (choice.Device is null || choice.Device == present.Tpm?.Device))
+            || (
+                choice.Set?.Statement == set.Statement
+                && (choice.Device is null || choice.Device == present.Tpm?.Device)
+                && (choice.External is null || choice.External == present.External?.Key)
+            )
         )
         {
             return;
         }
 
-        var act =
-            $"change the root of trust of {state.Hsm.Hsm} to {choice}{(choice.Device is null ? "" : $", in the TPM {choice.Device}")}, without the holders of {set.Summary}";
+        var place =
+            choice.External is { } key ? $", under the key {key}"
+            : choice.Device is null ? ""
+            : $", in the TPM {choice.Device}";
+        var act = $"change the root of trust of {state.Hsm.Hsm} to {choice}{place}, without the holders of {set.Summary}";
         var approved = running is { State: HsmState.Active, Cluster: { } cluster }
             ? await cluster.Module.Approvals.TakeAsync(act.ReplaceLineEndings(" "), Hsm.Cluster.QuorumService.Cluster, cancel)
             : new Cause(Rv.FunctionRejected, "the HSM does not serve");
@@ -150,10 +177,15 @@ internal sealed class RootOfTrustSteps(
         );
 
         // The event comes before the last step, so that no change is missing from the log.
-        await running.RecordAsync(AuditOperation.ChangeSetting, change);
+        string[] events = choice.External is { } key ? [change, $"external key of {state.Hsm.Hsm}: {key.ShortName}"] : [change];
+        foreach (var text in events)
+        {
+            await running.RecordAsync(AuditOperation.ChangeSetting, text);
+        }
+
         if (running.Cluster is null && running.Unaccepted is not null)
         {
-            new PendingEvents(state, running.Root!).Add(AuditOperation.ChangeSetting, [change]);
+            new PendingEvents(state, running.Root!).Add(AuditOperation.ChangeSetting, events);
         }
 
         using (
@@ -172,6 +204,9 @@ internal sealed class RootOfTrustSteps(
             :
             [
                 keepsShares ? "the shares are the same, so they also open later backups. If they have leaked, repeat the command with a new --share-set" : null,
+                choice.External is not null && choice.External.Name == previous.Described?.External?.Key.Name
+                    ? "the external key is the same, so it also opens later backups"
+                    : null,
                 choice.Kind.HasPassphrase() && keepsPassphrase ? "the passphrase is the same. If it has leaked, repeat the command with a new one" : null,
                 !hasCluster && MemberKey.Exists(state)
                     ? "this HSM has applied to a cluster with a key that the earlier secret opens. Repeat the command when it has joined"

@@ -27,8 +27,8 @@ internal sealed class TrustInUse
 
     public string Name => _trust?.Name ?? _state.Hsm.RootOfTrust.Name();
 
-    /// <summary>Why the last use of the TPM failed, or null.</summary>
-    public string? TpmTrouble
+    /// <summary>Why the last use of the TPM or external key failed, or null.</summary>
+    public string? Trouble
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
@@ -41,5 +41,5 @@ internal sealed class TrustInUse
         set => Volatile.Write(ref field, value);
     }
 
-    public void Replace(RootOfTrust next) => (_trust, IsRecovered, TpmTrouble) = (next, false, null);
+    public void Replace(RootOfTrust next) => (_trust, IsRecovered, Trouble) = (next, false, null);
 }

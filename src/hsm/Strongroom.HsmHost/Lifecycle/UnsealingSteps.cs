@@ -1,12 +1,13 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Trust.External;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
-/// <summary>Gets the HSM's root key from a file or the TPM, from a passphrase, or from shares, and opens the HSM with it.</summary>
+/// <summary>Gets the HSM's root key from a file, the TPM or an external key, from a passphrase, or from shares, and opens the HSM with it.</summary>
 internal sealed class UnsealingSteps(
     StateDirectory state,
     RunningHsm running,
@@ -19,7 +20,7 @@ internal sealed class UnsealingSteps(
 )
 {
     private const string NotSealed = "this HSM is not sealed";
-    private static readonly TimeSpan AskTpmEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AskAgainEvery = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SharesLast = TimeSpan.FromHours(1);
 
     private readonly FailedUnseals _failedUnseals = new(state);
@@ -88,20 +89,59 @@ internal sealed class UnsealingSteps(
             cancel
         );
 
-    /// <summary>Part of the start. If the TPM does not release the key, the HSM stays sealed and does not fail, so that recovery shares can open it.</summary>
-    public async Task OpenUnattendedAsync(CancellationToken cancel)
+    /// <summary>Part of the start. If the TPM or external key fails, the HSM stays sealed and does not fail, so that recovery shares can open it.</summary>
+    public Task OpenUnattendedAsync(CancellationToken cancel)
+    {
+        if (!trust.Current.Kind.HasExternalKey())
+        {
+            return OpenWithAsync(trust.Current.OpenUnattended, cancel);
+        }
+
+        _ = AskExternalKeyAsync(trust.Current, cancel);
+        return Task.CompletedTask;
+    }
+
+    public void ForgetShares()
+    {
+        _given?.Dispose();
+        _given = null;
+    }
+
+    // Waits outside a step, so that a device that hangs delays neither the recovery shares nor a stop.
+    private async Task AskExternalKeyAsync(RootOfTrust asked, CancellationToken cancel)
+    {
+        var answer = Task.Factory.StartNew(asked.OpenUnattended, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var isUsed = false;
+        await steps.RunLaterAsync(
+            TimeSpan.Zero,
+            () =>
+            {
+                isUsed = running.Root is null;
+                return isUsed ? OpenWithAsync(answer.GetAwaiter().GetResult, cancel) : Task.CompletedTask;
+            },
+            cancel
+        );
+        if (!isUsed && answer.IsCompletedSuccessfully)
+        {
+            (await answer)?.Dispose();
+        }
+    }
+
+    private async Task OpenWithAsync(Func<RootKey?> open, CancellationToken cancel)
     {
         RootKey? root = null;
-        var earlierTrouble = trust.TpmTrouble;
+        var earlierTrouble = trust.Trouble;
         try
         {
-            root = trust.Current.OpenUnattended();
-            trust.TpmTrouble = null;
+            root = open();
+            trust.Trouble = null;
         }
-        catch (TpmException refused)
+        catch (Exception refused) when (refused is TpmException or ExternalKeyException)
         {
-            trust.TpmTrouble = refused.Message;
-            _ = refused.IsTemporary ? AskTpmLaterAsync(cancel) : null;
+            // Every fault of an external key can be repaired while the HSM waits. The child process never repeats a refused PIN.
+            trust.Trouble = refused.Message;
+            _ = refused is not TpmException { IsTemporary: false } ? AskAgainLaterAsync(cancel) : null;
         }
 
         if ((earlierTrouble is null || root is not null) && TpmLeftovers.RemoveUnused(state.Path) is { } left)
@@ -119,20 +159,14 @@ internal sealed class UnsealingSteps(
         }
 
         running.WaitsFor = SealedCause();
-        if (earlierTrouble is null || earlierTrouble != trust.TpmTrouble)
+        if (earlierTrouble is null || earlierTrouble != trust.Trouble)
         {
             Log.Sealed(logger, running.WaitsFor, state.Path);
         }
     }
 
-    public void ForgetShares()
-    {
-        _given?.Dispose();
-        _given = null;
-    }
-
-    private Task AskTpmLaterAsync(CancellationToken cancel) =>
-        steps.RunLaterAsync(AskTpmEvery, () => running.Root is null ? OpenUnattendedAsync(cancel) : Task.CompletedTask, cancel);
+    private Task AskAgainLaterAsync(CancellationToken cancel) =>
+        steps.RunLaterAsync(AskAgainEvery, () => running.Root is null ? OpenUnattendedAsync(cancel) : Task.CompletedTask, cancel);
 
     private Task ExpireAsync(GivenShares given) =>
         steps.RunLaterAsync(
@@ -158,7 +192,7 @@ internal sealed class UnsealingSteps(
         }
         catch (TpmException refused)
         {
-            trust.TpmTrouble = refused.Message;
+            trust.Trouble = refused.Message;
             running.WaitsFor = SealedCause();
             throw new NotNowException(running.WaitsFor);
         }
@@ -177,7 +211,7 @@ internal sealed class UnsealingSteps(
 
         new RootKeyChange(state, root).Finish();
         DiskRollback.RequireAcceptanceIfFound(state, trust.Current, root);
-        trust.IsRecovered = trust.Current.Kind.HasTpm();
+        trust.IsRecovered = trust.Current.Kind.HasRecoveryShares();
         var kind = trust.IsRecovered ? "recovery shares" : "shares";
         await OpenForPeopleAsync(root, holders.Select(holder => $"{kind} of set {set.Id}: {holder}"), cancel);
     }
@@ -189,7 +223,7 @@ internal sealed class UnsealingSteps(
         _failedUnseals.Reset();
         ForgetShares();
         await OpenOnceAsync(root, cancel);
-        trust.TpmTrouble = null;
+        trust.Trouble = null;
         running.LogState();
         if (running.Unaccepted is not null)
         {
@@ -232,16 +266,16 @@ internal sealed class UnsealingSteps(
     // `strongroom status` distinguishes a sealed HSM from a starting one by the words "recovery shares".
     private string SealedCause()
     {
-        if (trust.Current.Described?.Shares?.Set is not { } set || (trust.Current.Kind.HasPassphrase() && trust.TpmTrouble is null && _given is null))
+        if (trust.Current.Described?.Shares?.Set is not { } set || (trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _given is null))
         {
             return RunningHsm.WaitsForPassphrase;
         }
 
         var shares = _given is null ? set.Summary : $"{set.Summary}; given so far by {string.Join(", ", _given.Holders)}";
         return StepRunner.Shorten(
-            !trust.Current.Kind.HasTpm() ? $"waits for shares of {shares}"
-            : trust.TpmTrouble is null ? $"waits for recovery shares of {shares}"
-            : $"{trust.TpmTrouble}. To start without the TPM, enter recovery shares of {shares}: strongroom unseal --shares"
+            !trust.Current.Kind.HasRecoveryShares() ? $"waits for shares of {shares}"
+            : trust.Trouble is null ? $"waits for recovery shares of {shares}"
+            : $"{trust.Trouble}. To start without the {trust.Current.Kind.Unsealer()}, enter recovery shares of {shares}: strongroom unseal --shares"
         );
     }
 }

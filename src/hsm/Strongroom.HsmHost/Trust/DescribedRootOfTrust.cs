@@ -1,10 +1,11 @@
+using Strongroom.HsmHost.Trust.External;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.HsmHost.Trust;
 
-/// <summary>A root of trust that root.json describes: shares, a TPM, a TPM with a passphrase, or a passphrase after a change.</summary>
+/// <summary>A root of trust that root.json describes: shares, a TPM, a TPM with a passphrase, an external key, or a passphrase after a change.</summary>
 internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFile file) : RootOfTrust
 {
     public override RootOfTrustKind Kind => file.Kind;
@@ -17,11 +18,16 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             { Pcrs.Count: 0 } => "The root key is bound to no PCR, so any system that boots on this machine can get the TPM's part of it.",
             { EmptyPcrs: [_, ..] empty } =>
                 $"This machine measures nothing into PCR {string.Join(", ", empty)}, so any system that boots on it can have the same value there. Choose other PCRs with --pcrs.",
+            _ when MayDependOnDeployment =>
+                "If another Strongroom deployment has this HSM's external key, it must start without this one. Two deployments that unseal each other both stay sealed after a power cut, until people enter recovery shares.",
             _ => null,
         };
 
+    private bool MayDependOnDeployment =>
+        Kind == RootOfTrustKind.Kms || file.External?.Key.Name.Contains("libstrongroom_pkcs11", StringComparison.Ordinal) == true;
+
     /// <summary>
-    /// Prepares a root of trust for a root key: it stores the TPM's part, and checks that the TPM returns it. Nothing uses the result until
+    /// Prepares a root of trust for a root key: it gives the TPM or external key a secret, and checks that it gets it back. Nothing uses the result until
     /// <see cref="Install"/> is called. Afterwards, call <see cref="TpmLeftovers.RemoveUnused"/>, whether it was installed or not.
     /// </summary>
     /// <param name="hsm">The HSM's id.</param>
@@ -45,16 +51,21 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
         var parameters = choice.Kind.HasPassphrase() ? PassphraseRootOfTrust.NewParameters(passphrase).Encoded.ToArray() : null;
         using var known = await StretchAsync(parameters, passphrase, cancel);
-        using var secret = choice.Device is null ? null : SecretBuffer.Random(Aead.KeySize);
+        using var secret = choice is { Device: null, External: null } ? null : SecretBuffer.Random(Aead.KeySize);
         using var wrapping = Wrapping(secret, known, hsm);
         var shares = choice.Set is null ? null : ShareSlot.Seal(choice.Set, root, hsm);
         try
         {
             var (tpm, count) = choice.Device is null ? default : TpmSlot.Create(directory, choice.Device, choice.Pcrs, secret!, root);
-            var file = new RootFile(1, choice.Kind.Name(), shares, tpm, parameters, wrapping?.Seal(PassphraseRootOfTrust.Item, root.Bytes), []).SignedBy(root);
-            var prepared = new DescribedRootOfTrust(directory, hsm, file);
+            var external = choice.External is { } key ? new ExternalKeyProgram(choice.Kind, key, directory, hsm).Wrap(secret!) : null;
+            var sealedKey = wrapping?.Seal(PassphraseRootOfTrust.Item, root.Bytes);
+            var file = new RootFile(external is null ? 1 : 2, choice.Kind.Name(), shares, tpm, parameters, sealedKey, []) { External = external };
+            var prepared = new DescribedRootOfTrust(directory, hsm, file.SignedBy(root));
             prepared.CounterOf(root)?.Write(count, head);
-            using var opened = tpm is null ? null : prepared.Open(known) ?? throw new TpmException("the TPM returned another secret than it was given");
+            using var opened =
+                external is not null ? prepared.OpenUnattended()
+                : tpm is null ? null
+                : prepared.Open(known) ?? throw new TpmException("the TPM returned another secret than it was given");
             return prepared;
         }
         catch (Exception failed) when (failed is TpmException or StateException)
@@ -89,8 +100,24 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     public override RollbackCounter? CounterOf(RootKey root) => file.Tpm is null ? null : new RollbackCounter(directory, file.Tpm, root);
 
+    /// <summary>Opens the root key with the external key. It changes no state, so other processes can call it while the HSM runs.</summary>
+    /// <inheritdoc cref="ExternalKeyProgram.Unwrap" path="/param"/>
+    public RootKey OpenWithExternalKey(bool isTrial)
+    {
+        var (key, wrapped) = file.External!;
+        using var secret = new ExternalKeyProgram(Kind, key, directory, hsm).Unwrap(wrapped, isTrial);
+        var root = Envelope()!.TryOpen(secret.Span, hsm)
+            ?? throw new ExternalKeyException($"the key {key.ShortName} does not open {RootFile.Item}: the file was changed");
+        return Verified(root, checksCounter: false);
+    }
+
     public override RootKey? OpenUnattended()
     {
+        if (Kind.HasExternalKey())
+        {
+            return OpenWithExternalKey(isTrial: false);
+        }
+
         if (Kind == RootOfTrustKind.Tpm2)
         {
             return Open(null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
@@ -118,7 +145,9 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     // A backup must open on another machine, so it never depends on the TPM.
     public override (string Name, byte[] Data) Opener() =>
-        file.Shares is { } shares ? (RootOfTrustKind.Shares.Name(), shares.Encode()) : (Name, [.. file.Passphrase!, .. file.SealedKey!]);
+        file.Shares is { } shares
+            ? (RootOfTrustKind.Shares.Name(), (shares with { External = Envelope() }).Encode())
+            : (Name, [.. file.Passphrase!, .. file.SealedKey!]);
 
     private static async Task<SecretBuffer?> StretchAsync(byte[]? parameters, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
         parameters is null ? null : await PasswordHash.DeriveKeyAsync(passphrase, PasswordParameters.Parse(parameters), Aead.KeySize, cancel);
@@ -129,6 +158,8 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
         secret is not null && known is not null ? new RootKey(Hkdf.DeriveKey(secret.Span, known.Span, "tpm2+passphrase"u8, Aead.KeySize), hsm)
         : (secret ?? known) is { } only ? new RootKey(SecretBuffer.CopyOf(only.Span), hsm)
         : null;
+
+    private ExternalEnvelope? Envelope() => file.External is { } slot ? new(1, slot.Wrapped, file.SealedKey!) : null;
 
     private RootKey? Open(SecretBuffer? known, bool checksCounter = true)
     {

@@ -1,3 +1,4 @@
+using Strongroom.HsmHost.Trust.External;
 using Strongroom.HsmHost.Trust.Shares;
 using Strongroom.HsmHost.Trust.Tpm;
 
@@ -9,14 +10,26 @@ namespace Strongroom.HsmHost.Trust;
 /// <param name="Pcrs">The PCRs to which the key is bound.</param>
 internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? Device, int[] Pcrs)
 {
+    /// <summary>Null if the type has none.</summary>
+    public ExternalKey? External { get; private init; }
+
     /// <summary>Checks a user's options. Options that were not given are taken from an existing root of trust.</summary>
     /// <exception cref="StateException">An option is missing, or does not apply to the type.</exception>
     /// <exception cref="TpmException">The list of PCRs is invalid.</exception>
-    public static RootChoice Of(RootOfTrustKind kind, ShareSet? set, string? device, string? pcrs, RootFile? existing)
+    public static RootChoice Of(
+        RootOfTrustKind kind,
+        ShareSet? set,
+        string? device,
+        string? pcrs,
+        (string? Name, string? VariablesFile) external,
+        RootFile? existing
+    )
     {
         if (set is not null && !kind.HasShares())
         {
-            throw new StateException($"the root of trust {kind.Name()} has no shares. Leave out --share-set, or choose shares, tpm2 or tpm2+passphrase");
+            throw new StateException(
+                $"the root of trust {kind.Name()} has no shares. Leave out --share-set, or choose {RootOfTrustKinds.NamesOf(RootOfTrustKinds.HasShares)}"
+            );
         }
 
         if ((device ?? pcrs) is not null && !kind.HasTpm())
@@ -24,10 +37,14 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
             throw new StateException($"the root of trust {kind.Name()} uses no TPM. Leave out --tpm and --pcrs, or choose tpm2 or tpm2+passphrase");
         }
 
+        var key = ChooseKey(kind, external.Name, external.VariablesFile, existing?.Kind == kind ? existing.External?.Key : null);
         set ??= kind.HasShares() ? existing?.Shares?.Set : null;
         if (kind.HasShares() && set is null)
         {
-            var neededShares = kind.HasTpm() ? "recovery shares, because a TPM can fail" : "shares";
+            var neededShares =
+                kind.HasTpm() ? "recovery shares, because a TPM can fail"
+                : kind.HasExternalKey() ? "recovery shares, because its key can be lost"
+                : "shares";
             throw new StateException(
                 $"the root of trust {kind.Name()} needs {neededShares}. Create them with `strongroom ceremony shares`, and add --share-set FOLDER"
             );
@@ -45,7 +62,7 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
                 device ?? existing?.Tpm?.Device ?? TpmConnection.DefaultDevice,
                 TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.DefaultPcrs)
             )
-            : new(kind, set, null, []);
+            : new(kind, set, null, []) { External = key };
     }
 
     /// <summary>
@@ -60,4 +77,24 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
     /// <summary>Describes the choice for people and the audit log.</summary>
     public override string ToString() =>
         Kind.Name() + (Device is null ? "" : $", PCRs {(Pcrs.Length == 0 ? "none" : string.Join(',', Pcrs))}") + (Set is null ? "" : $", {Set.Summary}");
+
+    private static ExternalKey? ChooseKey(RootOfTrustKind kind, string? name, string? variablesFile, ExternalKey? existing)
+    {
+        if (!kind.HasExternalKey())
+        {
+            return (name ?? variablesFile) is null
+                ? null
+                : throw new StateException(
+                    $"the root of trust {kind.Name()} uses no external key. Leave out --external-key and --external-key-env, or choose {RootOfTrustKinds.NamesOf(RootOfTrustKinds.HasExternalKey)}"
+                );
+        }
+
+        var key = new ExternalKey(
+            name
+                ?? existing?.Name
+                ?? throw new StateException($"the root of trust {kind.Name()} needs a key. Add --external-key, as docs/operate/external-keys.md describes"),
+            variablesFile ?? existing?.VariablesFile
+        );
+        return key.Check() is { } fault ? throw new StateException(fault) : key;
+    }
 }

@@ -68,6 +68,7 @@ internal abstract class RootOfTrust
     /// <summary>Returns the key if no person is needed. Returns null if a passphrase or shares are needed.</summary>
     /// <exception cref="StateException">The file is missing, damaged, or readable by other users.</exception>
     /// <exception cref="TpmException">The TPM does not release the key.</exception>
+    /// <exception cref="External.ExternalKeyException">The external key can't be used.</exception>
     public abstract RootKey? OpenUnattended();
 
     /// <summary>Returns the key for a passphrase. Returns null if the passphrase is wrong.</summary>
@@ -100,7 +101,7 @@ internal abstract class RootOfTrust
     /// <summary>Opens the root of trust of another HSM, to read its backup. Returns null if the secret is wrong.</summary>
     /// <param name="name">The backup's root of trust: "file", "passphrase" or "shares".</param>
     /// <param name="opener">The data from <see cref="Opener"/>.</param>
-    /// <param name="secret">The passphrase in UTF-8, or the combined shares.</param>
+    /// <param name="secret">The passphrase in UTF-8, the combined shares, or the secret from the external key.</param>
     /// <param name="rootKeyFile">The path of a copy of root.key.</param>
     /// <exception cref="StateException">The opener or the file is damaged.</exception>
     public static async Task<RootKey?> OpenElsewhereAsync(
@@ -115,7 +116,7 @@ internal abstract class RootOfTrust
         {
             RootOfTrustKind.File => FileRootOfTrust.Open(rootKeyFile, hsm),
             RootOfTrustKind.Passphrase => await PassphraseRootOfTrust.OpenAsync(opener, hsm, secret, cancel),
-            RootOfTrustKind.Shares => ShareSlot.Decode(opener).TryOpen(secret.Span, hsm),
+            RootOfTrustKind.Shares when ShareSlot.Decode(opener) is var slot => slot.TryOpen(secret.Span, hsm) ?? slot.External?.TryOpen(secret.Span, hsm),
             _ => throw new StateException($"a root of trust '{name}' is not known to this program"),
         };
 }

@@ -23,4 +23,10 @@ public enum RootOfTrustKind
     /// <summary>The TPM together with a passphrase. Recovery shares replace both.</summary>
     [JsonStringEnumMemberName("tpm2+passphrase")]
     Tpm2AndPassphrase,
+
+    /// <summary>An RSA key in a PKCS#11 device. Recovery shares replace it.</summary>
+    Pkcs11,
+
+    /// <summary>A key in another KMS. Recovery shares replace it.</summary>
+    Kms,
 }

@@ -38,6 +38,7 @@ public static class Doctor
                     .. Check(status),
                     .. await certificates.FindingsAsync(status.Hsms, time.GetUtcNow(), cancel),
                     .. await StoredBackupCheck.RunAsync(layout, cancel),
+                    .. await ExternalKeyTrial.RunAsync(layout, status.Hsms, cancel),
                     .. await FipsFindings.FindAsync(layout, status, cancel),
                     .. await MachineFindings.OfEtcdVersionAsync(status, cancel),
                     .. PolicyFindings.Find(layout, servers?.IdleStatements ?? []),

@@ -94,10 +94,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
     /// <summary>Returns why a service could not read a file, although a command can. Its units hide some folders, and its servers have their own user.</summary>
     internal static string? FindHidden(string file)
     {
-        if (
-            ((string[])["/home/", "/root/", "/tmp/", "/var/tmp/", "/run/user/"]).FirstOrDefault(hidden => file.StartsWith(hidden, StringComparison.Ordinal)) is
-            { } folder
-        )
+        if (ServiceUnit.FindHiddenFolder(file) is { } folder)
         {
             return $"the service can't see {file}, because it is below {folder}. Move it, for example to /opt/fips";
         }

@@ -13,9 +13,9 @@ public sealed record NewHsm(string? RootOfTrust, string Zone, string Ceremony, I
     /// <summary>The HSM's id, if it is already chosen. Null to generate one.</summary>
     public HsmId? Id { get; init; }
 
-    /// <summary>Options of <c>strongroom-hsm create</c> that describe the shares, the TPM and the FIPS provider.</summary>
+    /// <summary>Options of <c>strongroom-hsm create</c> that describe the root of trust and the FIPS provider.</summary>
     public IReadOnlyList<string> Options { get; init; } = [];
 
-    /// <summary>A backup whose set of shares the HSM uses, unless another set is given.</summary>
-    public string? Backup { get; init; }
+    /// <summary>A backup, or the state directory of another HSM. It supplies the details of the root of trust that are not given.</summary>
+    public string? Like { get; init; }
 }

@@ -16,28 +16,38 @@ public static class RootsOfTrust
     public const string Shares = "shares";
     public const string Tpm = "tpm2";
     public const string TpmAndPassphrase = "tpm2+passphrase";
+    public const string Pkcs11 = "pkcs11";
+    public const string Kms = "kms";
 
     /// <summary>An HSM has this counter while it must still replace the cluster key after a change of its root of trust.</summary>
     internal const string UnfinishedChange = "strongroom_former_root_opens_store";
 
-    public static IReadOnlyList<string> All { get; } = [InFile, Passphrase, Shares, Tpm, TpmAndPassphrase];
+    private static readonly string[] External = [Pkcs11, Kms];
+
+    public static IReadOnlyList<string> All { get; } = [InFile, Passphrase, Shares, Tpm, TpmAndPassphrase, .. External];
+
+    /// <summary>Whether a key in a device or in another KMS unseals the HSM.</summary>
+    public static bool IsExternal(string? name) => External.Contains(name);
 
     public static bool HasPassphrase(string name) => name is Passphrase or TpmAndPassphrase;
 
     /// <summary>Whether a person must unseal the HSM after every start.</summary>
-    public static bool NeedsPerson(string name) => name is not (InFile or Tpm);
+    public static bool NeedsPerson(string name) => name is not (InFile or Tpm) && !IsExternal(name);
 
     /// <summary>Whether an HSM that reports the state Sealed will continue without a person.</summary>
     /// <param name="name">The HSM's root of trust.</param>
     /// <param name="cause">The reason that the HSM gives for being sealed.</param>
     public static bool IsStarting(string name, string cause) =>
-        name == InFile || (name == Tpm && cause?.Contains("recovery shares", StringComparison.Ordinal) != true);
+        name == InFile || (!NeedsPerson(name) && cause?.Contains("recovery shares", StringComparison.Ordinal) != true);
 
     /// <summary>Whether an HSM's counters show that recovery shares opened it, or that its TPM has failed since.</summary>
     public static bool IsTpmUnused(IReadOnlyDictionary<string, ulong> counters) => counters.GetValueOrDefault("strongroom_tpm_unused") != 0;
 
     /// <summary>Returns the id of the set of shares that opens an HSM, or null if it has none.</summary>
     public static string? SetOf(string stateDirectory) => Read(stateDirectory, file => file["shares"]?["set"]?["id"]);
+
+    /// <summary>Returns the ARN of an HSM's external key, or its URI without the paths. Returns null if it has none.</summary>
+    public static string? ExternalKeyOf(string stateDirectory) => Read(stateDirectory, file => file["external"]?["key"]?["name"])?.Split('?')[0];
 
     /// <summary>Returns the share-set.json of an HSM's shares, or null if it has none.</summary>
     internal static string? SetFileOf(string stateDirectory) => ReadAs(stateDirectory, file => file["shares"]?["set"]?.ToJsonString());

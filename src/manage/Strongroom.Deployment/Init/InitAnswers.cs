@@ -43,6 +43,12 @@ public sealed record InitAnswers
 
     public string? RootOfTrust { get; init; }
 
+    /// <summary>The PKCS#11 URI or the ARN, if the root of trust is an external key.</summary>
+    public string? ExternalKey { get; init; }
+
+    /// <summary>The file with the variables of <see cref="ExternalKey"/>, or <see cref="None"/>.</summary>
+    public string? ExternalKeyEnv { get; init; }
+
     /// <summary>The folder with share-set.json, if the root of trust has shares.</summary>
     public string? ShareSet { get; init; }
 
@@ -121,6 +127,7 @@ public sealed record InitAnswers
             Ca = Ca == Elsewhere ? Ca : Absolute(Ca),
             FipsModule = FipsModule == None ? None : Absolute(FipsModule),
             FipsConfig = Absolute(FipsConfig),
+            ExternalKeyEnv = ExternalKeyEnv == None ? None : Absolute(ExternalKeyEnv),
             ShareSet = Absolute(ShareSet),
             HsmPassphraseFile = Absolute(HsmPassphraseFile),
             AdminKeys = Absolute(AdminKeys),

@@ -229,6 +229,8 @@ public sealed class ProductionSetup(
                 Options =
                 [
                     .. answers.ShareSet is { } set ? ["--share-set", set] : (string[])[],
+                    .. answers.ExternalKey is { } key ? ["--external-key", key] : (string[])[],
+                    .. answers.ExternalKeyEnv is { } variables and not InitAnswers.None ? ["--external-key-env", variables] : (string[])[],
                     // The saved answers stay as they are when the module is updated.
                     .. answers.FipsModule is { } module and not InitAnswers.None && _clusters.Hsms(cluster).All(made => FipsFiles.Of(layout, made.Id) is null)
                         ? new FipsFiles(module, answers.FipsConfig!).Options

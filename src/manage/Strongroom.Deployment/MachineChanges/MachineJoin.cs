@@ -42,7 +42,9 @@ public sealed class MachineJoin(
     /// <summary>Whether to wait for the admins. Otherwise the command fails until they have approved.</summary>
     public bool Waits { get; init; } = true;
 
-    private string OfferFile => Path.Combine(_files.Folder, "offer.json");
+    private string OfferFile => OfferFileOf(_files);
+
+    internal static string OfferFileOf(MemberFiles files) => Path.Combine(files.Folder, "offer.json");
 
     public async Task RunAsync(CancellationToken cancel)
     {

@@ -102,6 +102,10 @@ public static partial class ServiceUnit
             ? "strongroom@" + name
         : null;
 
+    /// <summary>Returns the folder above a file that the units hide, or null.</summary>
+    public static string? FindHiddenFolder(string file) =>
+        ((string[])["/home/", "/root/", "/tmp/", "/var/tmp/", "/run/user/"]).FirstOrDefault(hidden => file.StartsWith(hidden, StringComparison.Ordinal));
+
     private static bool Can(Layout layout, string path, int what)
     {
         ArgumentNullException.ThrowIfNull(layout);

@@ -65,7 +65,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 : cluster.Member is { Peers: null } ? ["--store-later"]
                 : Array.Empty<string>(),
             ];
-            var checksShares = record.RootOfTrust == RootsOfTrust.Tpm && wanted.Options.Contains("--share-set");
+            var checksShares = !RootsOfTrust.NeedsPerson(record.RootOfTrust) && wanted.Options.Contains("--share-set");
             commands.ForgetSecrets();
             if (await commands.ProvisionAsync(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel) != 0)
             {
@@ -100,7 +100,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
     private string? Like(DeployedCluster cluster, HsmRecord record, NewHsm wanted) =>
         record.RootOfTrust is RootsOfTrust.InFile or RootsOfTrust.Passphrase
             ? null
-            : wanted.Backup
+            : wanted.Like
                 ?? new ClusterControl(layout)
                     .Hsms(cluster)
                     .OrderByDescending(other => other.RootOfTrust == record.RootOfTrust)

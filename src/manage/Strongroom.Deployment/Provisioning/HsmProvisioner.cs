@@ -180,6 +180,10 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
                 $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}",
                 NextCommand.For(layout.Root, hsm)
             ),
+            HsmRunState.Sealed when RootsOfTrust.IsExternal(hsm.RootOfTrust) => throw new RefusalException(
+                $"{hsm.Hsm} is sealed: {hsm.Cause}",
+                "Remove the cause, and repeat the command."
+            ),
             _ => hsm.State,
         };
 }

@@ -136,7 +136,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
     /// <summary>
     /// Refuses to restart an HSM that applications need. While the HSM restarts, another one has to serve. The only HSM of a cluster may
-    /// restart, unless it would stay sealed afterwards. No HSM restarts if its FIPS provider does not load.
+    /// restart, unless it would stay sealed afterwards. No HSM restarts if its FIPS provider does not load, or its external key fails.
     /// </summary>
     private async Task RequireOthersAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
@@ -147,6 +147,12 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
                 $"{hsm.Hsm} is not restarted, because it would not start again: {obstacle}.",
                 Diagnosis.FipsFindings.HowToRepair(layout)
             );
+        }
+
+        // A busy HSM that serves can be reported as down.
+        if (own.State is not (HsmRunState.Sealed or HsmRunState.Failed) && await ExternalKeyTrial.FindFaultAsync(layout, own, cancel) is { } fault)
+        {
+            throw new RefusalException($"{hsm.Hsm} is not restarted, because it might stay sealed: {fault}.", ExternalKeyTrial.HowToRepair(layout, own));
         }
 
         bool IsOtherServing(HsmDescription other) => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active;

@@ -38,12 +38,21 @@ internal static partial class RootOfTrustStatements
         }
     }
 
-    /// <summary>Returns the holders of the shares of each HSM on this machine. The logs name only the holders who gave a share.</summary>
+    /// <summary>Returns the external key and the share holders of each HSM on this machine. The logs name only the holders who gave a share.</summary>
     public static IEnumerable<EvidenceStatement> Holders(Layout layout, PresentState state)
     {
         foreach (var hsm in state.Hsms.Select(hsm => hsm.Place.Hsm))
         {
             var folder = layout.Hsm(HsmId.Parse(hsm));
+            if (RootsOfTrust.ExternalKeyOf(folder) is { } key)
+            {
+                yield return new EvidenceStatement(
+                    $"The external key {key} can open {hsm} and its backups. Keys in use are in the HSM's memory, so a certification of that device or KMS does not cover them.",
+                    EvidenceStatement.Observed,
+                    new JsonObject { ["hsm"] = hsm, ["external_key"] = key }
+                );
+            }
+
             if (RootsOfTrust.SetOf(folder) is { } set && RootsOfTrust.HoldersOf(folder) is var (holders, threshold))
             {
                 yield return new EvidenceStatement(

@@ -2,7 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.KeyFiles;
 using Strongroom.Pkcs11;
-using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+using static Strongroom.Devices.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;
 

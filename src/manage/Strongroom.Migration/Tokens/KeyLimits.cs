@@ -1,6 +1,6 @@
 using System.Numerics;
 using Strongroom.Crypto;
-using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+using static Strongroom.Devices.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;
 

@@ -1,5 +1,5 @@
 using System.Formats.Asn1;
-using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+using static Strongroom.Devices.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;
 

@@ -1,4 +1,4 @@
-using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+using static Strongroom.Devices.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Text;
-using static Strongroom.Migration.Pkcs11.Ck.Attribute;
+using static Strongroom.Devices.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;
 

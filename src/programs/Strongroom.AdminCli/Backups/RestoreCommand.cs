@@ -37,7 +37,9 @@ internal static class RestoreCommand
         Description = "copy of the lost HSM's root.key, if its root of trust was a file",
         HelpName = "FILE",
     };
-    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind("the one that opens the backup, which is shares if the lost HSM had a TPM");
+    private static readonly Option<string?> RootOfTrust = RootOfTrustOptions.Kind(
+        "the one that opens the backup, which is shares if the lost HSM had a TPM or an external key"
+    );
     private static readonly Option<string> Zone = new("--zone")
     {
         Description = "availability zone of the new HSM",

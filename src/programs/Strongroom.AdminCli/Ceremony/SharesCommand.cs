@@ -29,7 +29,7 @@ internal static class SharesCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "shares",
-            "Create key shares for several people, and a transcript for them and the witnesses to sign. Any HSM can then use the set to be unsealed, or as the recovery shares of its TPM.",
+            "Create key shares for several people, and a transcript for them and the witnesses to sign. Any HSM can then use the set to be unsealed, or as the recovery shares of its TPM or external key.",
             "strongroom ceremony shares --out /media/vault/shares --holders ana,ben,cem,dora,eli --threshold 3",
             RunAsync,
             Out,

@@ -7,7 +7,7 @@ internal static class RootOfTrustOptions
 {
     private static readonly Option<string?> ShareSet = new("--share-set")
     {
-        Description = "for shares and tpm2: the folder that `ceremony shares` wrote, or its share-set.json; if not given, the set that is in use",
+        Description = "for shares, tpm2, pkcs11 and kms: the folder that `ceremony shares` wrote, or its share-set.json; if not given, the set that is in use",
         HelpName = "FOLDER",
     };
     private static readonly Option<string?> Tpm = new("--tpm")
@@ -20,9 +20,27 @@ internal static class RootOfTrustOptions
         Description = "for tpm2: the PCRs that must not change, such as 0,7, or none; 7 unless others are in use",
         HelpName = "LIST",
     };
+    private static readonly Option<string?> ExternalKey = new("--external-key")
+    {
+        Description = "for pkcs11: the PKCS#11 URI of an RSA key; for kms: a key's ARN (docs/operate/external-keys.md); if not given, the key that is in use",
+        HelpName = "KEY",
+        Validators = { result => Array.ForEach([.. result.Tokens.Select(token => FindPin(token.Value)).OfType<string>()], result.AddError) },
+    };
+    private static readonly Option<string?> Variables = new("--external-key-env")
+    {
+        Description =
+            "file with lines NAME=VALUE: the variables of the PKCS#11 module, or the KMS's endpoint and access key; if not given, the file that is in use",
+        HelpName = "FILE",
+    };
 
     /// <summary>The options that accompany --root-of-trust.</summary>
-    public static Option[] Details => [ShareSet, Tpm, Pcrs];
+    public static Option[] Details => [ShareSet, Tpm, Pcrs, ExternalKey, Variables];
+
+    /// <summary>Returns the refusal for a URI that contains a PIN, or null. Check this before the URI is logged or saved.</summary>
+    public static string? FindPin(string key) =>
+        key.Contains("pin-value", StringComparison.OrdinalIgnoreCase)
+            ? "pin-value is not supported. Write the PIN into a file, and name it with pin-source."
+            : null;
 
     /// <summary>Creates the option --root-of-trust.</summary>
     /// <param name="ifNotGiven">Describes the default.</param>
@@ -43,6 +61,8 @@ internal static class RootOfTrustOptions
             .. Pair(ShareSet, parsed.GetValue(ShareSet) is { Length: > 0 } set ? Path.GetFullPath(set) : null),
             .. Pair(Tpm, parsed.GetValue(Tpm)),
             .. Pair(Pcrs, parsed.GetValue(Pcrs)),
+            .. Pair(ExternalKey, parsed.GetValue(ExternalKey)),
+            .. Pair(Variables, parsed.GetValue(Variables) is var file && file is { Length: > 0 } ? Path.GetFullPath(file) : file),
         ];
 
     /// <summary>Returns an option with its value, or nothing if there is no value.</summary>

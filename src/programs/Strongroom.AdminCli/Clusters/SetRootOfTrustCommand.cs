@@ -15,13 +15,13 @@ internal static class SetRootOfTrustCommand
     private static readonly Option<string?> Kind = RootOfTrustOptions.Kind("the present type", [.. RootsOfTrust.All.Except([RootsOfTrust.InFile])]);
     private static readonly Option<bool> Shares = new("--shares")
     {
-        Description = "allow the change with the recovery shares. Without them, admins must approve other shares or another TPM",
+        Description = "allow the change with the recovery shares. Without them, admins must approve other shares, another TPM or another external key",
     };
 
     public static Command Create() =>
         CommandLineOptions.Command(
             "set-root-of-trust",
-            "Change what unseals an HSM, while it serves: another type, passphrase or set of shares, or other PCRs. The HSM gets a new root key, and with a new secret the cluster gets a new key too. The HSM's own program asks for the present secret and the new one.",
+            "Change what unseals an HSM, while it serves: another type, passphrase, external key or set of shares, or other PCRs. The HSM gets a new root key, and with a new secret the cluster gets a new key too. The HSM's own program asks for the present secret and the new one.",
             "strongroom hsm set-root-of-trust --root-of-trust tpm2 --share-set /media/vault/shares",
             RunAsync,
             [CommandLineOptions.Directory, ClusterCommand.Cluster, Hsm, Kind, .. RootOfTrustOptions.Details, Shares]

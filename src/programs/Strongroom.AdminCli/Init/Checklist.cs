@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Apps;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Init;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Supervision;
@@ -74,7 +75,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
             }
         }
 
-        if (answers.RootOfTrust is not ("file" or "tpm2"))
+        if (RootsOfTrust.NeedsPerson(answers.RootOfTrust!))
         {
             Screen.Line("After each start of this machine:");
             if (service is null)

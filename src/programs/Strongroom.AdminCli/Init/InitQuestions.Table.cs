@@ -1,5 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Init;
 
 namespace Strongroom.AdminCli.Init;
@@ -76,18 +78,40 @@ internal static partial class InitQuestions
         },
         new(
             "root_of_trust",
-            "An HSM is sealed after each start. With a passphrase a person unseals it, with shares several people, with tpm2 the TPM of this machine. A copy of the disk is then useless. With a file it unseals itself, and anyone who copies the disk has the keys.",
+            "An HSM is sealed after each start. With a passphrase a person unseals it, with shares several people, with tpm2 the TPM of this machine, with pkcs11 a device, with kms another KMS. A copy of the disk is then useless. With a file it unseals itself, and anyone who copies the disk has the keys.",
             "What unseals the HSMs",
             answers => answers.RootOfTrust,
             (answers, text) => answers with { RootOfTrust = text }
         )
         {
             Default = _ => "passphrase",
-            Choices = ["passphrase", "shares", "tpm2", "tpm2+passphrase", "file"],
+            Choices = [.. RootsOfTrust.All.OrderBy(name => name == RootsOfTrust.InFile)],
+        },
+        new(
+            "external_key",
+            "The key must already exist in the device or in the other KMS: docs/operate/external-keys.md.",
+            "PKCS#11 URI or ARN of the key",
+            answers => answers.ExternalKey,
+            (answers, text) => answers with { ExternalKey = text }
+        )
+        {
+            Applies = answers => RootsOfTrust.IsExternal(answers.RootOfTrust),
+            Fault = RootOfTrustOptions.FindPin,
+        },
+        new(
+            "external_key_env",
+            "A file with lines NAME=VALUE contains the variables of the device's module, or the KMS's endpoint and access key.",
+            $"File with the key's variables, or '{InitAnswers.None}'",
+            answers => answers.ExternalKeyEnv,
+            (answers, text) => answers with { ExternalKeyEnv = text == InitAnswers.None ? text : Path.GetFullPath(text) }
+        )
+        {
+            Applies = answers => RootsOfTrust.IsExternal(answers.RootOfTrust),
+            Fault = text => text == InitAnswers.None || File.Exists(text) ? null : $"{text} is not a file.",
         },
         new(
             "share_set",
-            "The shares unseal the HSMs, or replace a TPM that has failed. They also open the backups. Create them first with `strongroom ceremony shares`.",
+            "The shares unseal the HSMs, or replace a TPM or external key that has failed. They also open the backups. Create them first with `strongroom ceremony shares`.",
             "Folder with share-set.json",
             answers => answers.ShareSet,
             (answers, text) => answers with { ShareSet = Path.GetFullPath(text) }

@@ -9,7 +9,7 @@ internal static class UnsealCommand
 {
     private static readonly Option<bool> Shares = new("--shares")
     {
-        Description = "use the recovery shares, because the TPM or the passphrase is not available",
+        Description = "use the recovery shares, because the TPM, the external key or the passphrase is not available",
     };
 
     public static Command Create() =>

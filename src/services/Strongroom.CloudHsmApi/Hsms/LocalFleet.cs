@@ -19,10 +19,9 @@ using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Hsms;
 
-/// <summary>The HSMs of this machine, which DIR's supervisor runs. Their root of trust is a file, because nobody is there to type a passphrase.</summary>
+/// <summary>The HSMs of this machine, which DIR's supervisor runs. Their root of trust is an external key or a file, because nobody can type a passphrase.</summary>
 internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 {
-    private const string RootOfTrust = "file";
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     private readonly PoolHosts _pool = new(layout, time);
@@ -62,10 +61,17 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     public async Task CheckNewAsync(ClusterEntry cluster, string zone, IPAddress? address, CancellationToken cancel)
     {
         var hsms = Hsms(cluster.Cluster);
-        if (hsms.FirstOrDefault(hsm => hsm.RootOfTrust != RootOfTrust) is { } other)
+        if (hsms.FirstOrDefault(hsm => hsm.RootOfTrust != RootsOfTrust.InFile && !RootsOfTrust.IsExternal(hsm.RootOfTrust)) is { } other)
         {
             throw new DeploymentException(
                 $"{other.Hsm} is unsealed by a {other.RootOfTrust}, which the API can't ask for. Add HSMs to this cluster with the command: strongroom hsm add."
+            );
+        }
+
+        if (hsms.Any(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust)) && IsInEtcd(cluster) && _pool.Choose("", cluster.Cluster, zone) is { } pooled)
+        {
+            throw new DeploymentException(
+                $"The HSMs of {cluster.Cluster} have an external key, which the API can't set up on {pooled.Address}. Use the command strongroom host enroll there."
             );
         }
 
@@ -299,7 +305,8 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     private async Task<HsmRecord> RestoreAsync(ClusterEntry cluster, HsmTask wanted, string file, CancellationToken cancel)
     {
         var backup = BackupFile.Read(file);
-        if (backup.RootOfTrust != RootOfTrust)
+        var usesExternalKey = backup.RootOfTrust == RootsOfTrust.Shares && FindWithExternalKey(cluster) is not null;
+        if (backup.RootOfTrust != RootsOfTrust.InFile && !usesExternalKey)
         {
             throw new DeploymentException(
                 $"The API can't ask for the {backup.RootOfTrust} of the backup. Delete this HSM and its cluster, and use the command strongroom restore."
@@ -314,15 +321,44 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         // The backup's KMS has its own accounts, which would replace those of the API's callers. So it waits until an administrator decides that.
         var kms = new KmsInBackups(layout);
+        var withKms = backup.HasKms && kms.TryReserve(cluster.DeployedIn(layout));
+        if (usesExternalKey)
+        {
+            string[] parts = withKms ? ["--kms-store", kms.StoreFor(cluster.DeployedIn(layout)), "--kms-files", kms.Arrival] : [];
+            await RestoreWithExternalKeyAsync(["restore", "--state", layout.Hsm(hsm.Id), "--backup", file, "--passphrase-stdin", .. parts], cancel);
+            return hsm;
+        }
+
         var rootKey = new RootKeyCopies(layout).FileOf(backup.Hsm);
         await using var control = Control(hsm.Hsm);
         await (
-            backup.HasKms && kms.TryReserve(cluster.DeployedIn(layout))
+            withKms
                 ? control.RestoreAsync(file, default, rootKey, kms.StoreFor(cluster.DeployedIn(layout)), kms.Arrival, cancel)
                 : control.RestoreAsync(file, default, rootKey, cancel)
         );
         return hsm;
     }
+
+    private static async Task RestoreWithExternalKeyAsync(string[] arguments, CancellationToken cancel)
+    {
+        try
+        {
+            await new UnattendedHsmCommands().RunAsync(arguments, takesPassphrase: false, cancel);
+        }
+        catch (DeploymentException refused)
+        {
+            throw new DeploymentException(
+                $"{refused.Message}. The API can't ask for shares. Delete this HSM and its cluster, and use the command strongroom restore.",
+                inner: refused
+            );
+        }
+    }
+
+    // Returns the HSM whose external key and recovery shares a new HSM gets. A cluster's first HSM gets those of another cluster.
+    private HsmRecord? FindWithExternalKey(ClusterEntry cluster) =>
+        (Hsms(cluster.Cluster) is [_, ..] own ? own : Read().Hsms)
+            .Where(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust))
+            .MinBy(hsm => RootsOfTrust.IsZeroized(layout.Hsm(hsm.Id)));
 
     // Replaces what an interrupted run has left by an HSM that is running, blank and certified.
     private async Task<HsmRecord> CreateFirstAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
@@ -348,7 +384,12 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         }
 
         var address = wanted.Address is null ? null : IPAddress.Parse(wanted.Address);
-        var choice = new NewHsm(RootOfTrust, wanted.Zone, Ceremony(Hsms(cluster.Cluster)), address) { Id = id };
+        var model = FindWithExternalKey(cluster);
+        var choice = new NewHsm(model?.RootOfTrust ?? RootsOfTrust.InFile, wanted.Zone, Ceremony(Hsms(cluster.Cluster)), address)
+        {
+            Id = id,
+            Like = model is null ? null : layout.Hsm(model.Id),
+        };
         return _provisioner.CreateAsync(cluster.DeployedIn(layout), choice, cancel);
     }
 

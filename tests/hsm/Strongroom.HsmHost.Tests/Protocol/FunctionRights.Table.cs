@@ -140,7 +140,7 @@ internal static class FunctionRights
         Alone(null, Reads, DescribeHsm, GetIdentityRequests, GetCertificates, ReadSharedRecords, InspectBackup, CountNewKeys),
         Alone(null, "the administrator of the host can also edit the files with these settings", WriteSharedRecord),
         Alone(null, NoAdminYet, InstallIdentity, CreateCluster, Initialize, LetHsmsJoin, RequestMembership, Join),
-        Alone(null, "it needs the passphrase or the shares", Unseal, GiveShare, SetRootOfTrust),
+        Alone(null, "it needs the passphrase or the shares", Unseal, GiveShare, SetRootOfTrust, SetExternalRoot),
         Alone(null, "only the HSM's root of trust opens the backup", Backup, BackupWithKms),
         Alone(null, "the restored store is served only after AcceptStore", Restore, RestoreWithKms, SkipEpochs),
         Alone(null, "it needs the keys of the HSM's own roots, and gives no new right", RenewIdentity),

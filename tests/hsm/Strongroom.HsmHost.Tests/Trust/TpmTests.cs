@@ -161,7 +161,7 @@ public sealed class TpmTests : IAsyncDisposable
         await CreateAsync("tpm2", "--pcrs", "none");
         var present = RootOfTrust.Of(RootOfTrustKind.Tpm2, _hsm.State, TestHsm.Hsm);
         using var root = present.OpenUnattended()!;
-        var choice = RootChoice.Of(RootOfTrustKind.Tpm2, null, null, "7", present.Described);
+        var choice = RootChoice.Of(RootOfTrustKind.Tpm2, null, null, "7", default, present.Described);
         var prepared = await DescribedRootOfTrust.PrepareAsync(_hsm.State, TestHsm.Hsm, root, choice, default, default, TestContext.Current.CancellationToken);
         if (wasInstalled)
         {

@@ -1,11 +1,17 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Strongroom.Hsm.Membership;
+using Strongroom.HsmHost.Trust.External;
 
 namespace Strongroom.HsmHost.Trust.Shares;
 
 /// <summary>An HSM's root key, encrypted for a set of shares. root.json and the HSM's backups contain it.</summary>
 internal sealed record ShareSlot(ShareSet Set, byte[] Envelope)
 {
+    /// <summary>Only in backups of an HSM with an external key. Releases that don't know it open the backup with the shares.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ExternalEnvelope? External { get; init; }
+
     public static ShareSlot Seal(ShareSet set, RootKey root, string hsm) => new(set, KeyEnvelope.Seal(set.PublicKey, Purpose(hsm), root.Bytes));
 
     /// <summary>Checks that combined shares open what is encrypted for a set. A set whose shares are lost would lock everybody out.</summary>

@@ -54,7 +54,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
             wanted = wanted with { Store = location };
         }
 
-        var hsm = await _provisioner.FindOrCreateFirstAsync(cluster, wanted with { RootOfTrust = root, Backup = path }, cancel);
+        var hsm = await _provisioner.FindOrCreateFirstAsync(cluster, wanted with { RootOfTrust = root, Like = path }, cancel);
         if (!layout.HasJoined(hsm.Id))
         {
             begun.Record(optionsToContinue);
@@ -154,14 +154,14 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         {
             throw new RefusalException(
                 "One recovery share opens this backup. One share is too few to be the root of trust of the new HSM.",
-                $"To use the TPM of this machine, {Options}. If it has none, add --root-of-trust passphrase."
+                $"To use the TPM of this machine, {Options}. If it has none, add --root-of-trust passphrase, or pkcs11 or kms with --external-key."
             );
         }
 
         if (shares is not null)
         {
             progress.Note(
-                $"The new HSM uses no TPM, even if {backup.Hsm} did. To use the TPM of this machine, {Options}, or run `strongroom hsm set-root-of-trust` later."
+                $"The new HSM uses no TPM or external key, even if {backup.Hsm} did. To use the TPM of this machine, {Options}, or run `strongroom hsm set-root-of-trust` later."
             );
         }
 

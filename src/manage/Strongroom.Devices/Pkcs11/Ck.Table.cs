@@ -1,8 +1,8 @@
 using Strongroom.Pkcs11;
 
-namespace Strongroom.Migration.Pkcs11;
+namespace Strongroom.Devices.Pkcs11;
 
-/// <summary>The numbers of PKCS#11 3.2 that a migration uses.</summary>
+/// <summary>The numbers of PKCS#11 3.2 that migrations and external keys use.</summary>
 internal static class Ck
 {
     public enum Class : ulong
@@ -166,6 +166,8 @@ internal static class Ck
         CKR_MECHANISM_PARAM_INVALID = Ckr.MechanismParamInvalid,
         CKR_OBJECT_HANDLE_INVALID = Ckr.ObjectHandleInvalid,
         CKR_PIN_INCORRECT = Ckr.PinIncorrect,
+        CKR_PIN_INVALID = Ckr.PinInvalid,
+        CKR_PIN_EXPIRED = Ckr.PinExpired,
         CKR_PIN_LEN_RANGE = Ckr.PinLenRange,
         CKR_PIN_LOCKED = Ckr.PinLocked,
         CKR_SESSION_HANDLE_INVALID = Ckr.SessionHandleInvalid,

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Strongroom.Migration.Pkcs11;
+namespace Strongroom.Devices.Pkcs11;
 
 /// <summary>Attributes of an object, or a template. Values have the form that PKCS#11 uses in memory.</summary>
 internal sealed class ObjectAttributes

@@ -1,9 +1,17 @@
-namespace Strongroom.Migration.Pkcs11;
+namespace Strongroom.Devices.Pkcs11;
 
 /// <summary>A token refused a call.</summary>
 internal sealed class Pkcs11Exception(Ck.Result result, string message) : Exception(message)
 {
     public Ck.Result Result { get; } = result;
+
+    public bool IsPinRefused =>
+        Result
+            is Ck.Result.CKR_PIN_INCORRECT
+                or Ck.Result.CKR_PIN_INVALID
+                or Ck.Result.CKR_PIN_LEN_RANGE
+                or Ck.Result.CKR_PIN_EXPIRED
+                or Ck.Result.CKR_PIN_LOCKED;
 
     /// <summary>True if the token or the login is gone, so that calls for other objects would fail too.</summary>
     public bool IsTokenLost =>

@@ -1,4 +1,4 @@
-namespace Strongroom.Migration.Pkcs11;
+namespace Strongroom.Devices.Pkcs11;
 
 internal sealed partial class Pkcs11Token
 {

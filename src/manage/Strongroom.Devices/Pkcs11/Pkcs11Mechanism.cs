@@ -1,6 +1,6 @@
 using Strongroom.Pkcs11;
 
-namespace Strongroom.Migration.Pkcs11;
+namespace Strongroom.Devices.Pkcs11;
 
 /// <summary>A mechanism with its parameter.</summary>
 /// <param name="Fields">The members of the parameter's C structure: a <c>ulong</c> for a number or a null pointer, a <c>byte[]</c> for a pointer.</param>

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Strongroom.Migration.Pkcs11;
+namespace Strongroom.Devices.Pkcs11;
 
 /// <summary>The native memory of one call. On 64-bit Linux, pointers and CK_ULONG are both words of 8 bytes.</summary>
 internal sealed unsafe class NativeArguments : IDisposable

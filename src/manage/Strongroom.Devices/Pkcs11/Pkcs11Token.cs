@@ -3,21 +3,20 @@ using System.Text;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Pkcs11;
 
-namespace Strongroom.Migration.Pkcs11;
+namespace Strongroom.Devices.Pkcs11;
 
 /// <summary>A session with a token of any PKCS#11 module. Only one thread may use it.</summary>
 internal sealed unsafe partial class Pkcs11Token : IDisposable
 {
     private const int MaxSlots = 1024;
-    private const int SizeOfTokenInfo = 208;
-    private const int SizeOfLabel = 32;
     private const ulong SerialReadWriteSession = Ckf.SerialSession | Ckf.RwSession;
     private const ulong NormalUser = 1;
     private readonly ulong _functions;
     private readonly ulong _lastCause; // SR_LastCause; 0 in the modules of other vendors
     private ulong _session;
 
-    private Pkcs11Token(string module)
+    /// <summary>Loads a module. Call <see cref="OpenSession"/> next.</summary>
+    public Pkcs11Token(string module)
     {
         Label = module;
         using var memory = new NativeArguments();
@@ -58,7 +57,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         var token = new Pkcs11Token(module);
         try
         {
-            token.OpenSession(label);
+            token.OpenSession(token.Choose(label));
             return token;
         }
         catch
@@ -66,6 +65,37 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
             token.Dispose();
             throw;
         }
+    }
+
+    public List<PresentToken> ListTokens()
+    {
+        using var memory = new NativeArguments();
+        var (slots, count, info) = (memory.Room(MaxSlots * sizeof(ulong)), memory.Words(MaxSlots), memory.Room(PresentToken.SizeOfInfo));
+        Call(Ck.Function.C_GetSlotList, 1, slots, count);
+        List<PresentToken> tokens = [];
+        for (var index = 0; index < (int)Math.Min(NativeArguments.Word(count), MaxSlots); index++)
+        {
+            // SoftHSM always offers an empty token without a label.
+            var slot = NativeArguments.Word(slots, index);
+            if (
+                Try(Ck.Function.C_GetTokenInfo, slot, info) == Ck.Result.CKR_OK
+                && PresentToken.Parse(slot, NativeArguments.Read(info, PresentToken.SizeOfInfo)) is { Label.Length: > 0 } token
+            )
+            {
+                tokens.Add(token);
+            }
+        }
+
+        return tokens;
+    }
+
+    public void OpenSession(PresentToken token)
+    {
+        using var memory = new NativeArguments();
+        Label = Printable.Text(token.Label);
+        var session = memory.Words(0);
+        Call(Ck.Function.C_OpenSession, token.Slot, SerialReadWriteSession, 0, 0, session);
+        _session = NativeArguments.Word(session);
     }
 
     public void LogIn(ReadOnlySpan<byte> pin)
@@ -89,25 +119,9 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         return ((delegate* unmanaged<ulong, ulong, ulong, ulong, ulong, ulong, ulong, ulong, ulong>)function)(a[0], a[1], a[2], a[3], a[4], a[5], a[6], a[7]);
     }
 
-    private void OpenSession(string? label)
+    private PresentToken Choose(string? label)
     {
-        using var memory = new NativeArguments();
-        var (slots, count, info) = (memory.Room(MaxSlots * sizeof(ulong)), memory.Words(MaxSlots), memory.Room(SizeOfTokenInfo));
-        Call(Ck.Function.C_GetSlotList, 1, slots, count);
-        List<(ulong Slot, string Label)> tokens = [];
-        for (var index = 0; index < (int)Math.Min(NativeArguments.Word(count), MaxSlots); index++)
-        {
-            // SoftHSM always offers an empty token without a label.
-            var slot = NativeArguments.Word(slots, index);
-            if (
-                Try(Ck.Function.C_GetTokenInfo, slot, info) == Ck.Result.CKR_OK
-                && Encoding.UTF8.GetString(NativeArguments.Read(info, SizeOfLabel)).TrimEnd(' ', '\0') is { Length: > 0 } name
-            )
-            {
-                tokens.Add((slot, name));
-            }
-        }
-
+        var tokens = ListTokens();
         var matching = tokens.FindAll(token => label is null || token.Label == label);
         if (matching.Count != 1)
         {
@@ -119,10 +133,7 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
             );
         }
 
-        Label = Printable.Text(matching[0].Label);
-        var session = memory.Words(0);
-        Call(Ck.Function.C_OpenSession, matching[0].Slot, SerialReadWriteSession, 0, 0, session);
-        _session = NativeArguments.Word(session);
+        return matching[0];
     }
 
     // The first word of the list is its version.

@@ -1,0 +1,46 @@
+using System.Diagnostics;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Hsms;
+
+/// <summary>Tries the external keys of HSMs. A running HSM does not use its key, so a lost key would otherwise show only at the next start.</summary>
+internal static class ExternalKeyTrial
+{
+    public static async Task<List<DoctorFinding>> RunAsync(Layout layout, IEnumerable<HsmStatus> hsms, CancellationToken cancel)
+    {
+        List<DoctorFinding> findings = [];
+        foreach (var hsm in hsms)
+        {
+            if (await FindFaultAsync(layout, hsm, cancel) is { } fault)
+            {
+                findings.Add(new($"{hsm.Hsm} may need its recovery shares at its next start: {fault}", HowToRepair(layout, hsm), IsFault: true));
+            }
+            else if (RootsOfTrust.ExternalKeyOf(layout.Hsm(hsm.Id)) is { } key)
+            {
+                findings.Add(new($"the key {key} unseals {hsm.Hsm}"));
+            }
+        }
+
+        return findings;
+    }
+
+    /// <summary>Returns null if the key works, or if the HSM has none.</summary>
+    public static async Task<string?> FindFaultAsync(Layout layout, HsmStatus hsm, CancellationToken cancel)
+    {
+        if (RootsOfTrust.ExternalKeyOf(layout.Hsm(hsm.Id)) is null)
+        {
+            return null;
+        }
+
+        // The program has its own time limit.
+        var start = HsmProgram.StartInfo(["try-external-key", "--state", layout.Hsm(hsm.Id)]);
+        start.RedirectStandardError = true;
+        using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");
+        var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
+        return process.ExitCode == 0 ? null : errors.Replace("strongroom-hsm: ", "", StringComparison.Ordinal).Trim();
+    }
+
+    public static string HowToRepair(Layout layout, HsmStatus hsm) =>
+        $"Remove the cause. If the key is lost, choose another one while the HSM is unsealed:\n    {OwnCommand.In(layout, "hsm set-root-of-trust", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm, "--shares", "--external-key", "KEY")}";
+}

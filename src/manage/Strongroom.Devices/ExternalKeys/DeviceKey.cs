@@ -1,0 +1,112 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Deployment.Diagnosis;
+using Strongroom.Devices.Pkcs11;
+
+namespace Strongroom.Devices.ExternalKeys;
+
+/// <summary>
+/// An RSA key in a PKCS#11 token. The secret is encrypted in software, because some devices have no operations with public keys. A wrapped secret is the
+/// index of its scheme, followed by the ciphertext.
+/// </summary>
+internal sealed class DeviceKey(KeyUse use) : IExternalKey
+{
+    // Stored data refers to this order. OAEP does not depend on the collision resistance of its hash, and SoftHSM 2.6 offers only SHA-1.
+    private static readonly (RSAEncryptionPadding Padding, Pkcs11Mechanism Mechanism)[] Schemes =
+    [
+        (RSAEncryptionPadding.OaepSHA256, Pkcs11Mechanism.OaepSha256),
+        (RSAEncryptionPadding.OaepSHA1, Pkcs11Mechanism.OaepSha1),
+    ];
+
+    private readonly Pkcs11Uri _uri = new(use.Key);
+
+    public Task<byte[]> WrapAsync(byte[] secret, CancellationToken cancel) => Task.FromResult(WithKey((token, key) => Wrap(token, key, secret)));
+
+    public Task<byte[]> UnwrapAsync(byte[] wrapped, CancellationToken cancel) =>
+        wrapped is [var scheme, ..] && scheme < Schemes.Length
+            ? Task.FromResult(WithKey((token, key) => Unwrap(token, key, wrapped)))
+            : throw new RefusalException("The secret was encrypted with a scheme that this release does not know.", "Install a newer release.");
+
+    private static byte[] Unwrap(Pkcs11Token token, ulong key, byte[] wrapped)
+    {
+        try
+        {
+            return token.Decrypt(Schemes[wrapped[0]].Mechanism, key, wrapped[1..]);
+        }
+        catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
+        {
+            throw new RefusalException($"{refused.Message}.", "Check whether the key was replaced, or its permissions were changed.");
+        }
+    }
+
+    private static byte[] Wrap(Pkcs11Token token, ulong key, byte[] secret)
+    {
+        using var rsa = ReadPublicKey(token, key);
+        var cause = "it returns a wrong result";
+        foreach (var (index, scheme) in Schemes.Index())
+        {
+            try
+            {
+                var encrypted = rsa.Encrypt(secret, scheme.Padding);
+                if (CryptographicOperations.FixedTimeEquals(token.Decrypt(scheme.Mechanism, key, encrypted), secret))
+                {
+                    return [(byte)index, .. encrypted];
+                }
+            }
+            catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
+            {
+                cause = refused.Message;
+            }
+        }
+
+        throw new RefusalException($"The key does not decrypt with RSA-OAEP: {cause}.", "Use a key that allows CKM_RSA_PKCS_OAEP with SHA-256 or SHA-1.");
+    }
+
+    private static RSA ReadPublicKey(Pkcs11Token token, ulong key)
+    {
+        var values = token.Read(key, Ck.Attribute.Modulus, Ck.Attribute.PublicExponent);
+        var modulus = values[Ck.Attribute.Modulus].AsSpan().TrimStart((byte)0).ToArray();
+
+        // Before PKCS#11 2.40, a private key did not have to show its exponent. The trial in Wrap fails if the usual one is wrong.
+        return modulus.Length * 8 is >= 2048 and <= 8192
+            ? RSA.Create(new RSAParameters { Modulus = modulus, Exponent = values[Ck.Attribute.PublicExponent] is [_, ..] exponent ? exponent : [1, 0, 1] })
+            : throw new RefusalException("The key is not an RSA key of 2048 to 8192 bits.", "Generate such a key in the token.");
+    }
+
+    private byte[] WithKey(Func<Pkcs11Token, ulong, byte[]> task)
+    {
+        KeyProcess.SetVariables(use.ReadVariables());
+        var pin = use.ReadPrivate(_uri.PinFile).Split('\n')[0].TrimEnd('\r');
+        if (pin is "")
+        {
+            throw new RefusalException($"The first line of {_uri.PinFile} is empty.", "Write the PIN there.");
+        }
+
+        using var guard = new PinGuard(use.Layout);
+        using var token = new Pkcs11Token(_uri.Module);
+        var chosen = Choose(token.ListTokens());
+        token.OpenSession(chosen);
+        guard.Send(chosen, pin, _uri.PinFile, () => token.LogIn(Encoding.UTF8.GetBytes(pin)));
+        return token.Find(_uri.ToTemplate()) switch
+        {
+            [var key] => task(token, key),
+            [] => throw new RefusalException("The token has no such private key.", "Check id and object in the URI."),
+            var keys => throw new RefusalException($"The token has {keys.Count} such private keys.", "Name one with id in the URI."),
+        };
+    }
+
+    private PresentToken Choose(List<PresentToken> tokens) =>
+        tokens.FindAll(_uri.Matches) switch
+        {
+            [{ Manufacturer: "Strongroom" } own] when use.IsTrial && OwnKeyServices.HasToken(use.Layout, own.Serial) => throw new RefusalException(
+                "The token is a cluster of this deployment, which can't unseal itself.",
+                "Use a device or another deployment."
+            ),
+            [var only] => only,
+            [] => throw new RefusalException(
+                $"The token is absent. The module finds {(tokens is [] ? "none" : string.Join(", ", tokens.Take(4).Select(token => $"'{token.Label}' with the serial {token.Serial}")))}.",
+                "Connect the device, and check the module's variables in --external-key-env."
+            ),
+            var several => throw new RefusalException($"{several.Count} tokens match.", "Name one with serial in the URI."),
+        };
+}

@@ -1,0 +1,70 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Devices.Pkcs11;
+
+namespace Strongroom.Devices.ExternalKeys;
+
+/// <summary>
+/// Answers one call of an HSM, in a process that the HSM has started for it. An HSM of an earlier release can be the caller, so the format is fixed. The
+/// arguments are: wrap, unwrap or try; the root of trust; the key; the file of variables; the HSM's id; DIR. The answer has one byte that is 0 for success,
+/// the length in two bytes (big-endian), and the result or the cause of the failure.
+/// </summary>
+public static class ExternalKeyCall
+{
+    private const int MaxCauseLength = 600;
+
+    private static readonly Dictionary<string, Func<KeyUse, IExternalKey>> Kinds = new()
+    {
+        [RootsOfTrust.Pkcs11] = use => new DeviceKey(use),
+        [RootsOfTrust.Kms] = use => new ForeignKmsKey(use),
+    };
+
+    /// <param name="input">Contains the secret or the wrapped secret.</param>
+    public static async Task AnswerAsync(string[] arguments, Stream input, CancellationToken cancel)
+    {
+        await using var output = KeyProcess.Isolate();
+        using var given = new MemoryStream();
+        await input.CopyToAsync(given, cancel);
+        var (status, answer) = ((byte)0, Array.Empty<byte>());
+        try
+        {
+            answer = await RunAsync(arguments, given.ToArray(), cancel);
+        }
+        catch (Exception failed)
+            when (failed
+                    is RefusalException
+                        or Pkcs11Exception
+                        or KmsClientException
+                        or DeploymentException
+                        or IdentityException
+                        or IOException
+                        or UnauthorizedAccessException
+                        or CryptographicException
+                        or FormatException
+            )
+        {
+            var cause = Printable.Text($"{failed.Message} {(failed as RefusalException)?.Remedy}").TrimEnd(' ', '.');
+            (status, answer) = (1, Encoding.ASCII.GetBytes(cause[..Math.Min(cause.Length, MaxCauseLength)]));
+        }
+
+        await output.WriteAsync((byte[])[status, (byte)(answer.Length >> 8), (byte)answer.Length, .. answer], cancel);
+    }
+
+    private static Task<byte[]> RunAsync(string[] arguments, byte[] input, CancellationToken cancel)
+    {
+        if (
+            arguments is not [("wrap" or "unwrap" or "try") and var verb, var kind, var name, var variables, var hsm, var directory]
+            || !Kinds.TryGetValue(kind, out var open)
+        )
+        {
+            throw new RefusalException("This release of strongroom does not know the call.", "Install the same release of all programs.");
+        }
+
+        var key = open(new KeyUse(new Layout(directory), name, variables, hsm, IsTrial: verb != "unwrap"));
+        return verb == "wrap" ? key.WrapAsync(input, cancel) : key.UnwrapAsync(input, cancel);
+    }
+}

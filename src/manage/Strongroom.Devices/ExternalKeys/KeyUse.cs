@@ -1,0 +1,50 @@
+using Strongroom.Deployment.Processes;
+
+namespace Strongroom.Devices.ExternalKeys;
+
+/// <summary>One use of an external key by an HSM.</summary>
+/// <param name="Key">The value of --external-key.</param>
+/// <param name="VariablesFile">The value of --external-key-env, or "".</param>
+/// <param name="Hsm">The HSM to which the secret belongs.</param>
+/// <param name="IsTrial">Whether to refuse a set-up that works now, but would not work when the machine starts.</param>
+internal sealed record KeyUse(Layout Layout, string Key, string VariablesFile, string Hsm, bool IsTrial)
+{
+    /// <summary>Reads the lines NAME=VALUE. No message contains a value, because it can be a secret.</summary>
+    public Dictionary<string, string> ReadVariables()
+    {
+        var variables = new Dictionary<string, string>();
+        var lines = VariablesFile is "" ? [] : ReadPrivate(VariablesFile).Split('\n', StringSplitOptions.TrimEntries);
+        foreach (var (index, line) in lines.Index().Where(line => line.Item is not ("" or ['#', ..])))
+        {
+            if (
+                line.Split('=', 2) is not [{ Length: > 0 } name, [not ('"' or '\''), ..] value]
+                || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_')
+                || !variables.TryAdd(name, value)
+            )
+            {
+                throw new RefusalException(
+                    $"Line {index + 1} of {VariablesFile} is invalid.",
+                    "Write each variable once, as NAME=VALUE, without quotation marks or export."
+                );
+            }
+        }
+
+        return variables;
+    }
+
+    /// <summary>Reads a file that can contain a secret.</summary>
+    public string ReadPrivate(string path)
+    {
+        if (IsTrial && ServiceUnit.Installed(Layout) is not null && ServiceUnit.FindHiddenFolder(path) is { } folder)
+        {
+            throw new RefusalException($"The service can't see {path}, because it is below {folder}.", "Move it, for example to /etc/strongroom.");
+        }
+
+        if (IsTrial && (File.GetUnixFileMode(path) & (UnixFileMode.OtherRead | UnixFileMode.OtherWrite)) != 0)
+        {
+            throw new RefusalException($"All users have access to {path}.", "Run chmod o-rw on it.");
+        }
+
+        return File.ReadAllText(path);
+    }
+}

@@ -1,0 +1,87 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Devices.Pkcs11;
+using Strongroom.Files;
+
+namespace Strongroom.Devices.ExternalKeys;
+
+/// <summary>
+/// Keeps retries from locking a token. DIR/pins has an empty file for each PIN that was sent to a token. The file's name tells whether the token accepted
+/// it. All HSMs of DIR share these files, and only one process at a time has a guard.
+/// </summary>
+internal sealed class PinGuard : IDisposable
+{
+    private const int WouldBlock = 11; // EWOULDBLOCK
+    private readonly string _folder;
+    private readonly IDisposable _lock;
+
+    public PinGuard(Layout layout)
+    {
+        _folder = Directory.CreateDirectory(Path.Combine(layout.Root, "pins"), PrivateFile.OwnerOnlyDirectory).FullName;
+        try
+        {
+            _lock = FileLock.Take(Path.Combine(_folder, "lock"));
+        }
+        catch (IOException busy) when (busy.HResult == WouldBlock)
+        {
+            throw new RefusalException("Another HSM or command is still waiting for the device.", "Check the device or the network.", busy);
+        }
+    }
+
+    /// <summary>Calls <paramref name="logIn"/>, unless this could bring the token closer to being locked.</summary>
+    public void Send(PresentToken token, string pin, string pinFile, Action logIn)
+    {
+        if (token.IsLocked || token.IsAtFinalTry)
+        {
+            throw token.IsLocked
+                ? new RefusalException("The token's PIN is locked.", "Unlock it with the vendor's tool.")
+                : new RefusalException("One more wrong PIN would lock the token, so none is sent.", "Log in once with the vendor's tool.");
+        }
+
+        // Two bytes tell a corrected PIN from the refused one, and are too few to identify a PIN.
+        var name = Path.Combine(_folder, $"{Hash($"{token.Manufacturer}\n{token.Serial}\n{token.Label}", 8)}-{Hash(pin, 2)}");
+        var (accepted, refused) = (name + ".accepted", name + ".refused");
+        var remedy = $"Correct {pinFile}. If that PIN is right, delete {refused}.";
+        if (File.Exists(refused))
+        {
+            throw new RefusalException("The token did not accept this PIN earlier, so it is not sent again.", remedy);
+        }
+
+        // A new PIN counts as refused if this process dies. A proven PIN does not, or one lost answer would stop unattended starts.
+        var isNew = !File.Exists(accepted);
+        if (isNew)
+        {
+            PrivateFile.Write(refused, "");
+            DiskSync.DirectoryOf(_folder);
+        }
+
+        try
+        {
+            logIn();
+        }
+        catch (Pkcs11Exception absent) when (absent.Result is Ck.Result.CKR_DEVICE_REMOVED or Ck.Result.CKR_TOKEN_NOT_PRESENT)
+        {
+            File.Delete(refused);
+            throw;
+        }
+        catch (Pkcs11Exception failed) when (isNew || failed.IsPinRefused)
+        {
+            Mark(accepted, refused);
+            throw new RefusalException($"{failed.Message}. This PIN is not sent again.", remedy);
+        }
+
+        Mark(refused, accepted);
+    }
+
+    public void Dispose() => _lock.Dispose();
+
+    private static void Mark(string from, string to)
+    {
+        if (File.Exists(from))
+        {
+            DurableFile.Rename(from, to);
+        }
+    }
+
+    private static string Hash(string text, int length) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, length);
+}
