@@ -11,6 +11,7 @@ public sealed record Caller(string AccountId, string Arn, string UserId)
 
     /// <summary>
     /// ARN of the user who assumed the role, directly or through other roles. Null for a user, and in sessions from earlier releases.
+    /// For a web identity, the ARN of its provider, a colon and its subject.
     /// </summary>
     public string? TakenOnBy { get; init; }
 
@@ -19,6 +20,9 @@ public sealed record Caller(string AccountId, string Arn, string UserId)
 
     /// <summary>When the temporary credentials were issued. Null if the caller signs with an access key.</summary>
     public DateTimeOffset? SessionBegan { get; init; }
+
+    /// <summary>Null unless the caller is a role's session with policies, tags or a web identity.</summary>
+    public SessionScope? Scope { get; init; }
 
     /// <summary>The ARN that policies and grants contain. For a session, this is the ARN of its role.</summary>
     public string PrincipalArn => RoleArn ?? Arn;

@@ -9,6 +9,7 @@ public sealed class CallerRights
     private readonly KnownIdentities? _identities;
     private readonly Caller? _caller;
     private readonly Policy[] _policies;
+    private readonly Policy[]? _sessionPolicies;
     private readonly DateTimeOffset _now;
     private readonly string? _service;
 
@@ -16,7 +17,13 @@ public sealed class CallerRights
     private Dictionary<string, string[]>? _context;
 
     internal CallerRights(KnownIdentities? identities, Caller? caller, Dictionary<string, string[]>? context) =>
-        (_identities, _caller, _context, _policies) = (identities, caller, context, identities?.PoliciesOf(caller!) ?? []);
+        (_identities, _caller, _context, _policies, _sessionPolicies) = (
+            identities,
+            caller,
+            context,
+            identities?.PoliciesOf(caller!) ?? [],
+            identities?.SessionPoliciesOf(caller!)
+        );
 
     internal CallerRights(KnownIdentities identities, Caller caller, CallOrigin origin, DateTimeOffset now, string service)
         : this(identities, caller, context: null) => (Origin, _now, _service) = (origin, now, service);
@@ -25,13 +32,13 @@ public sealed class CallerRights
     public static CallerRights None => new(null, null, []);
 
     /// <summary>The request's values of condition keys. An API adds its own values before it decides.</summary>
-    public Dictionary<string, string[]> Context => _context ??= ConditionKeys.Of(_caller!, Origin!.Value, _now, _service);
+    public Dictionary<string, string[]> Context => _context ??= CreateContext();
 
     /// <summary>Where the call comes from. Null if it is not known.</summary>
     public CallOrigin? Origin { get; }
 
     /// <summary>Whether a decision by the caller's own policies can depend on <see cref="Context"/>.</summary>
-    public bool NeedsValues => Array.Exists(_policies, static policy => policy.NeedsValues);
+    public bool NeedsValues => _sessionPolicies is not null || Array.Exists(_policies, static policy => policy.NeedsValues);
 
     /// <summary>
     /// Adds a value of a condition key that ends with a name chosen by clients, such as the name of a tag. Names that differ only in upper
@@ -46,11 +53,13 @@ public sealed class CallerRights
     /// <summary>The deployment's first account. It is used if a request names no account.</summary>
     public string? FirstAccount => _identities?.Record.Accounts[0];
 
-    /// <summary>Decides only by the caller's own policies.</summary>
+    /// <summary>Decides only by the caller's own policies. Session policies deny all that they don't allow, so no key policy or grant can exceed them.</summary>
     /// <param name="action">For example kms:Encrypt.</param>
     /// <param name="resource">An ARN or *.</param>
     public Decision Decide(string action, string resource) =>
-        Policy.Decide(_policies, NeedsValues ? new PolicyRequest(action, resource, Context) : PolicyRequest.WithoutValues(action, resource));
+        DecideBySession(action, resource) != Decision.Allowed
+            ? Decision.Denied
+            : Policy.Decide(_policies, NeedsValues ? new PolicyRequest(action, resource, Context) : PolicyRequest.WithoutValues(action, resource));
 
     /// <summary>Returns the best decision that a call could get, whatever its unknown values are. This does not authorise a call.</summary>
     public Decision Forecast(string action, string resource, Known known) => Forecast(action, resource, new Outlook(known));
@@ -125,12 +134,40 @@ public sealed class CallerRights
     /// <exception cref="AwsException">AccessDeniedException: a policy denies the action, or no policy allows it.</exception>
     public void Require(string action, string resource) => Require(action, resource, Decide(action, resource));
 
+    /// <summary>Returns the end of AWS's message for <see cref="Decision.Denied"/>.</summary>
+    public string ExplainDenial(string action, string resource) =>
+        DecideBySession(action, resource) switch
+        {
+            Decision.Allowed => "with an explicit deny in an identity-based policy",
+            Decision.Denied => "with an explicit deny in a session policy",
+            _ => $"because no session policy allows the {action} action",
+        };
+
+    private Decision DecideBySession(string action, string resource) =>
+        _sessionPolicies is null ? Decision.Allowed : Policy.Decide(_sessionPolicies, new PolicyRequest(action, resource, Context));
+
+    private Dictionary<string, string[]> CreateContext()
+    {
+        var context = ConditionKeys.Of(_caller!, Origin!.Value, _now, _service);
+        context.SetTags("aws:PrincipalTag", _identities!.TagsOf(_caller!));
+        if (_caller!.Scope is { } scope)
+        {
+            context.SetTags("aws:PrincipalTag", scope.Tags);
+            foreach (var (key, values) in scope.Claims ?? [])
+            {
+                context[key] = values;
+            }
+        }
+
+        return context;
+    }
+
     private void Require(string action, string resource, Decision decision)
     {
         var reason = decision switch
         {
             Decision.Allowed => null,
-            Decision.Denied => "with an explicit deny in an identity-based policy",
+            Decision.Denied => ExplainDenial(action, resource),
             _ => $"because no identity-based policy allows the {action} action",
         };
         if (reason is not null)

@@ -29,10 +29,8 @@ internal static class PolicyFindings
                     .. all.Users.SelectMany(user => Of(user.Arn, user.Policies)),
                     .. all.AllGroups().SelectMany(group => Of($"the group {group.Name}", group.Policies)),
                     .. all.AllRoles().SelectMany(role => Of(role.Arn, role.Policies)),
-                    .. all.AllRoles()
-                        .SelectMany(role =>
-                            ResourcePolicy.ParseTrust(role.Trust).FindIdleStatements().Select(idle => $"the trust policy of {role.Arn}: {idle}")
-                        ),
+                    .. all.AllManagedPolicies().SelectMany(policy => Of($"the account {policy.Account}", [new(policy.Name, policy.Document)])),
+                    .. all.AllRoles().SelectMany(role => role.FindIdleTrust().Select(idle => $"the trust policy of {role.Arn}: {idle}")),
                 ]
                 : [];
         }

@@ -19,47 +19,41 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
             .With("ListUsers", "", _ => "*", shown.ListUsers)
             .With("ListGroups", "", _ => "*", shown.ListGroups)
             .With("ListRoles", "", _ => "*", shown.ListRoles)
-            .With("GetUser", "UserName", UserArn, call => Refusing(() => shown.Of(call, UserOf(Record, call))))
-            .With("GetGroup", "GroupName", GroupArn, call => Refusing(() => IdentityDocuments.Of(call, GroupOf(Record, call), GroupArn(call))))
-            .With("GetRole", "RoleName", RoleArn, call => Refusing(() => shown.Of(call, RoleOf(Record, call))))
+            .With("GetUser", "UserName", ResourceOf, call => Refusing(() => shown.Of(call, UserOf(Record, call))))
+            .With("GetGroup", "GroupName", ResourceOf, call => Refusing(() => IdentityDocuments.Of(call, GroupOf(Record, call))))
+            .With("GetRole", "RoleName", ResourceOf, call => Refusing(() => shown.Of(call, RoleOf(Record, call))))
             // The KMS answers, so only this permission is checked here.
             .With("SimulatePrincipalPolicy", "", _ => "*", _ => []);
 
-        Add("UserName", UserArn, "CreateUser", "DeleteUser", "CreateAccessKey");
-        Add("UserName AccessKeyId Status", UserArn, "UpdateAccessKey");
-        Add("UserName AccessKeyId", UserArn, "DeleteAccessKey");
-        AddPolicies("User", UserArn);
+        Add("UserName", "CreateUser", "DeleteUser", "CreateAccessKey");
+        Add("UserName AccessKeyId Status", "UpdateAccessKey");
+        Add("UserName AccessKeyId", "DeleteAccessKey");
+        AddPolicies("User");
 
-        Add("GroupName", GroupArn, "CreateGroup", "DeleteGroup");
-        Add("GroupName UserName", GroupArn, "AddUserToGroup", "RemoveUserFromGroup");
-        AddPolicies("Group", GroupArn);
+        Add("GroupName", "CreateGroup", "DeleteGroup");
+        Add("GroupName UserName", "AddUserToGroup", "RemoveUserFromGroup");
+        AddPolicies("Group");
 
-        Add("RoleName PolicyDocument", RoleArn, "CreateRole", "UpdateAssumeRolePolicy");
-        Add("RoleName", RoleArn, "DeleteRole");
-        AddPolicies("Role", RoleArn);
+        Add("RoleName PolicyDocument", "CreateRole", "UpdateAssumeRolePolicy");
+        Add("RoleName", "DeleteRole");
+        AddPolicies("Role");
         return api;
 
-        void Add(string members, Func<AwsCall, string> resource, params string[] names) =>
-            Array.ForEach(names, name => api.With(name, members, resource, call => Run(call, members.Split(' '))));
+        void Add(string members, params string[] names) =>
+            Array.ForEach(names, name => api.With(name, members, ResourceOf, call => Run(call, members.Split(' '))));
 
-        void AddPolicies(string kind, Func<AwsCall, string> resource)
+        void AddPolicies(string kind)
         {
-            Add($"{kind}Name PolicyName PolicyDocument", resource, $"Put{kind}Policy");
-            Add($"{kind}Name PolicyName", resource, $"Delete{kind}Policy");
+            Add($"{kind}Name PolicyName PolicyDocument", $"Put{kind}Policy");
+            Add($"{kind}Name PolicyName", $"Delete{kind}Policy");
         }
     }
 
-    /// <summary>Returns the ARN of the user that the member UserName names, even if that user does not exist.</summary>
-    public string UserArn(AwsCall call) =>
-        Array.Find(Record.Users, user => user.Account == call.Caller.AccountId && user.Name == call.Input.Text("UserName"))?.Arn
-        ?? Arn(call, "user", "UserName");
+    /// <inheritdoc cref="IamTarget.Prepare"/>
+    public string ResourceOf(AwsCall call) => IamTarget.Prepare(call, Record);
 
     /// <exception cref="AwsException">The user that the member UserName names does not exist.</exception>
     public User FindUser(AwsCall call) => Refusing(() => UserOf(Record, call));
-
-    private static string Arn(AwsCall call, string kind, string member) => $"arn:aws:iam::{call.Caller.AccountId}:{kind}/{call.Input.Text(member)}";
-
-    private static string GroupArn(AwsCall call) => Arn(call, "group", "GroupName");
 
     private static User UserOf(IdentityRecord all, AwsCall call) => all.Find(call.Caller.AccountId, call.Input.Text("UserName"));
 
@@ -78,10 +72,6 @@ public sealed class IamOperations(IdentityStore identities, TimeProvider time)
             throw new AwsException("InvalidInput", refusal.Message);
         }
     }
-
-    private string RoleArn(AwsCall call) =>
-        Array.Find(Record.AllRoles(), role => role.Account == call.Caller.AccountId && role.Name == call.Input.Text("RoleName"))?.Arn
-        ?? Arn(call, "role", "RoleName");
 
     private JsonObject Run(AwsCall call, string[] members)
     {

@@ -9,12 +9,13 @@ internal sealed class IdentityDocuments(IdentityStore identities)
 {
     private IdentityRecord Record => identities.Read().Record;
 
-    public static JsonObject Of(AwsCall call, Group group, string arn) =>
+    public static JsonObject Of(AwsCall call, Group group) =>
         new()
         {
-            ["Arn"] = arn,
+            ["Arn"] = group.Arn,
             ["Members"] = Names(group.Members),
-            ["Policies"] = If(call, "GetGroupPolicy", arn, () => Policies(group.Policies)),
+            ["Policies"] = If(call, "GetGroupPolicy", group.Arn, () => Policies(group.Policies)),
+            ["Attached"] = If(call, "ListAttachedGroupPolicies", group.Arn, () => Names(group.Attached ?? [])),
         };
 
     public JsonObject Of(AwsCall call, User user) =>
@@ -27,6 +28,7 @@ internal sealed class IdentityDocuments(IdentityStore identities)
                 Names(GroupsOf(call).Where(group => group.Members.Contains(user.Name)).Select(group => group.Name))
             ),
             ["Policies"] = If(call, "GetUserPolicy", user.Arn, () => Policies(user.Policies)),
+            ["Attached"] = If(call, "ListAttachedUserPolicies", user.Arn, () => Names(user.Attached ?? [])),
             ["AccessKeys"] = If(call, "ListAccessKeys", user.Arn, () => Keys(user)),
         };
 
@@ -39,6 +41,7 @@ internal sealed class IdentityDocuments(IdentityStore identities)
             ["MaxSessionDuration"] = role.LongestSession,
             ["Trust"] = Record.Show(role.Trust, role.TrustedIds),
             ["Policies"] = If(call, "GetRolePolicy", role.Arn, () => Policies(role.Policies)),
+            ["Attached"] = If(call, "ListAttachedRolePolicies", role.Arn, () => Names(role.Attached ?? [])),
         };
 
     public JsonObject ListUsers(AwsCall call) =>
@@ -47,8 +50,7 @@ internal sealed class IdentityDocuments(IdentityStore identities)
     public JsonObject ListRoles(AwsCall call) =>
         List(Record.AllRoles().Where(role => role.Account == call.Caller.AccountId).Select(role => (role.Name, role.Arn, (DateTimeOffset?)role.Created)));
 
-    public JsonObject ListGroups(AwsCall call) =>
-        List(GroupsOf(call).Select(group => (group.Name, $"arn:aws:iam::{group.Account}:group/{group.Name}", (DateTimeOffset?)null)));
+    public JsonObject ListGroups(AwsCall call) => List(GroupsOf(call).Select(group => (group.Name, group.Arn, (DateTimeOffset?)null)));
 
     private static JsonObject List(IEnumerable<(string Name, string Arn, DateTimeOffset? Created)> all) =>
         new()

@@ -12,13 +12,13 @@ public static partial class IdentityChanges
     /// <summary>Returns the user, or throws an exception if it does not exist.</summary>
     public static User Find(this IdentityRecord record, string account, string name) =>
         Array.Find(record.Users, user => user.Account == account && user.Name == name)
-        ?? throw new IdentityException($"The user with name {name} cannot be found in account {account}.");
+        ?? throw IdentityException.Missing($"The user with name {name} cannot be found in account {account}.");
 
     /// <summary>Returns the account that a command applies to: the named one, or else the first one.</summary>
     public static string Account(this IdentityRecord record, string? named) =>
         named is null ? record.Accounts[0]
         : record.Accounts.Contains(named) ? named
-        : throw new IdentityException($"There is no account {named}. The accounts are: {string.Join(", ", record.Accounts)}.");
+        : throw IdentityException.Missing($"There is no account {named}. The accounts are: {string.Join(", ", record.Accounts)}.");
 
     /// <param name="account">The randomly chosen number of the new account.</param>
     public static IdentityRecord WithAccount(this IdentityRecord record, out string account)
@@ -32,9 +32,9 @@ public static partial class IdentityChanges
 
     /// <param name="account">Number of the new account, 12 digits.</param>
     public static IdentityRecord WithAccount(this IdentityRecord record, string account) =>
-        !IsAccount(account) ? throw new IdentityException($"'{account}' is not an account number, which has 12 digits.")
-        : record.Accounts.Contains(account) ? throw new IdentityException($"The account {account} already exists.")
-        : record.Accounts.Length == MaxAccounts ? throw new IdentityException($"There are already {MaxAccounts} accounts, which is the maximum.")
+        !IsAccount(account) ? throw IdentityException.Invalid($"'{account}' is not an account number, which has 12 digits.")
+        : record.Accounts.Contains(account) ? throw IdentityException.Exists($"The account {account} already exists.")
+        : record.Accounts.Length == MaxAccounts ? throw IdentityException.Limit($"There are already {MaxAccounts} accounts, which is the maximum.")
         : record with { Accounts = [.. record.Accounts, account] };
 
     /// <summary>Whether a text has the form of an account number.</summary>
@@ -45,11 +45,11 @@ public static partial class IdentityChanges
         CheckName(name, "user");
         if (record.Users.Length == MaxUsers)
         {
-            throw new IdentityException($"There are already {MaxUsers} users, which is the maximum.");
+            throw IdentityException.Limit($"There are already {MaxUsers} users, which is the maximum.");
         }
 
         return record.Users.Any(user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-            ? throw new IdentityException($"User with name {name} already exists.")
+            ? throw IdentityException.Exists($"User with name {name} already exists.")
             : record with
             {
                 Users = [.. record.Users, new User(account, name, UniqueId.Of("AIDA"), now, [], []) { Path = CheckPath(path) }],
@@ -74,7 +74,9 @@ public static partial class IdentityChanges
     public static IdentityRecord WithKey(this IdentityRecord record, User user, AccessKey key) =>
         user.Keys.Length < User.MaxKeys
             ? record.Replace(user, user with { Keys = [.. user.Keys, key] })
-            : throw new IdentityException($"{user.Name} already has {User.MaxKeys} access keys, which is the maximum. Delete the one that is no longer used.");
+            : throw IdentityException.Limit(
+                $"{user.Name} already has {User.MaxKeys} access keys, which is the maximum. Delete the one that is no longer used."
+            );
 
     /// <summary>Disables an access key, or enables it again.</summary>
     public static IdentityRecord WithKeyDisabled(this IdentityRecord record, string id, bool isDisabled)
@@ -103,9 +105,26 @@ public static partial class IdentityChanges
     /// <param name="owner">Name of the user, role or group, for messages.</param>
     public static UserPolicy[] Add(UserPolicy[] policies, UserPolicy policy, string owner)
     {
+        Check(policy);
+
+        UserPolicy[] changed = [.. policies.Where(other => other.Name != policy.Name), policy];
+        return changed.Length <= User.MaxPolicies
+            ? changed
+            : throw IdentityException.Limit($"{owner} already has {User.MaxPolicies} policies, which is the maximum.");
+    }
+
+    /// <summary>Returns the policies without the one with this name.</summary>
+    public static UserPolicy[] Remove(UserPolicy[] policies, string name) =>
+        policies.Any(policy => policy.Name == name)
+            ? [.. policies.Where(policy => policy.Name != name)]
+            : throw IdentityException.Missing($"The policy with name {name} cannot be found.");
+
+    /// <exception cref="IdentityException">The name or the document of a new policy is not valid.</exception>
+    internal static void Check(UserPolicy policy)
+    {
         if (!PolicyName().IsMatch(policy.Name))
         {
-            throw new IdentityException($"'{policy.Name}' is not a valid policy name. Use 1 to 128 letters, digits and +=,.@-_");
+            throw IdentityException.Invalid($"'{policy.Name}' is not a valid policy name. Use 1 to 128 letters, digits and +=,.@-_");
         }
 
         try
@@ -114,27 +133,16 @@ public static partial class IdentityChanges
         }
         catch (PolicyException malformed)
         {
-            throw new IdentityException($"The policy is not valid: {malformed.Message}", malformed);
+            throw IdentityException.Malformed($"The policy is not valid: {malformed.Message}", malformed);
         }
-
-        UserPolicy[] changed = [.. policies.Where(other => other.Name != policy.Name), policy];
-        return changed.Length <= User.MaxPolicies
-            ? changed
-            : throw new IdentityException($"{owner} already has {User.MaxPolicies} policies, which is the maximum.");
     }
-
-    /// <summary>Returns the policies without the one with this name.</summary>
-    public static UserPolicy[] Remove(UserPolicy[] policies, string name) =>
-        policies.Any(policy => policy.Name == name)
-            ? [.. policies.Where(policy => policy.Name != name)]
-            : throw new IdentityException($"The policy with name {name} cannot be found.");
 
     /// <exception cref="IdentityException">This is not a valid name for a user, role or group.</exception>
     internal static void CheckName(string name, string what)
     {
         if (!UserName().IsMatch(name))
         {
-            throw new IdentityException($"'{name}' is not a valid {what} name. Use 1 to 64 letters, digits and +=,.@-_");
+            throw IdentityException.Invalid($"'{name}' is not a valid {what} name. Use 1 to 64 letters, digits and +=,.@-_");
         }
     }
 
@@ -143,10 +151,13 @@ public static partial class IdentityChanges
     internal static string? CheckPath(string path) =>
         path == "/" ? null
         : ValidPath().IsMatch(path) ? path
-        : throw new IdentityException($"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them.");
+        : throw IdentityException.Invalid(
+            $"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them."
+        );
 
     private static User OwnerOfKey(this IdentityRecord record, string id) =>
-        Array.Find(record.Users, user => user.Keys.Any(key => key.Id == id)) ?? throw new IdentityException($"The Access Key with id {id} cannot be found.");
+        Array.Find(record.Users, user => user.Keys.Any(key => key.Id == id))
+        ?? throw IdentityException.Missing($"The Access Key with id {id} cannot be found.");
 
     private static IdentityRecord Replace(this IdentityRecord record, User old, User changed) =>
         record with

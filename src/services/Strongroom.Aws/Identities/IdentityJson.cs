@@ -8,6 +8,7 @@ namespace Strongroom.Aws.Identities;
 [JsonSerializable(typeof(User))]
 [JsonSerializable(typeof(Role))]
 [JsonSerializable(typeof(Group))]
+[JsonSerializable(typeof(IdentityRecords.Head))]
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(SessionKey))]
 [JsonSerializable(typeof(SessionTokens.Session))]

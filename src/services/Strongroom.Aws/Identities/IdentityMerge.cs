@@ -20,6 +20,8 @@ public static class IdentityMerge
         var joined = second with
         {
             Accounts = Join(common?.Accounts, first.Accounts, second.Accounts, account => account, Newer),
+            ManagedPolicies = Union(first.ManagedPolicies, second.ManagedPolicies, policy => policy.Arn),
+            Providers = Union(first.Providers, second.Providers, provider => provider.Arn),
             Users = OneOfEachName(users, user => (user.Account, user.Name), Join),
             Roles = OneOfEachName(Join(common?.Roles, first.AllRoles(), second.AllRoles(), role => role.Id, Join), role => (role.Account, role.Name), Join),
         };
@@ -46,6 +48,8 @@ public static class IdentityMerge
     private static User Join(User? old, User first, User second) =>
         second with
         {
+            Attached = Union(first.Attached, second.Attached, arn => arn),
+            Tags = Union(first.Tags, second.Tags, tag => tag.Key.ToUpperInvariant())?.ToDictionary(),
             Keys = Join(old?.Keys, first.Keys, second.Keys, key => key.Id, Newer),
             Policies = Join(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
         };
@@ -55,6 +59,9 @@ public static class IdentityMerge
         var trusting = old is not null && TrustOf(old) == TrustOf(second) ? first : second;
         return second with
         {
+            Attached = Union(first.Attached, second.Attached, arn => arn),
+            Tags = Union(first.Tags, second.Tags, tag => tag.Key.ToUpperInvariant())?.ToDictionary(),
+            HasCurrentTrust = trusting.HasCurrentTrust,
             Trust = trusting.Trust,
             TrustedIds = trusting.TrustedIds,
             Policies = Join(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
@@ -65,9 +72,13 @@ public static class IdentityMerge
     private static Group Join(Group? old, Group first, Group second) =>
         second with
         {
+            Attached = Union(first.Attached, second.Attached, arn => arn),
             Members = Join(old?.Members, first.Members, second.Members, id => id, Newer),
             Policies = Join(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
         };
+
+    // Only release 0.1 had common identities, and it had none of these items. So none can have been deleted since.
+    private static T[]? Union<T>(IEnumerable<T>? first, IEnumerable<T>? second, Func<T, string> id) => (second ?? []).UnionBy(first ?? [], id).OrNull();
 
     private static T Newer<T>(T? old, T first, T second) => Equals(old, second) ? first : second;
 
@@ -114,5 +125,8 @@ public static class IdentityMerge
     }
 
     private static string TrustOf(Role role) =>
-        string.Join('\n', [role.Trust, .. (role.TrustedIds ?? []).Select(one => $"{one.Key} {one.Value}").Order(StringComparer.Ordinal)]);
+        string.Join(
+            '\n',
+            [role.Trust, $"{role.HasCurrentTrust}", .. (role.TrustedIds ?? []).Select(one => $"{one.Key} {one.Value}").Order(StringComparer.Ordinal)]
+        );
 }

@@ -1,61 +1,118 @@
-using System.Globalization;
 using Strongroom.Aws.Policies;
 
 namespace Strongroom.Aws.Identities;
 
-/// <summary>Every change of accounts, users, roles and groups, with the names of AWS IAM. Commands and the console both use this table.</summary>
+/// <summary>Every change of accounts, users, roles and groups, with the names of AWS IAM. Commands, the console and the IAM API use this table.</summary>
 public static class IdentityOperations
 {
     private const int DefaultSession = 3600;
 
-    private static readonly Dictionary<string, Func<Call, IdentityRecord>> Table = new()
+    private static readonly Dictionary<string, Func<IdentityCall, IdentityRecord>> Table = new()
     {
         ["CreateAccount"] = CreateAccount,
-        ["CreateUser"] = call => call.All.WithUser(call.Account, call["UserName"], call.Now, call.Optional("Path") ?? "/"),
-        ["DeleteUser"] = call => call.All.WithoutUser(call.User),
+        ["CreateUser"] = call => call.Then(call.All.WithUser(call.Account, call["UserName"], call.Now, call.Path), made => made.Tag(made.User)),
+        ["DeleteUser"] = call => call.All.WithoutUser(call.Deletable(call.User)),
         ["CreateAccessKey"] = CreateAccessKey,
         ["UpdateAccessKey"] = call => call.All.WithKeyDisabled(call.KeyId, call["Status"] != "Active"),
         ["DeleteAccessKey"] = call => call.All.WithoutKey(call.KeyId),
         ["PutUserPolicy"] = call => call.All.WithPolicies(call.User, call.Put(call.User.Policies, call.User.Name)),
         ["DeleteUserPolicy"] = call => call.All.WithPolicies(call.User, call.Delete(call.User.Policies)),
-        ["CreateGroup"] = call => call.All.WithGroup(call.Account, call["GroupName"]),
-        ["DeleteGroup"] = call => call.All.WithoutGroup(call.Group),
+        ["CreateGroup"] = call =>
+            call.Then(call.All.WithGroup(call.Account, call["GroupName"]), made =>
+                made.With(made.Group with { Path = IdentityChanges.CheckPath(call.Path), Created = call.Now })
+            ),
+        ["DeleteGroup"] = call => call.All.WithoutGroup(call.Deletable(call.Group)),
         ["AddUserToGroup"] = call => call.With(call.Group with { Members = [.. call.Group.Members.Union([call.User.Name])] }),
         ["RemoveUserFromGroup"] = call => call.With(call.Group with { Members = [.. call.Group.Members.Except([call.User.Name])] }),
         ["PutGroupPolicy"] = call => call.With(call.Group with { Policies = call.Put(call.Group.Policies, call.Group.Name) }),
         ["DeleteGroupPolicy"] = call => call.With(call.Group with { Policies = call.Delete(call.Group.Policies) }),
-        ["CreateRole"] = call =>
-            DescribeRole(
-                call with
-                {
-                    All = call.All.WithRole(
-                        call.Account,
-                        call["RoleName"],
-                        call["PolicyDocument"],
-                        call.MaxSession ?? DefaultSession,
-                        call.Now,
-                        call.Optional("Path") ?? "/"
-                    ),
-                }
-            ),
+        ["CreateRole"] = CreateRole,
+        ["UpdateRole"] = UpdateRole,
+        ["UpdateRoleDescription"] = UpdateRole,
         ["UpdateAssumeRolePolicy"] = call => DescribeRole(call with { All = call.All.WithTrust(call.Role, call.Optional("PolicyDocument"), call.MaxSession) }),
-        ["DeleteRole"] = call => call.All.WithoutRole(call.Role),
+        ["DeleteRole"] = call => call.All.WithoutRole(call.Deletable(call.Role)),
         ["PutRolePolicy"] = call => call.All.WithPolicies(call.Role, call.Put(call.Role.Policies, call.Role.Name)),
         ["DeleteRolePolicy"] = call => call.All.WithPolicies(call.Role, call.Delete(call.Role.Policies)),
+        ["CreatePolicy"] = CreatePolicy,
+        ["DeletePolicy"] = call => call.All.WithoutManagedPolicy(call.Policy),
+        ["CreatePolicyVersion"] = call => call.With(call.Policy.WithVersion(call["PolicyDocument"], call.Optional("SetAsDefault") == "true", call.Now)),
+        ["SetDefaultPolicyVersion"] = call => call.With(call.Policy with { DefaultVersion = call.Policy.FindVersion(call["VersionId"]).Id }),
+        ["DeletePolicyVersion"] = call => call.With(call.Policy.WithoutVersion(call["VersionId"])),
+        ["AttachUserPolicy"] = call => call.All.Attach(call.User, call.Policy),
+        ["DetachUserPolicy"] = call => call.All.Detach(call.User, call.Policy),
+        ["AttachGroupPolicy"] = call => call.All.Attach(call.Group, call.Policy),
+        ["DetachGroupPolicy"] = call => call.All.Detach(call.Group, call.Policy),
+        ["AttachRolePolicy"] = call => call.All.Attach(call.Role, call.Policy),
+        ["DetachRolePolicy"] = call => call.All.Detach(call.Role, call.Policy),
+        ["TagUser"] = call => call.Tag(call.User),
+        ["UntagUser"] = call => call.Untag(call.User),
+        ["TagRole"] = call => call.Tag(call.Role),
+        ["UntagRole"] = call => call.Untag(call.Role),
+        ["TagPolicy"] = call => call.Tag(call.Policy),
+        ["UntagPolicy"] = call => call.Untag(call.Policy),
+        ["TagOpenIDConnectProvider"] = call => call.Tag(call.Provider),
+        ["UntagOpenIDConnectProvider"] = call => call.Untag(call.Provider),
+        ["CreateOpenIDConnectProvider"] = call => PutProvider(call, existing: null),
+        ["PutOpenIDConnectProvider"] = call => PutProvider(call, call.All.ProviderOf(call.Account, call["Url"])),
+        ["DeleteOpenIDConnectProvider"] = call => call.All.WithoutProvider(call.Provider),
+        ["AddClientIDToOpenIDConnectProvider"] = call =>
+            call.All.WithProvider(call.Provider with { Audiences = [.. call.Provider.Audiences.Union([call["ClientID"]])] }),
+        ["RemoveClientIDFromOpenIDConnectProvider"] = call =>
+            call.All.WithProvider(call.Provider with { Audiences = [.. call.Provider.Audiences.Except([call["ClientID"]])] }),
+        ["UpdateOpenIDConnectProviderThumbprint"] = call => call.All.WithProvider(call.Provider with { Thumbprints = call.Texts("ThumbprintList") }),
+        ["EnableIamApi"] = call => call.All with { ServesApi = true },
+        ["DisableIamApi"] = call => call.All with { ServesApi = false },
     };
 
     /// <summary>Commits an operation, and returns its output. The caller has checked the permission.</summary>
     /// <exception cref="IdentityException">The operation is refused, or was not committed.</exception>
-    public static Dictionary<string, string> Run(this IdentityStore identities, IdentityOperation operation, DateTimeOffset now)
+    public static Dictionary<string, string> Run(this IdentityStore identities, IdentityOperation operation, DateTimeOffset now) =>
+        identities.Commit(operation, now).Output;
+
+    /// <summary>Like <see cref="Run"/>, but also returns the identities as this operation has left them.</summary>
+    internal static IdentityCall Commit(this IdentityStore identities, IdentityOperation operation, DateTimeOffset now)
     {
         var run = Table.GetValueOrDefault(operation.Name)
             ?? throw new IdentityException($"The servers don't know {operation.Name}. Restart them: strongroom up");
         Dictionary<string, string> output = [];
-        identities.Change(all => run(new Call(all, operation, now, output)));
-        return output;
+        IdentityRecord? changed = null;
+        identities.Change(all => changed = run(new(all, operation, now, output)));
+        return new(changed!, operation, now, output);
     }
 
-    private static IdentityRecord CreateAccount(Call call)
+    private static IdentityRecord CreateRole(IdentityCall call)
+    {
+        var created = call.All.WithRole(call.Account, call["RoleName"], call["PolicyDocument"], call.MaxSession ?? DefaultSession, call.Now, call.Path);
+        var tagged = call.Then(created, made => made.Tag(made.Role));
+        return call.Then(call.Then(tagged, UpdateRole), DescribeRole);
+    }
+
+    private static IdentityRecord UpdateRole(IdentityCall call)
+    {
+        var role = call.Optional("Description") is { } text ? call.Role with { Description = text.Length > 0 ? text : null } : call.Role;
+        return call.With(role).WithTrust(role, trust: null, call.MaxSession);
+    }
+
+    private static IdentityRecord CreatePolicy(IdentityCall call)
+    {
+        var policy = call.All.NewManagedPolicy(call.Account, call["PolicyName"], call.Now).WithVersion(call["PolicyDocument"], isDefault: true, call.Now);
+        return call.Tag(policy with { Path = IdentityChanges.CheckPath(call.Path), Description = call.Optional("Description") });
+    }
+
+    private static IdentityRecord PutProvider(IdentityCall call, OidcProvider? existing)
+    {
+        var provider = (existing ?? call.All.NewProvider(call.Account, call["Url"], call.Now)) with
+        {
+            Audiences = call.Texts("ClientIDList"),
+            Thumbprints = call.Texts("ThumbprintList"),
+            Keys = call.Optional("Keys") is { } keys ? IssuerFiles.CheckKeys(keys) : null,
+            Authorities = call.Optional("Authorities") is { } pem ? IssuerFiles.CheckAuthorities(pem) : null,
+        };
+        call.Output["Arn"] = provider.Arn;
+        return call.Then(call.All.WithProvider(provider), made => made.Tag(provider));
+    }
+
+    private static IdentityRecord CreateAccount(IdentityCall call)
     {
         var number = call.Optional("AccountId");
         var changed = number is null ? call.All.WithAccount(out number) : call.All.WithAccount(number);
@@ -63,7 +120,7 @@ public static class IdentityOperations
         return changed;
     }
 
-    private static IdentityRecord CreateAccessKey(Call call)
+    private static IdentityRecord CreateAccessKey(IdentityCall call)
     {
         var key = UniqueId.AccessKey(call.Now);
         (call.Output["AccessKeyId"], call.Output["SecretAccessKey"]) = (key.Id, key.Secret);
@@ -71,40 +128,12 @@ public static class IdentityOperations
     }
 
     // UnknownPrincipals has one line for each principal of the trust policy that does not exist.
-    private static IdentityRecord DescribeRole(Call call)
+    private static IdentityRecord DescribeRole(IdentityCall call)
     {
         call.Output["Arn"] = call.Role.Arn;
-        call.Output["UnknownPrincipals"] = string.Join('\n', ResourcePolicy.ParseTrust(call.Role.Trust).Principals.Where(name => !call.All.HasPrincipal(name)));
+        var trust = ResourcePolicy.ParseTrust(call.Role.Trust);
+        var unregistered = trust.Providers.Except(call.All.AllProviders().Select(provider => provider.Arn));
+        call.Output["UnknownPrincipals"] = string.Join('\n', trust.Principals.Where(name => !call.All.HasPrincipal(name)).Concat(unregistered));
         return call.All;
-    }
-
-    private sealed record Call(IdentityRecord All, IdentityOperation Operation, DateTimeOffset Now, Dictionary<string, string> Output)
-    {
-        public string Account => All.Account(Operation.Account);
-
-        public User User => All.Find(Account, this["UserName"]);
-
-        public Group Group => All.FindGroup(Account, this["GroupName"]);
-
-        public Role Role => All.FindRole(Account, this["RoleName"]);
-
-        public int? MaxSession => Optional("MaxSessionDuration") is { } seconds ? int.Parse(seconds, CultureInfo.InvariantCulture) : null;
-
-        // The console's permission is for a user, so the key must be one of that user's.
-        public string KeyId =>
-            Optional("UserName") is null || User.Keys.Any(key => key.Id == this["AccessKeyId"])
-                ? this["AccessKeyId"]
-                : throw new IdentityException($"The Access Key with id {this["AccessKeyId"]} cannot be found.");
-
-        public string this[string member] => Optional(member) ?? throw new IdentityException($"{Operation.Name} needs {member}.");
-
-        public string? Optional(string member) => Operation.Input.GetValueOrDefault(member);
-
-        public IdentityRecord With(Group changed) => All.With(Group, changed);
-
-        public UserPolicy[] Put(UserPolicy[] policies, string owner) =>
-            IdentityChanges.Add(policies, new UserPolicy(this["PolicyName"], this["PolicyDocument"]), owner);
-
-        public UserPolicy[] Delete(UserPolicy[] policies) => IdentityChanges.Remove(policies, this["PolicyName"]);
     }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Strongroom.Aws.Identities;
 
 /// <summary>All accounts, users, roles and groups of a deployment. Immutable: each change returns a new record.</summary>
@@ -7,6 +9,16 @@ namespace Strongroom.Aws.Identities;
 /// <param name="Groups">The groups of all accounts. Null if there are none yet.</param>
 public sealed record IdentityRecord(int Format, string[] Accounts, User[] Users, Role[]? Roles = null, Group[]? Groups = null)
 {
-    /// <summary>The format that this version writes. Newer formats are refused.</summary>
+    /// <summary>The format of the single document of release 0.1. <see cref="IdentityRecords"/> has the format of the records.</summary>
     public const int CurrentFormat = 1;
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ManagedPolicy[]? ManagedPolicies { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public OidcProvider[]? Providers { get; init; }
+
+    /// <summary>Whether an admin has turned the IAM API on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ServesApi { get; init; }
 }

@@ -3,40 +3,85 @@ using Strongroom.Aws.Records;
 namespace Strongroom.Aws.Identities;
 
 /// <summary>Stores each user, role and group as one of the deployment's records, with its policies and access keys.</summary>
+/// <remarks>
+/// Format 2 adds managed policies, providers, tags, paths of groups, descriptions and the IAM API. It is written only while one of them is in use. Its
+/// record of the accounts is an object instead of a list. So releases before 0.7.0 refuse all callers, and can't ignore or drop a restriction.
+/// </remarks>
 public static class IdentityRecords
 {
     private const string AllAccounts = "all";
+    private const int NewestFormat = 2;
 
     private static readonly RecordKind<string[]> Accounts = new("accounts", IdentityJson.Default.StringArray, _ => AllAccounts);
+    private static readonly RecordKind<Head> Heads = new(Accounts.Folder, IdentityJson.Default.Head, _ => AllAccounts);
+    private static readonly RecordKind<ManagedPolicy> ManagedPolicies = new("managed-policies", IdentityJson.Default.ManagedPolicy, policy => policy.Id);
+    private static readonly RecordKind<OidcProvider> Providers = new("oidc-providers", IdentityJson.Default.OidcProvider, provider => provider.Id);
     private static readonly RecordKind<User> Users = new("users", IdentityJson.Default.User, user => $"{user.Account}/{user.Name}");
     private static readonly RecordKind<Role> Roles = new("roles", IdentityJson.Default.Role, role => $"{role.Account}/{role.Name}");
     private static readonly RecordKind<Group> Groups = new("groups", IdentityJson.Default.Group, group => $"{group.Account}/{group.Name}");
 
     /// <summary>Returns users and roles in the order of their creation. Returns null if there is no account yet.</summary>
     public static IdentityRecord? Identities(this RecordSet records) =>
-        records.Find(Accounts, AllAccounts) is not { } accounts
+        HeadOf(records) is not { } head
             ? null
             : new IdentityRecord(
                 IdentityRecord.CurrentFormat,
-                accounts,
+                head.Accounts,
                 [.. records.All(Users).OrderBy(user => user.Created)],
                 [.. records.All(Roles).OrderBy(role => role.Created)],
                 [.. records.All(Groups)]
-            );
+            )
+            {
+                ManagedPolicies = records.All(ManagedPolicies).OrNull(),
+                Providers = records.All(Providers).OrNull(),
+                ServesApi = head.ServesApi,
+            };
+
+    /// <summary>Returns the format in which the identities are stored.</summary>
+    public static int IdentityFormat(this RecordSet records) => HeadOf(records)?.Format ?? 1;
 
     /// <summary>Finds one user without parsing the others.</summary>
     public static User? UserOfFirstAccount(this RecordSet records, string name) =>
-        records.Find(Accounts, AllAccounts) is [var first, ..] ? records.Find(Users, $"{first}/{name}") : null;
+        HeadOf(records)?.Accounts is [var first, ..] ? records.Find(Users, $"{first}/{name}") : null;
 
     /// <param name="identities">Null removes all.</param>
     public static RecordSet WithIdentities(this RecordSet records, IdentityRecord? identities) =>
-        records
-            .WithOnly(Accounts, identities is null ? [] : [identities.Accounts])
+        WithHead(records, identities)
+            .WithOnly(ManagedPolicies, identities?.ManagedPolicies ?? [])
+            .WithOnly(Providers, identities?.Providers ?? [])
             .WithOnly(Users, identities?.Users ?? [])
             .WithOnly(Roles, identities?.Roles ?? [])
             .WithOnly(Groups, identities?.Groups ?? []);
 
     /// <summary>Whether another set certainly has the same identities. This takes constant time.</summary>
     public static bool SharesIdentities(this RecordSet records, RecordSet other) =>
-        records.Shares(Accounts, other) && records.Shares(Users, other) && records.Shares(Roles, other) && records.Shares(Groups, other);
+        records.Shares(Accounts, other)
+        && records.Shares(Users, other)
+        && records.Shares(Roles, other)
+        && records.Shares(Groups, other)
+        && records.Shares(ManagedPolicies, other)
+        && records.Shares(Providers, other);
+
+    internal static bool ServesIamApi(this RecordSet records) => HeadOf(records) is { ServesApi: true };
+
+    private static Head? HeadOf(RecordSet records) =>
+        records.ContentOf($"{Accounts.Folder}/{AllAccounts}") switch
+        {
+            null => null,
+            [(byte)'{', ..] => records.Find(Heads, AllAccounts) is { Format: NewestFormat } head
+                ? head
+                : throw new IdentityException("The identities are stored in a newer format. Upgrade this server."),
+            _ => new(1, records.Find(Accounts, AllAccounts)!, ServesApi: false),
+        };
+
+    private static RecordSet WithHead(RecordSet records, IdentityRecord? identities) =>
+        identities is null ? records.WithOnly(Accounts, [])
+        : FitsFirstFormat(identities) ? records.With(Accounts, identities.Accounts)
+        : records.With(Heads, new(NewestFormat, identities.Accounts, identities.ServesApi));
+
+    private static bool FitsFirstFormat(IdentityRecord identities) =>
+        identities is { ServesApi: false, ManagedPolicies: null, Providers: null }
+        && !identities.Holders().Any(holder => holder is { Tags: not null } or Group { Path: not null } or Role { Description: not null });
+
+    internal sealed record Head(int Format, string[] Accounts, bool ServesApi);
 }

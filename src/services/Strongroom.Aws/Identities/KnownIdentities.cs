@@ -8,11 +8,17 @@ namespace Strongroom.Aws.Identities;
 public sealed class KnownIdentities
 {
     private readonly Dictionary<string, Credential> _keys = [];
+    private readonly Dictionary<string, Dictionary<string, string>?> _tags;
     private readonly ConcurrentDictionary<string, Policy[]> _policies = new();
 
     internal KnownIdentities(IdentityRecord record)
     {
         Record = record;
+        _tags = record
+            .Users.Select(user => (user.Id, user.Tags))
+            .Concat(record.AllRoles().Select(role => (role.Id, role.Tags)))
+            .Where(one => one.Tags is not null)
+            .ToDictionary();
         foreach (var user in record.Users)
         {
             foreach (var key in user.Keys.Where(key => !key.IsDisabled))
@@ -35,13 +41,28 @@ public sealed class KnownIdentities
     internal Credential? FindKey(string id) => _keys.GetValueOrDefault(id);
 
     /// <summary>Returns the policies of a user or role. Empty if it does not exist.</summary>
-    internal Policy[] PoliciesOf(Caller caller) =>
-        _policies.GetOrAdd(caller.PrincipalId, static (id, record) => [.. PoliciesOf(record, id).Select(policy => Policy.Parse(policy.Document))], Record);
+    internal Policy[] PoliciesOf(Caller caller) => PoliciesOf(caller.PrincipalId);
 
-    private static IEnumerable<UserPolicy> PoliciesOf(IdentityRecord record, string id) =>
-        Array.Find(record.Users, user => user.Id == id) is { } found
-            ? found.Policies.Concat(
-                record.AllGroups().Where(group => group.Account == found.Account && group.Members.Contains(found.Name)).SelectMany(group => group.Policies)
-            )
-            : Array.Find(record.AllRoles(), role => role.Id == id)?.Policies ?? [];
+    /// <summary>Returns null if the caller has no session policies. If one was deleted, nothing is allowed, because it may have had a Deny.</summary>
+    internal Policy[]? SessionPoliciesOf(Caller caller) =>
+        caller.Scope is null or { Policy: null, PolicyIds: null } ? null
+        : Array.ConvertAll(caller.Scope.PolicyIds ?? [], PoliciesOf) is var managed && managed.All(found => found is not [])
+            ? [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(found => found)]
+        : [];
+
+    /// <summary>Returns the tags of a user or role, or null.</summary>
+    internal Dictionary<string, string>? TagsOf(Caller caller) => _tags.GetValueOrDefault(caller.PrincipalId);
+
+    private Policy[] PoliciesOf(string id) => _policies.GetOrAdd(id, static (id, record) => [.. DocumentsOf(record, id).Select(Policy.Parse)], Record);
+
+    private static IEnumerable<string> DocumentsOf(IdentityRecord record, string id)
+    {
+        IPolicyHolder[] holders = Array.Find(record.Users, user => user.Id == id) is { } found
+            ? [found, .. record.GroupsOf(found)]
+            : [.. record.AllRoles().Where(role => role.Id == id)];
+        return holders
+            .SelectMany(record.PoliciesOf)
+            .Select(policy => policy.Document)
+            .Concat(record.AllManagedPolicies().Where(policy => policy.Id == id).Select(policy => policy.Document));
+    }
 }

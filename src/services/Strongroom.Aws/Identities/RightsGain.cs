@@ -24,6 +24,8 @@ public static class RightsGain
         "users",
         "roles",
         "groups",
+        "managed-policies",
+        "oidc-providers",
         "session-keys",
         "services",
         "imports",
@@ -110,9 +112,10 @@ public static class RightsGain
 
             Compare(
                 user.Arn,
-                old is null ? [] : [.. old.Policies, .. oldGroups[(old.Account, old.Name)]],
-                [.. user.Policies, .. newGroups[(user.Account, user.Name)]]
+                old is null ? [] : [.. before!.PoliciesOf(old), .. oldGroups[(old.Account, old.Name)]],
+                [.. after!.PoliciesOf(user), .. newGroups[(user.Account, user.Name)]]
             );
+            CompareTags(old, user);
         }
 
         foreach (var role in after?.AllRoles() ?? [])
@@ -121,6 +124,7 @@ public static class RightsGain
             if (
                 old is null
                 || old.Trust != role.Trust
+                || (role.HasCurrentTrust && !old.HasCurrentTrust)
                 || old.LongestSession < role.LongestSession
                 || (role.TrustedIds ?? []).Except(old.TrustedIds ?? []).Any()
             )
@@ -128,10 +132,26 @@ public static class RightsGain
                 gains.Add(($"set the trust policy {Compact(role.Trust)}, with sessions of up to {role.LongestSession} s, of", role.Arn));
             }
 
-            Compare(role.Arn, old?.Policies ?? [], role.Policies);
+            Compare(role.Arn, old is null ? [] : [.. before!.PoliciesOf(old)], [.. after!.PoliciesOf(role)]);
+            CompareTags(old, role);
+        }
+
+        gains.AddRange(OfProviders(before?.Providers ?? [], after?.Providers ?? []));
+        if (after is { ServesApi: true } && before is not { ServesApi: true })
+        {
+            gains.Add(("turn on the IAM API for", "all accounts"));
         }
 
         return gains.GroupBy(gain => gain.Change, gain => gain.Holder).Select(same => $"{same.Key} {string.Join(", ", same)}");
+
+        // A policy can allow by a principal's tag, and also deny by it. So each change counts.
+        void CompareTags(IIamEntity? old, IIamEntity now)
+        {
+            if (TagsOf(old) != TagsOf(now))
+            {
+                gains.Add(($"set the tags [{TagsOf(now)}] of", now.Arn));
+            }
+        }
 
         // Removing a Deny gives a right too.
         void Compare(string holder, UserPolicy[] old, UserPolicy[] now)
@@ -146,11 +166,23 @@ public static class RightsGain
         }
     }
 
+    private static string TagsOf(IIamEntity? entity) => entity?.Tags is { } tags ? string.Join(", ", tags.Select(tag => $"'{tag.Key}': '{tag.Value}'")) : "";
+
+    private static IEnumerable<(string Change, string Holder)> OfProviders(OidcProvider[] before, OidcProvider[] after) =>
+        from provider in after
+        let old = Array.Find(before, other => other.Id == provider.Id && other.Arn == provider.Arn)
+        where old?.KeySource != provider.KeySource || provider.Audiences.Except(old!.Audiences).Any()
+        let audiences = Members.Array(provider.Audiences.Select(audience => (JsonNode)audience)).ToJsonString()
+        let keys = provider.Keys is { } stored ? $"the key set with the SHA-256 {Hash(stored)}" : "the issuer's published keys"
+        let authorities = provider.Authorities is { } pem ? $", trusting the CAs with the SHA-256 {Hash(pem)}" : ""
+        let pins = provider.Thumbprints is [] ? "" : $", trusting the thumbprints {string.Join(' ', provider.Thumbprints)}"
+        select ($"accept tokens for the audiences {audiences}, signed with {keys}{authorities}{pins}, from", provider.Arn);
+
     private static ILookup<(string Account, string Name), UserPolicy> PoliciesByMember(IdentityRecord? record) =>
         (
             from @group in record?.AllGroups() ?? []
             from member in @group.Members
-            from policy in @group.Policies
+            from policy in record!.PoliciesOf(@group)
             select (@group.Account, member, policy)
         ).ToLookup(one => (one.Account, one.member), one => one.policy);
 

@@ -12,10 +12,22 @@ namespace Strongroom.Aws.Identities;
 /// <param name="Policies">What the role allows. At most <see cref="User.MaxPolicies"/>.</param>
 /// <param name="LongestSession">Maximum duration of a session, in seconds.</param>
 public sealed record Role(string Account, string Name, string Id, DateTimeOffset Created, string Trust, UserPolicy[] Policies, int LongestSession)
+    : IPolicyHolder
 {
+    internal const string EarlierTrust = "an earlier release has stored the trust policy. Review it, and set it again with `strongroom iam role update`";
+
     /// <summary>The path in the ARN, which begins and ends with /. Null for the path /.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Path { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Attached { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string>? Tags { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Description { get; init; }
 
     public string Arn => $"arn:aws:iam::{Account}:role{Path ?? "/"}{Name}";
 
@@ -24,6 +36,19 @@ public sealed record Role(string Account, string Name, string Id, DateTimeOffset
     /// same name. Null in roles from earlier releases.
     /// </summary>
     public Dictionary<string, string>? TrustedIds { get; init; }
+
+    /// <summary>
+    /// Whether the trust policy was set by a release that has web identities and session tags. Otherwise it allows neither, because its author could not
+    /// expect them. An earlier server that changes the role drops this mark.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasCurrentTrust { get; init; }
+
+    /// <inheritdoc cref="StatementCheck.FindIdle"/>
+    public IEnumerable<string> FindIdleTrust() =>
+        StatementCheck
+            .FindIdle([.. ReadTrust().Statements], admitsProviders: true)
+            .Concat(!HasCurrentTrust && ReadTrust().Providers.Any() ? [$"its Federated principals are not admitted, because {EarlierTrust}"] : []);
 
     internal ResourcePolicy ReadTrust() => ResourcePolicy.ParseTrust(Trust) is var trust && TrustedIds is { } ids ? trust.With(ids) : trust;
 }

@@ -45,11 +45,11 @@ public static class RoleChanges
 
     public static Role FindRole(this IdentityRecord record, string account, string name) =>
         Array.Find(record.AllRoles(), role => role.Account == account && role.Name == name)
-        ?? throw new IdentityException($"The role with name {name} cannot be found in account {account}.");
+        ?? throw IdentityException.Missing($"The role with name {name} cannot be found in account {account}.");
 
     public static Group FindGroup(this IdentityRecord record, string account, string name) =>
         Array.Find(record.AllGroups(), group => group.Account == account && group.Name == name)
-        ?? throw new IdentityException($"The group with name {name} cannot be found in account {account}.");
+        ?? throw IdentityException.Missing($"The group with name {name} cannot be found in account {account}.");
 
     /// <param name="trust">The trust policy. It has principals.</param>
     /// <param name="maxSession">Maximum duration of a session, in seconds.</param>
@@ -67,12 +67,12 @@ public static class RoleChanges
         IdentityChanges.CheckName(name, "role");
         if (record.AllRoles().Any(role => role.Account == account && role.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
         {
-            throw new IdentityException($"Role with name {name} already exists.");
+            throw IdentityException.Exists($"Role with name {name} already exists.");
         }
 
         if (record.AllRoles().Length == MaxRoles)
         {
-            throw new IdentityException($"There are already {MaxRoles} roles, which is the maximum.");
+            throw IdentityException.Limit($"There are already {MaxRoles} roles, which is the maximum.");
         }
 
         return record with
@@ -120,8 +120,8 @@ public static class RoleChanges
     {
         IdentityChanges.CheckName(name, "group");
         return record.AllGroups().Any(group => group.Account == account && group.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-                ? throw new IdentityException($"Group with name {name} already exists.")
-            : record.AllGroups().Length == MaxGroups ? throw new IdentityException($"There are already {MaxGroups} groups, which is the maximum.")
+                ? throw IdentityException.Exists($"Group with name {name} already exists.")
+            : record.AllGroups().Length == MaxGroups ? throw IdentityException.Limit($"There are already {MaxGroups} groups, which is the maximum.")
             : record with { Groups = [.. record.AllGroups(), new Group(account, name, [], [])] };
     }
 
@@ -143,16 +143,23 @@ public static class RoleChanges
     {
         try
         {
-            return Checked(role) with { TrustedIds = record.IdsOf(ResourcePolicy.ParseNewTrust(role.Trust)) };
+            var trust = ResourcePolicy.ParseNewTrust(role.Trust);
+            return trust.Providers.FirstOrDefault(arn => arn.Split(':')[4] != role.Account) is { } foreign
+                ? throw new PolicyException($"{foreign} is in another account. Register the issuer in the role's account, {role.Account}.")
+                : Checked(role) with
+                {
+                    TrustedIds = record.IdsOf(trust),
+                    HasCurrentTrust = true,
+                };
         }
         catch (PolicyException malformed)
         {
-            throw new IdentityException($"The trust policy is not valid: {malformed.Message}", malformed);
+            throw IdentityException.Malformed($"The trust policy is not valid: {malformed.Message}", malformed);
         }
     }
 
     private static Role Checked(Role role) =>
         role.LongestSession is >= MinSession and <= MaxSession
             ? role
-            : throw new IdentityException($"A role's maximum session duration must be {MinSession} to {MaxSession} seconds.");
+            : throw IdentityException.Invalid($"A role's maximum session duration must be {MinSession} to {MaxSession} seconds.");
 }

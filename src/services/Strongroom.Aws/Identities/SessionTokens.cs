@@ -14,6 +14,9 @@ internal sealed class SessionTokens(IdentityStore identities)
 {
     public const string KeyPrefix = "ASIA";
     private const string Purpose = "session";
+
+    // Format 2 has a scope. Earlier servers would ignore it, so they must not be able to open such a token.
+    private const string ScopedPurpose = "session 2";
     private const int MaxKept = 1000;
 
     // Any request can replace it. Each request compares it with the records, so a lost update does no harm.
@@ -23,7 +26,7 @@ internal sealed class SessionTokens(IdentityStore identities)
     /// <param name="KeyId">The access key id that belongs to the token, ASIA…</param>
     /// <param name="Secret">The secret access key of the session.</param>
     /// <param name="ParentKeyId">The access key that requested the session. If another session requested it, the access key that began that
-    /// session.</param>
+    /// session. For a web identity, the id of its provider.</param>
     /// <param name="RoleId">Unique id of the session's role. Null if it is a session of the user itself.</param>
     /// <param name="Name">The session name that the caller of AssumeRole chose.</param>
     /// <param name="TakenOnBy">See <see cref="Caller.TakenOnBy"/>.</param>
@@ -36,7 +39,8 @@ internal sealed class SessionTokens(IdentityStore identities)
         string? RoleId = null,
         string? Name = null,
         string? TakenOnBy = null,
-        DateTimeOffset Began = default
+        DateTimeOffset Began = default,
+        SessionScope? Scope = null
     )
     {
         // The default implementation would print all members, and the secret must not appear in a log.
@@ -49,11 +53,17 @@ internal sealed class SessionTokens(IdentityStore identities)
         TimeSpan lifetime,
         string? roleId = null,
         string? name = null,
-        string? takenOnBy = null
+        string? takenOnBy = null,
+        SessionScope? scope = null
     )
     {
-        var session = new Session(UniqueId.Of(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now);
-        return (session, Convert.ToBase64String(Current().All[0].Seal(Purpose, JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session))));
+        var session = new Session(UniqueId.Of(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now, scope);
+        return (
+            session,
+            Convert.ToBase64String(
+                Current().All[0].Seal(scope is null ? Purpose : ScopedPurpose, JsonSerializer.SerializeToUtf8Bytes(session, IdentityJson.Default.Session))
+            )
+        );
     }
 
     /// <returns>Null if this deployment did not issue the token, or if it belongs to another access key.</returns>
@@ -80,7 +90,10 @@ internal sealed class SessionTokens(IdentityStore identities)
         var content = new byte[token.Length];
         if (
             !Convert.TryFromBase64String(token, content, out var length)
-            || key.All.Select(one => one.Open(Purpose, content.AsSpan(0, length))).FirstOrDefault(opened => opened is not null) is not { } plaintext
+            || key
+                .All.Select(one => one.Open(Purpose, content.AsSpan(0, length)) ?? one.Open(ScopedPurpose, content.AsSpan(0, length)))
+                .FirstOrDefault(opened => opened is not null)
+                is not { } plaintext
             || JsonSerializer.Deserialize(plaintext, IdentityJson.Default.Session) is not { } session
         )
         {

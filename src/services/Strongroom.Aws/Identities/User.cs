@@ -8,7 +8,7 @@ namespace Strongroom.Aws.Identities;
 /// <param name="Id">AIDA and 16 letters or digits. A later user with the same name has another id.</param>
 /// <param name="Keys">At most <see cref="MaxKeys"/>.</param>
 /// <param name="Policies">At most <see cref="MaxPolicies"/>.</param>
-public sealed record User(string Account, string Name, string Id, DateTimeOffset Created, AccessKey[] Keys, UserPolicy[] Policies)
+public sealed record User(string Account, string Name, string Id, DateTimeOffset Created, AccessKey[] Keys, UserPolicy[] Policies) : IPolicyHolder
 {
     /// <summary>AWS's limit. Two keys are enough to replace a key without an interruption.</summary>
     public const int MaxKeys = 2;
@@ -18,6 +18,12 @@ public sealed record User(string Account, string Name, string Id, DateTimeOffset
     /// <summary>The path in the ARN, which begins and ends with /. Null for the path /.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Path { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Attached { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string>? Tags { get; init; }
 
     public string Arn => $"arn:aws:iam::{Account}:user{Path ?? "/"}{Name}";
 }

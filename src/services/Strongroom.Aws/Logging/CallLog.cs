@@ -69,13 +69,13 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     /// <summary>Reserves room for the event of a call that is about to change something.</summary>
     public void Reserve(ServedCall call) => call.Place = Open().Promise(Write(call, unlogged: 0).Length + MaxOutcomeLength);
 
-    /// <summary>Logs a call once, unless its API has logged it. A call without a caller is logged only if it was refused, and at a bounded rate.</summary>
+    /// <summary>Logs a call once, unless its API has logged it. Of the calls without a signature, it logs each new session, and refusals at a bounded rate.</summary>
     public async Task WriteAsync(ServedCall call)
     {
         using var place = call.Place;
         var (wasLogged, unlogged) = (call.IsLogged, 0L);
         (call.IsLogged, call.Place) = (true, null);
-        if (wasLogged || (call is { Caller: null, Principal: null } && (call.Error is null || !AdmitsStranger(out unlogged))))
+        if (wasLogged || (call is { Caller: null, Principal: null } && (call.Error is null ? call.WebIdentity is null : !AdmitsStranger(out unlogged))))
         {
             return;
         }
@@ -135,7 +135,11 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         json.WriteStartObject();
         json.WriteString("eventVersion", Version);
         json.WritePropertyName("userIdentity");
-        if (call.Caller is { } caller)
+        if (call.WebIdentity is { } web)
+        {
+            web.Write(json);
+        }
+        else if (call.Caller is { } caller)
         {
             LoggedCaller.Write(json, caller, region);
         }
@@ -149,7 +153,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         }
 
         json.WriteString("eventTime", TimeText(time.GetUtcNow()));
-        json.WriteString("eventSource", call.Api is "kms" or "sts" or "cloudhsm" ? $"{call.Api}.amazonaws.com" : $"{call.Api}.strongroom");
+        json.WriteString("eventSource", call.Api is "kms" or "sts" or "iam" or "cloudhsm" ? $"{call.Api}.amazonaws.com" : $"{call.Api}.strongroom");
         json.WriteString("eventName", call.Operation);
         json.WriteString("awsRegion", region);
         WriteText(json, "sourceIPAddress", call.Origin.Address);
@@ -171,7 +175,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         json.WriteString("eventID", id);
         json.WriteBoolean("readOnly", !call.IsChange);
         json.WriteString("eventType", "AwsApiCall");
-        json.WriteString("recipientAccountId", call.Caller?.AccountId ?? "");
+        json.WriteString("recipientAccountId", call.WebIdentity?.Account ?? call.Caller?.AccountId ?? "");
         json.WriteEndObject();
         json.Flush();
         return bytes.ToArray();

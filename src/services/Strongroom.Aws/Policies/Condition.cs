@@ -78,6 +78,9 @@ internal sealed class Condition
 
     public string Key => _key;
 
+    /// <summary>The request's value must match one of these. Empty for negated operators, and for those that don't compare texts.</summary>
+    public string[] RequiredPatterns => _needsMatch ? _wanted : [];
+
     /// <summary>The condition as a part of a sentence.</summary>
     public string Words => ConditionWords.Of(_given.Name, _given.Key, _given.Wanted);
 

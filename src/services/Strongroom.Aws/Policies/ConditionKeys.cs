@@ -5,7 +5,7 @@ namespace Strongroom.Aws.Policies;
 
 /// <summary>
 /// The condition keys that policies can use. The server has values for some of them. The others are AWS keys that have no value for callers
-/// like Strongroom's, who use no organisation, device, network or service of AWS. The keys of other services never have a value either. A
+/// like Strongroom's, who use no organisation, device, network or service of AWS. Of the other keys, only those of IAM and of providers have values. A
 /// policy with an unknown key of aws, kms, sts or cloudhsm is refused, because a Deny with it would never apply.
 /// </summary>
 public static class ConditionKeys
@@ -16,6 +16,7 @@ public static class ConditionKeys
     private static readonly FrozenSet<string> Given = Names(
         "aws:CurrentTime",
         "aws:EpochTime",
+        "aws:FederatedProvider",
         "aws:MultiFactorAuthPresent",
         "aws:PrincipalAccount",
         "aws:PrincipalArn",
@@ -66,7 +67,8 @@ public static class ConditionKeys
         "kms:WrappingAlgorithm",
         "kms:WrappingKeySpec",
         "sts:ExternalId",
-        "sts:RoleSessionName"
+        "sts:RoleSessionName",
+        "sts:TransitiveTagKeys"
     );
 
     private static readonly FrozenSet<string> Absent = Names(
@@ -78,7 +80,6 @@ public static class ConditionKeys
         "aws:ChatbotSourceArn",
         "aws:Ec2InstanceSourcePrivateIPv4",
         "aws:Ec2InstanceSourceVpc",
-        "aws:FederatedProvider",
         "aws:IsMcpServiceAction",
         "aws:MultiFactorAuthAge",
         "aws:PrincipalOrgID",
@@ -109,8 +110,7 @@ public static class ConditionKeys
         "sts:DurationSeconds",
         "sts:RequestContextProviders",
         "sts:SourceIdentity",
-        "sts:TaskPolicyArn",
-        "sts:TransitiveTagKeys"
+        "sts:TaskPolicyArn"
     );
 
     private static readonly FrozenSet<string> OwnServices = Names("aws", "cloudhsm", "kms", "sts");
@@ -150,35 +150,43 @@ public static class ConditionKeys
         Of(caller, new CallOrigin(sourceIp, isSecure, region), now);
 
     /// <summary>Returns the values for one request.</summary>
-    internal static Dictionary<string, string[]> Of(Caller caller, CallOrigin origin, DateTimeOffset now, string? service = null) =>
+    internal static Dictionary<string, string[]> Of(Caller caller, CallOrigin origin, DateTimeOffset now, string? service = null)
+    {
+        var context = Of(origin, now);
+
+        // AWS: only temporary credentials have this key.
+        context["aws:MultiFactorAuthPresent"] = caller.SessionBegan is null && caller.RoleArn is null ? [] : False;
+        context["aws:PrincipalAccount"] = [caller.AccountId];
+        context["aws:PrincipalArn"] = [Partitions.Shown(caller.PrincipalArn, origin.Region)];
+        context["aws:PrincipalIsAWSService"] = False;
+        context["aws:PrincipalType"] = [caller.RoleArn is null ? "User" : "AssumedRole"];
+        context["aws:RequestedRegion"] = [origin.Region];
+        context["aws:ResourceAccount"] = [caller.AccountId]; // an API whose resources can belong to other accounts replaces this value
+        context["aws:TokenIssueTime"] = caller.SessionBegan is { } began ? [Text(began)] : [];
+        context["aws:userid"] = [caller.UserId];
+        context["aws:username"] = caller.RoleArn is null ? [caller.Arn[(caller.Arn.LastIndexOf('/') + 1)..]] : [];
+        context["aws:ViaAWSService"] = False;
+        context["kms:CallerAccount"] = service == "kms" ? [caller.AccountId] : [];
+        return context;
+    }
+
+    /// <summary>Returns the values that an unsigned request has too.</summary>
+    internal static Dictionary<string, string[]> Of(CallOrigin origin, DateTimeOffset now) =>
         new(ExpectedKeys, StringComparer.OrdinalIgnoreCase)
         {
             ["aws:CurrentTime"] = [Text(now)],
             ["aws:EpochTime"] = [now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)],
-            // AWS: only temporary credentials have this key.
-            ["aws:MultiFactorAuthPresent"] = caller.SessionBegan is null && caller.RoleArn is null ? [] : False,
-            ["aws:PrincipalAccount"] = [caller.AccountId],
-            ["aws:PrincipalArn"] = [Partitions.Shown(caller.PrincipalArn, origin.Region)],
-            ["aws:PrincipalIsAWSService"] = False,
-            ["aws:PrincipalType"] = [caller.RoleArn is null ? "User" : "AssumedRole"],
             ["aws:Referer"] = string.IsNullOrEmpty(origin.Referer) ? [] : [origin.Referer],
-            ["aws:RequestedRegion"] = [origin.Region],
-            ["aws:ResourceAccount"] = [caller.AccountId], // an API whose resources can belong to other accounts replaces this value
             ["aws:SecureTransport"] = [origin.IsSecure ? "true" : "false"],
             ["aws:SourceIp"] = [origin.Address],
-            ["aws:TokenIssueTime"] = caller.SessionBegan is { } began ? [Text(began)] : [],
             ["aws:UserAgent"] = string.IsNullOrEmpty(origin.UserAgent) ? [] : [origin.UserAgent],
-            ["aws:userid"] = [caller.UserId],
-            ["aws:username"] = caller.RoleArn is null ? [caller.Arn[(caller.Arn.LastIndexOf('/') + 1)..]] : [],
-            ["aws:ViaAWSService"] = False,
-            ["kms:CallerAccount"] = service == "kms" ? [caller.AccountId] : [],
         };
 
     // Such as s3:prefix, or token.actions.githubusercontent.com:sub of an identity provider.
     private static bool IsOfOtherService(string key) =>
         key.Split(':', 2) is [{ Length: > 0 } service, { Length: > 0 }]
         && !OwnServices.Contains(service)
-        && service.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '/');
+        && service.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '/' or '_');
 
     private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z";
 

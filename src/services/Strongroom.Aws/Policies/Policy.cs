@@ -33,6 +33,8 @@ public sealed class Policy
     /// <summary>Whether it has a Deny statement, or else an Allow statement.</summary>
     internal bool Has(bool denial) => Array.Exists(_statements, statement => statement.IsDenial == denial);
 
+    internal bool MayAllow(string action) => Array.Exists(_statements, statement => !statement.IsDenial && statement.Names(action));
+
     /// <summary>Returns these policies without the conditions that a forecast can't decide.</summary>
     internal static Policy For(IEnumerable<Policy> policies, Outlook outlook) =>
         new(UnknownValues.Rewrite(policies.SelectMany(policy => policy._statements), outlook));

@@ -55,7 +55,8 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
         ("kms", "CreateKmipKey ListKmipObjects DestroyKmipObject RestoreKmipObject", None, ""),
         ("kmip", "Create CreateKeyPair Register ReKey Locate Check Get GetAttributes GetAttributeList Encrypt Decrypt", Any, ""),
         ("kmip", "AddAttribute ModifyAttribute DeleteAttribute SetAttribute Activate Revoke Destroy", Any, ""),
-        ("sts", "AssumeRole", "role/", "sts:ExternalId sts:RoleSessionName"),
+        ("sts", "AssumeRoleWithWebIdentity", "role/", "sts:RoleSessionName"),
+        ("sts", "AssumeRole TagSession", "role/", "sts:ExternalId sts:RoleSessionName"),
         ("cloudhsm", "CreateCluster", $"backup/ {None}", ""),
         ("cloudhsm", "DescribeClusters", None, ""),
         ("cloudhsm", "DescribeBackups", $"backup/ {None}", ""),
@@ -67,11 +68,8 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
     // AWS has these too, but no call here is checked as one of them. The first CloudHSM service shares its prefix with the present one.
     private static readonly (string Service, string Operations)[] Unserved =
     [
-        ("sts", "AssumeRoleWithSAML AssumeRoleWithWebIdentity AssumeRoot DecodeAuthorizationMessage GetAccessKeyInfo GetCallerIdentity GetFederationToken"),
-        (
-            "sts",
-            "GetServiceBearerToken GetSessionToken SetContext SetSourceIdentity TagSession GetDelegatedAccessToken GetWebIdentityToken TagGetWebIdentityToken"
-        ),
+        ("sts", "AssumeRoleWithSAML AssumeRoot DecodeAuthorizationMessage GetAccessKeyInfo GetCallerIdentity GetFederationToken"),
+        ("sts", "GetServiceBearerToken GetSessionToken SetContext SetSourceIdentity GetDelegatedAccessToken GetWebIdentityToken TagGetWebIdentityToken"),
         ("cloudhsm", "AddTagsToResource RemoveTagsFromResource ListTagsForResource GetConfig ListAvailableZones DescribeHsm ListHsms ModifyHsm"),
         (
             "cloudhsm",

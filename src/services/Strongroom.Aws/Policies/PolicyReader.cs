@@ -95,9 +95,23 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
                 except
             )
             {
+                Federated = named.TryGetProperty("Federated", out var providers) ? ReadProviders(providers) : [],
                 OtherKinds = [.. named.EnumerateObject().Select(kind => kind.Name).Where(kind => kind != "AWS")],
             }
             : new Principals(Text(named, "Principal") == "*" ? ["*"] : throw new PolicyException("""Principal is "*" or {"AWS": …}."""), except);
+    }
+
+    // Stored policies can have any JSON here, so only WebTrust refuses it.
+    private static string[] ReadProviders(JsonElement value)
+    {
+        try
+        {
+            return Array.ConvertAll(Texts(value, "Federated"), Partitions.Stored);
+        }
+        catch (Exception malformed) when (malformed is PolicyException or InvalidOperationException)
+        {
+            return [value.GetRawText()];
+        }
     }
 
     private static Condition[] ReadConditions(JsonElement conditions) =>

@@ -8,6 +8,9 @@ internal sealed record Principals(string[] Names, bool Except)
     /// <summary>The members other than AWS, such as Service. They match no caller.</summary>
     public string[] OtherKinds { get; init; } = [];
 
+    /// <summary>The identity providers. Only <see cref="WebTrust"/> admits their tokens.</summary>
+    public string[] Federated { get; init; } = [];
+
     /// <summary>How the statement applies to a caller.</summary>
     public enum Match
     {

@@ -20,6 +20,8 @@ public sealed class ResourcePolicy
     /// <summary>All accounts and users in the policy.</summary>
     public IEnumerable<string> Principals => _statements.SelectMany(statement => statement.Principals!.Names).Where(name => name != "*").Distinct();
 
+    internal IEnumerable<string> Providers => _statements.SelectMany(statement => statement.Principals!.Federated);
+
     internal IReadOnlyList<Statement> Statements => _statements;
 
     /// <summary>Length of a policy as AWS counts it: without white space.</summary>
@@ -68,9 +70,9 @@ public sealed class ResourcePolicy
     public static ResourcePolicy ParseNewTrust(string document) =>
         ParseTrust(document) is var trust && trust._statements.Any(statement => statement.Principals!.Except)
             ? throw new PolicyException("A trust policy can't have NotPrincipal.")
-        : trust._statements.SelectMany(statement => statement.Principals!.OtherKinds).FirstOrDefault(kind => kind is "Federated" or "CanonicalUser") is { } kind
+        : trust._statements.SelectMany(statement => statement.Principals!.OtherKinds).FirstOrDefault(kind => kind is "CanonicalUser") is { } kind
             ? throw new PolicyException($"No caller is a principal of the kind {kind}. Name a user, role or account under AWS.")
-        : trust.RequireNew();
+        : WebTrust.RequireNew(trust.RequireNew());
 
     /// <summary>
     /// Parses a role's trust policy, which lists the principals that may assume the role. Its statements have no resource, because they

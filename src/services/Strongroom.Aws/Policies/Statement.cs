@@ -34,9 +34,11 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
         }
     }
 
+    public bool Names(string action) => ExceptActions != Matches(Actions, action, context: null, ignoreCase: true);
+
     public bool AppliesTo(PolicyRequest request)
     {
-        if (ExceptActions == Matches(Actions, request.Action, context: null, ignoreCase: true))
+        if (!Names(request.Action))
         {
             return false;
         }

@@ -17,8 +17,8 @@ internal static class StatementCheck
     }
 
     /// <summary>Says for each statement that can never apply why that is so.</summary>
-    public static IEnumerable<string> FindIdle(Statement[] statements) =>
-        from numbered in statements.Select((statement, at) => (Cause: FindIdleCause(statement), Number: at + 1))
+    public static IEnumerable<string> FindIdle(Statement[] statements, bool admitsProviders = false) =>
+        from numbered in statements.Select((statement, at) => (Cause: FindIdleCause(statement, admitsProviders), Number: at + 1))
         where numbered.Cause is not null
         select $"statement {numbered.Number} never applies, because {numbered.Cause}";
 
@@ -39,11 +39,12 @@ internal static class StatementCheck
             ? $"its NotResource would except nothing, because {OtherResources(allowed[0])}"
         : null;
 
-    private static string? FindIdleCause(Statement statement)
+    private static string? FindIdleCause(Statement statement, bool admitsProviders)
     {
         var named = Actions(statement);
         var fitting = named?.Where(action => IsAbout(statement, action)).ToArray();
-        return statement.Principals is { Names: [], Except: false } others ? $"no caller is a principal of the kind {string.Join(" or ", others.OtherKinds)}"
+        return statement.Principals is { Names: [], Except: false } others && !(admitsProviders && others.Federated is not [])
+                ? $"no caller is a principal of the kind {string.Join(" or ", others.OtherKinds)}"
             : statement is { Actions: [], ExceptActions: false } or { Resources: [], ExceptResources: false } ? "it lacks Action or Resource"
             : !statement.ExceptResources && Array.TrueForAll(statement.Resources, IsNoArn) ? $"{statement.Resources[0]} is not an ARN"
             : named is [] ? $"there is no action {statement.Actions[0]}"

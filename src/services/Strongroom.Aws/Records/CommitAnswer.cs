@@ -5,6 +5,9 @@ public sealed record CommitAnswer(CommitOutcome Outcome, string Cause = "")
 {
     /// <summary>The output of an <see cref="Identities.IdentityOperation"/>.</summary>
     public Dictionary<string, string>? Output { get; init; }
+
+    /// <summary>Whether the change has failed because people must act first. Then nothing was written.</summary>
+    public bool IsRefused { get; init; }
 }
 
 public enum CommitOutcome

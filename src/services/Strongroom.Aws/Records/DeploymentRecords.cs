@@ -182,6 +182,7 @@ public sealed class DeploymentRecords(string folder)
         {
             CommitOutcome.Committed => Look().Current,
             CommitOutcome.Away => TryChangeHere(change),
+            CommitOutcome.Failed when answer.IsRefused => throw IdentityException.Denied(answer.Cause),
             CommitOutcome.Failed => throw new IdentityException(answer.Cause),
             _ => null,
         };

@@ -8,6 +8,7 @@ public sealed class ServiceModel
     private static readonly Lazy<ServiceModel> KmsModel = new(() => ServiceModelReader.ReadResource("kms-2014-11-01.json", "kms-strongroom.json"));
 
     private static readonly Lazy<ServiceModel> StsModel = new(() => ServiceModelReader.ReadResource("sts-2011-06-15.json"));
+    private static readonly Lazy<ServiceModel> IamModel = new(() => ServiceModelReader.ReadResource("iam-2010-05-08.json"));
 
     internal ServiceModel(
         string name,
@@ -25,6 +26,9 @@ public sealed class ServiceModel
 
     /// <summary>STS, 2011-06-15. It has only types, because the operations check the values themselves.</summary>
     internal static ServiceModel Sts => StsModel.Value;
+
+    /// <summary>IAM, 2010-05-08. It has only the served operations, and only their inputs.</summary>
+    internal static ServiceModel Iam => IamModel.Value;
 
     /// <summary>The namespace of the API's shapes in Smithy, such as com.amazonaws.cloudhsmv2.</summary>
     internal string Namespace { get; init; } = "";

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Iam;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Logging;
 using Strongroom.Aws.Sts;
@@ -8,7 +9,7 @@ namespace Strongroom.Aws.Serving;
 
 /// <summary>
 /// Answers the requests for all AWS-style APIs. The headers select the protocol: Smithy-Protocol for CBOR, X-Amz-Target for JSON, and neither for
-/// STS's query protocol.
+/// the query protocol of STS and IAM.
 /// </summary>
 public sealed class ApiHandler : IDisposable
 {
@@ -28,10 +29,12 @@ public sealed class ApiHandler : IDisposable
     )
     {
         _uses = new AccessKeyUses(identities.Records.Folder, time);
-        var (authentication, services) = (new Authentication(identities, _uses, time) { UnknownCallers = unknown }, new ServedServices(apis));
+        var authentication = new Authentication(identities, _uses, time) { UnknownCallers = unknown };
+        var iam = new IamProtocol(identities, authentication, time);
+        var services = new ServedServices(apis, () => iam.IsOn);
         var (json, sts, log) = (
             new JsonProtocol(apis, services, authentication, time),
-            new StsProtocol(services, authentication, time),
+            new StsProtocol(identities, services, authentication, time),
             loggers.CreateLogger("api")
         );
         var cbor = new CborProtocol(apis, sts, services, authentication, time);
@@ -39,7 +42,7 @@ public sealed class ApiHandler : IDisposable
             ServedCall.Unknown,
             calls ?? new CallCounters(),
             WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time),
-            (http, call) => AnswerAsync(http, call, json, cbor, sts, log)
+            (http, call) => AnswerAsync(http, call, json, cbor, sts, iam, log)
         )
         {
             Log = logged,
@@ -73,7 +76,15 @@ public sealed class ApiHandler : IDisposable
         return null;
     }
 
-    private static async Task AnswerAsync(HttpContext http, ServedCall call, JsonProtocol json, CborProtocol cbor, StsProtocol sts, ILogger log)
+    private static async Task AnswerAsync(
+        HttpContext http,
+        ServedCall call,
+        JsonProtocol json,
+        CborProtocol cbor,
+        StsProtocol sts,
+        IamProtocol iam,
+        ILogger log
+    )
     {
         var requestId = call.RequestId = RequestId.Next();
         http.Response.Headers["x-amzn-RequestId"] = requestId;
@@ -83,6 +94,7 @@ public sealed class ApiHandler : IDisposable
             await (
                 isCbor ? cbor.AnswerAsync(http, call, requestId)
                 : http.Request.Headers.ContainsKey(JsonProtocol.TargetHeader) ? json.AnswerAsync(http, call, requestId)
+                : IamProtocol.IsMeant(http.Request) ? iam.AnswerAsync(http, call, requestId)
                 : sts.AnswerAsync(http, call, requestId)
             );
         }

@@ -65,7 +65,16 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
         // In earlier releases, a session that was begun by another session contains the id of that session instead of the access key. Such
         // a session ends within an hour. The same holds for ConsoleCredentials.
         var owner = known.FindKey(session.ParentKeyId);
-        if (owner is null && (session.RoleId is null || !session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)))
+        if (
+            owner is null
+            && (
+                session.RoleId is null
+                || !(
+                    session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)
+                    || known.Record.AllProviders().Any(provider => provider.Id == session.ParentKeyId)
+                )
+            )
+        )
         {
             throw Unknown();
         }
@@ -89,6 +98,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
                     {
                         AccessKeyId = session.KeyId,
                         TakenOnBy = session.TakenOnBy,
+                        Scope = session.Scope,
                         SessionBegan = session.Began,
                     },
                     IsSession: true
@@ -98,12 +108,14 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
 
     private static SignatureException Unknown() => new(SignatureProblem.UnknownKey, "The security token included in the request is invalid.");
 
-    private static async ValueTask<byte[]> ReadBodyAsync(HttpRequest http)
+    public static AwsException TooLarge(int limit) => new("RequestEntityTooLargeException", $"The request has more than {limit} bytes.");
+
+    /// <param name="limit">The limit that is in effect for this request, for the message.</param>
+    public static async ValueTask<byte[]> ReadBodyAsync(HttpRequest http, int limit = RequestBody.Limit)
     {
         try
         {
-            return await RequestBody.ReadAsync(http)
-                ?? throw new AwsException("RequestEntityTooLargeException", $"The request has more than {RequestBody.Limit} bytes.");
+            return await RequestBody.ReadAsync(http) ?? throw TooLarge(limit);
         }
         catch (TooManyBodiesException busy)
         {

@@ -34,12 +34,23 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
 
             call.Operation = operation.Name;
             CheckHeaders(http.Request);
+            if (api is null && operation.Name == WebIdentity.WebSessions.Operation)
+            {
+                var unsigned = CborInput.Read(await sts.Unsigned.ReadAsync(http), operation.Input);
+                await WriteAsync(
+                    http,
+                    StatusCodes.Status200OK,
+                    CborOutput.Bytes(await sts.RunAsync(http, call, null, operation.Name, unsigned), operation.Output)
+                );
+                return;
+            }
+
             var who = await authentication.RunAsync(http.Request, model.SigningName, mayBePresigned: false);
             call.Identify(who);
             using var received = new ClearedBytes(who.Body);
             var (input, origin) = (CborInput.Read(who.Body, operation.Input), CallOrigin.Of(http, who.Region));
             var output = api is null
-                ? sts.Run(http, call, who, operation.Name, input)
+                ? await sts.RunAsync(http, call, who, operation.Name, input)
                 : await CheckedCall.AnswerAsync(
                     api,
                     operation,

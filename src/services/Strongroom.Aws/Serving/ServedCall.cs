@@ -10,7 +10,7 @@ namespace Strongroom.Aws.Serving;
 /// One call as the metrics and the log of calls describe it. The server fills in the properties while it answers. API, operation and error come from tables,
 /// so that clients can't create metrics without limit.
 /// </summary>
-/// <param name="api">kms, cloudhsm, sts, xks, vault or kmip; unknown until a server of several APIs knows</param>
+/// <param name="api">kms, cloudhsm, sts, iam, xks, vault or kmip; unknown until a server of several APIs knows</param>
 public sealed class ServedCall(string api)
 {
     /// <summary>The name of all APIs and operations that do not exist.</summary>
@@ -47,6 +47,8 @@ public sealed class ServedCall(string api)
     /// <summary>Whether the log needs no further event for this call.</summary>
     public bool IsLogged { get; set; }
 
+    internal LoggedWebIdentity? WebIdentity { get; set; }
+
     internal bool IsChange { get; private set; }
 
     /// <summary>Null if the server keeps no log.</summary>
@@ -76,7 +78,12 @@ public sealed class ServedCall(string api)
     internal void Refuse(string code, Exception refusal) =>
         (Error, Message, IsLogged) = (
             code,
-            refusal is SignatureException signature ? signature.Summary : refusal.Message,
+            refusal switch
+            {
+                SignatureException signature => signature.Summary,
+                Sts.StsException { Logged: { } logged } => logged,
+                _ => refusal.Message,
+            },
             refusal is AwsException { IsLogged: true }
         );
 

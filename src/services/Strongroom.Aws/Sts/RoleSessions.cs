@@ -1,5 +1,4 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
@@ -8,70 +7,30 @@ using Strongroom.Aws.Serving;
 namespace Strongroom.Aws.Sts;
 
 /// <summary>The operation AssumeRole. The role's trust policy and the caller's own policies decide whether the caller may assume the role.</summary>
-internal sealed partial class RoleSessions(SessionTokens sessions, TimeProvider time)
+internal sealed class RoleSessions(SessionTokens sessions, TimeProvider time)
 {
     private const string Action = "sts:AssumeRole";
-    private const int MinSeconds = 900,
-        DefaultSeconds = 3600,
-        MaxChainedSeconds = 3600;
 
     // These parameters would change the session, but this server does not support them. So it must refuse them instead of ignoring them.
-    private static readonly string[] Unknown =
-    [
-        "Policy",
-        "PolicyArns.member.1.arn",
-        "SerialNumber",
-        "TokenCode",
-        "Tags.member.1.Key",
-        "TransitiveTagKeys.member.1",
-        "SourceIdentity",
-        "ProvidedContexts.member.1.ProviderArn",
-    ];
+    private static readonly string[] Unknown = ["SerialNumber", "TokenCode", "SourceIdentity", "ProvidedContexts.member.1.ProviderArn"];
 
     /// <param name="rights">What the caller's own policies allow, with the request's condition keys.</param>
-    /// <returns>The session, its token, and the role as a caller.</returns>
     /// <exception cref="StsException">The caller is not authorised, or the request is not valid.</exception>
-    public (SessionTokens.Session Session, string Token, Caller Role) Begin(
-        Authentication.Authenticated caller,
-        Dictionary<string, string> parameters,
-        CallerRights rights
-    )
+    public JsonObject Begin(Authentication.Authenticated caller, Dictionary<string, string> parameters, CallerRights rights)
     {
-        var (arn, name) = (Required(parameters, "RoleArn"), Required(parameters, "RoleSessionName"));
-        if (!SessionName().IsMatch(name))
-        {
-            throw Invalid(
-                $"1 validation error detected: Value '{name}' at 'roleSessionName' failed to satisfy constraint: Member must satisfy regular expression pattern: [\\w+=,.@-]*"
-            );
-        }
-
+        var request = new RoleRequest(parameters);
         if (Array.Find(Unknown, parameters.ContainsKey) is { } unknown)
         {
-            throw Invalid($"{unknown.Split('.')[0]} is not supported by this server.");
+            throw RoleRequest.Invalid($"{unknown.Split('.')[0]} is not supported by this server.");
         }
 
-        var role = Array.Find(caller.Identities.Record.AllRoles(), role => role.Arn == Partitions.Stored(arn));
-        rights.Context["aws:ResourceAccount"] = role is null ? [] : [role.Account];
-        rights.Context["sts:RoleSessionName"] = [name];
+        request.SetTags(TagSet.In(request.Lists["Tags"]), request.Lists.Texts("TransitiveTagKeys"), caller.Caller.Scope);
         if (parameters.TryGetValue("ExternalId", out var external))
         {
             rights.Context["sts:ExternalId"] = [external];
         }
 
-        if (
-            role is null
-            || !role.ReadTrust()
-                .Decide(caller.Caller, new PolicyRequest(Action, arn, rights.Context))
-                .Allows(rights.Decide(Action, Partitions.Shown(role.Arn, caller.Region)), role.Account == caller.Caller.AccountId)
-        )
-        {
-            throw new StsException(
-                "AccessDenied",
-                StatusCodes.Status403Forbidden,
-                $"User: {Partitions.Shown(caller.Caller.Arn, caller.Region)} is not authorized to perform: {Action} on resource: {arn}"
-            );
-        }
-
+        var role = Authorize(caller, request, rights);
         if (caller.AccessKeyId == ConsoleCredentials.Parent)
         {
             throw new StsException("AccessDenied", StatusCodes.Status403Forbidden, "Credentials from the console can't assume a role.");
@@ -88,47 +47,64 @@ internal sealed partial class RoleSessions(SessionTokens sessions, TimeProvider 
             );
         }
 
-        var (session, token) = sessions.Issue(
+        var issued = sessions.Issue(
             caller.AccessKeyId,
             time.GetUtcNow(),
-            TimeSpan.FromSeconds(Duration(parameters, role, isChained: caller.Caller.RoleArn is not null)),
+            request.Lifetime(role, isChained: caller.Caller.RoleArn is not null),
             role.Id,
-            name,
-            caller.Caller.TakenOnBy ?? caller.Caller.Arn
+            request.Name,
+            caller.Caller.TakenOnBy ?? caller.Caller.Arn,
+            request.ScopeOf(caller.Identities.Record, role, claims: null)
         );
-        return (session, token, CallerOf(role, name));
+        return Answer(issued, role, Partitions.Of(caller.Region));
     }
 
     /// <summary>Returns the caller that a role's session represents.</summary>
     public static Caller CallerOf(Role role, string session) =>
         new(role.Account, $"arn:aws:sts::{role.Account}:assumed-role/{role.Name}/{session}", $"{role.Id}:{session}") { RoleArn = role.Arn };
 
-    private static int Duration(Dictionary<string, string> parameters, Role role, bool isChained)
+    public static JsonObject Answer((SessionTokens.Session Session, string Token) issued, Role role, string partition)
     {
-        if (!parameters.TryGetValue("DurationSeconds", out var asked))
-        {
-            return DefaultSeconds;
-        }
-
-        return !int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds < MinSeconds
-                ? throw Invalid(
-                    $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value greater than or equal to {MinSeconds}"
-                )
-            : seconds > role.LongestSession ? throw Invalid("The requested DurationSeconds exceeds the MaxSessionDuration set for this role.")
-            : isChained && seconds > MaxChainedSeconds
-                ? throw Invalid("The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.")
-            : seconds;
+        var caller = CallerOf(role, issued.Session.Name!);
+        return Members.Compact(
+            new()
+            {
+                ["Credentials"] = StsProtocol.Credentials(issued.Session, issued.Token),
+                ["AssumedRoleUser"] = new JsonObject { ["AssumedRoleId"] = caller.UserId, ["Arn"] = $"arn:{partition}:{caller.Arn.Split(':', 3)[2]}" },
+                ["PackedPolicySize"] = issued.Session.Scope is { } scope ? JsonValue.Create(RoleRequest.PackedSize(scope)) : null,
+            }
+        );
     }
 
-    private static string Required(Dictionary<string, string> parameters, string name) =>
-        parameters.TryGetValue(name, out var value) && value.Length > 0
-            ? value
-            : throw Invalid(
-                $"1 validation error detected: Value null at '{char.ToLowerInvariant(name[0])}{name[1..]}' failed to satisfy constraint: Member must not be null"
+    private static Role Authorize(Authentication.Authenticated caller, RoleRequest request, CallerRights rights)
+    {
+        var role = request.FindRole(caller.Identities.Record) ?? throw Denied(Action);
+        request.AddTo(rights.Context, role);
+        foreach (var action in request.ActionsWith(Action))
+        {
+            var own = rights.Decide(action, Partitions.Shown(role.Arn, caller.Region));
+            if (
+                !role.ReadTrust()
+                    .Decide(caller.Caller, new PolicyRequest(action, request.Arn, rights.Context))
+                    .Allows(own, role.Account == caller.Caller.AccountId)
+            )
+            {
+                throw Denied(action);
+            }
+
+            if (action == RoleRequest.TagSession && !role.HasCurrentTrust)
+            {
+                throw Denied(action, $" because {Role.EarlierTrust}");
+            }
+        }
+
+        return role;
+
+        StsException Denied(string action, string reason = "") =>
+            new(
+                "AccessDenied",
+                StatusCodes.Status403Forbidden,
+                $"User: {Partitions.Shown(caller.Caller.Arn, caller.Region)} is not authorized to perform: {action} on resource: {request.Arn}{reason}"
             );
-
-    private static StsException Invalid(string message) => new("ValidationError", StatusCodes.Status400BadRequest, message);
-
-    [GeneratedRegex(@"\A[A-Za-z0-9_+=,.@-]{2,64}\z")]
-    private static partial Regex SessionName();
+    }
 }

@@ -1,10 +1,11 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Requests;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Signatures;
+using Strongroom.Aws.WebIdentity;
 
 namespace Strongroom.Aws.Sts;
 
@@ -12,66 +13,64 @@ namespace Strongroom.Aws.Sts;
 /// STS with AWS's query protocol: parameters are in a form or in the query string. Requests are signed in a header,
 /// or presigned. Vault and Kubernetes forward presigned requests.
 /// </summary>
-internal sealed class StsProtocol(ServedServices services, Authentication authentication, TimeProvider time)
+internal sealed class StsProtocol(IdentityStore identities, ServedServices services, Authentication authentication, TimeProvider time)
 {
     public const string Version = "2011-06-15";
     private const int MinSession = 900;
     private const int MaxSession = 129600;
     private const int DefaultSession = 43200;
-    private static readonly string[] Actions = ["GetCallerIdentity", "GetSessionToken", "AssumeRole"];
+    private static readonly string[] Actions = ["GetCallerIdentity", "GetSessionToken", "AssumeRole", WebSessions.Operation];
+    private static readonly QueryAnswer Answer = new("sts", Version);
 
-    // The log must not have MFA codes, external ids or the parameters of a presigned request.
-    private static readonly string[] Logged = ["RoleArn", "RoleSessionName", "DurationSeconds"];
+    // The log must not have tokens, MFA codes, external ids or the parameters of a presigned request.
+    private static readonly string[] Logged = ["RoleArn", "RoleSessionName", "DurationSeconds", "Policy"];
 
     private readonly RoleSessions _roles = new(authentication.Sessions, time);
+    private readonly WebSessions _web = new(identities, authentication.Sessions, time);
+
+    public UnsignedRequests Unsigned { get; } = new(time);
 
     public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
     {
         call.Api = "sts";
         try
         {
-            if (
-                http.Request.Path != "/"
-                || !(HttpMethods.IsPost(http.Request.Method) || HttpMethods.IsGet(http.Request.Method))
-                || IsForOtherService(http.Request)
-            )
+            if (!IsQuery(http.Request) || SignedService(http.Request) is not (null or "sts"))
             {
                 throw new StsException("InvalidAction", StatusCodes.Status400BadRequest, services.Refusal);
             }
 
-            var authenticated = await authentication.RunAsync(http.Request, "sts", mayBePresigned: true);
-            call.Identify(authenticated);
-            var parameters = Read(http.Request, authenticated.Body);
+            var (authenticated, parameters) = await ReadAsync(http, call);
             var action = parameters.GetValueOrDefault("Action", "");
             call.Operation = Array.Find(Actions, known => known == action) ?? ServedCall.Unknown;
-            var result = RunLogged(http, call, authenticated, parameters);
-            await StsAnswer.WriteAsync(http, action, result, requestId);
+            var result = await RunLoggedAsync(http, call, authenticated, parameters);
+            await Answer.WriteAsync(http, action, result, requestId);
         }
         catch (StsException refusal)
         {
             call.Refuse(refusal.Code, refusal);
-            await StsAnswer.WriteErrorAsync(http, requestId, refusal.Status, refusal.Code, refusal.Message);
+            await Answer.WriteErrorAsync(http, requestId, refusal.Status, refusal.Code, refusal.Message);
         }
         catch (SignatureException refusal)
         {
             var (code, status) = ErrorOf(refusal.Problem);
             call.Refuse(code, refusal);
-            await StsAnswer.WriteErrorAsync(http, requestId, status, code, refusal.Message);
+            await Answer.WriteErrorAsync(http, requestId, status, code, refusal.Message);
         }
         catch (AwsException refusal)
         {
             call.Refuse(refusal.Code, refusal);
-            await StsAnswer.WriteErrorAsync(http, requestId, JsonProtocol.StatusOf(null, refusal.Code), refusal.Code, refusal.Message);
+            await Answer.WriteErrorAsync(http, requestId, JsonProtocol.StatusOf(null, refusal.Code), refusal.Code, refusal.Message);
         }
     }
 
     /// <summary>Runs an operation whose input another protocol has parsed.</summary>
     /// <exception cref="StsException">The request is refused.</exception>
-    public JsonObject Run(HttpContext http, ServedCall call, Authentication.Authenticated authenticated, string operation, JsonObject input)
+    public Task<JsonObject> RunAsync(HttpContext http, ServedCall call, Authentication.Authenticated? authenticated, string operation, JsonObject input)
     {
         var parameters = input.SelectMany(member => Flatten(member.Key, member.Value!)).ToDictionary(StringComparer.Ordinal);
         (parameters["Action"], parameters["Version"]) = (operation, Version);
-        return RunLogged(http, call, authenticated, parameters);
+        return RunLoggedAsync(http, call, authenticated, parameters);
     }
 
     public static (string Code, int Status) ErrorOf(SignatureProblem problem) =>
@@ -87,7 +86,12 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
         };
 
     // A session is a new credential, so its event is kept as long as changes are.
-    private JsonObject RunLogged(HttpContext http, ServedCall call, Authentication.Authenticated authenticated, Dictionary<string, string> parameters)
+    private async Task<JsonObject> RunLoggedAsync(
+        HttpContext http,
+        ServedCall call,
+        Authentication.Authenticated? authenticated,
+        Dictionary<string, string> parameters
+    )
     {
         call.Parameters = new(
             Logged
@@ -101,15 +105,23 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
             call.BeginChange();
         }
 
-        var result = Run(http, authenticated, parameters);
-        call.Response = result["Credentials"] is { } issued
-            ? new()
-            {
-                ["credentials"] = new JsonObject { ["accessKeyId"] = issued["AccessKeyId"]!.DeepClone(), ["expiration"] = issued["Expiration"]!.DeepClone() },
-            }
-            : null;
+        var result = IsForWebIdentity(parameters) ? await _web.BeginAsync(http, call, parameters) : Run(http, authenticated!, parameters);
+        var session = result["Credentials"] is JsonObject issued ? authentication.Sessions.Open(issued.Text("SessionToken"), issued.Text("AccessKeyId")) : null;
+        call.Response = session is null ? null : Describe(session);
         return result;
     }
+
+    // Tags can give rights, so the log has them.
+    private static JsonObject Describe(SessionTokens.Session session) =>
+        Members.Compact(
+            new()
+            {
+                ["credentials"] = new JsonObject { ["accessKeyId"] = session.KeyId, ["expiration"] = session.Expires.ToUnixTimeSeconds() },
+                ["principalTags"] = session.Scope?.Tags is { } tags
+                    ? new JsonObject(tags.Select(tag => KeyValuePair.Create(tag.Key, (JsonNode?)tag.Value)))
+                    : null,
+            }
+        );
 
     private JsonObject Run(HttpContext http, Authentication.Authenticated authenticated, Dictionary<string, string> parameters) =>
         (parameters.GetValueOrDefault("Action", ""), parameters.GetValueOrDefault("Version")) switch
@@ -125,8 +137,12 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
         };
 
     // The credential contains the service: keyid/date/region/service/aws4_request.
-    private static bool IsForOtherService(HttpRequest request) =>
-        request.Headers.Authorization.ToString().Split("Credential=") is [_, var credential] && credential.Split('/') is [_, _, _, not "sts", ..];
+    public static string? SignedService(HttpRequest request) =>
+        request.Headers.Authorization.ToString().Split("Credential=") is [_, var credential] && credential.Split('/') is [_, _, _, var service, ..]
+            ? service
+            : null;
+
+    public static bool IsQuery(HttpRequest request) => request.Path == "/" && (HttpMethods.IsPost(request.Method) || HttpMethods.IsGet(request.Method));
 
     // Every caller may request its own identity. AWS also needs no permission for this.
     private static JsonObject Identity(Authentication.Authenticated who) =>
@@ -169,12 +185,7 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
     private JsonObject AssumeRole(HttpContext http, Authentication.Authenticated authenticated, Dictionary<string, string> parameters)
     {
         var rights = new CallerRights(authenticated.Identities, authenticated.Caller, CallOrigin.Of(http, authenticated.Region), time.GetUtcNow(), "sts");
-        var (session, token, role) = _roles.Begin(authenticated, parameters, rights);
-        return new JsonObject
-        {
-            ["Credentials"] = Credentials(session, token),
-            ["AssumedRoleUser"] = new JsonObject { ["AssumedRoleId"] = role.UserId, ["Arn"] = Partitions.Shown(role.Arn, authenticated.Region) },
-        };
+        return _roles.Begin(authenticated, parameters, rights);
     }
 
     public static JsonObject Credentials(SessionTokens.Session session, string token) =>
@@ -186,19 +197,26 @@ internal sealed class StsProtocol(ServedServices services, Authentication authen
             ["Expiration"] = session.Expires.ToUnixTimeSeconds(),
         };
 
-    private static Dictionary<string, string> Read(HttpRequest request, byte[] body)
+    private static bool IsForWebIdentity(Dictionary<string, string> parameters) =>
+        (parameters.GetValueOrDefault("Action"), parameters.GetValueOrDefault("Version")) is (WebSessions.Operation, Version);
+
+    // The caller is null only for AssumeRoleWithWebIdentity. Authentication refuses all other requests without a signature.
+    private async Task<(Authentication.Authenticated?, Dictionary<string, string>)> ReadAsync(HttpContext http, ServedCall call)
     {
-        try
+        var request = http.Request;
+        if (
+            request.Headers.Authorization.Count == 0
+            && !request.Query.ContainsKey(Authorization.SignatureParameter)
+            && QueryInput.Parameters(request, await Unsigned.ReadAsync(http)) is var unsigned
+            && IsForWebIdentity(unsigned)
+        )
         {
-            return QueryParameters
-                .Parse(HttpMethods.IsGet(request.Method) || body.Length == 0 ? SignedRequest.Of(request).Query : Encoding.UTF8.GetString(body))
-                .GroupBy(pair => pair.Key)
-                .ToDictionary(same => same.Key, same => same.First().Value, StringComparer.Ordinal);
+            return (null, unsigned);
         }
-        catch (FormatException error)
-        {
-            throw new StsException("MalformedQueryString", StatusCodes.Status400BadRequest, error.Message);
-        }
+
+        var authenticated = await authentication.RunAsync(request, "sts", mayBePresigned: true);
+        call.Identify(authenticated);
+        return (authenticated, QueryInput.Parameters(request, authenticated.Body));
     }
 
     private static string CodeOf(SignatureProblem problem) =>

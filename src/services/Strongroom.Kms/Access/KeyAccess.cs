@@ -175,7 +175,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     )
     {
         var (own, byKey) = decisions;
-        return own == Decision.Denied ? "with an explicit deny in an identity-based policy"
+        return own == Decision.Denied ? call.Rights.ExplainDenial(OperationRule.Of(operation).Action, key.Arn)
             : byKey.IsDenied ? "with an explicit deny in a resource-based policy"
             : IsAllowed(call, key, own, byKey) || GrantRules.Allow(grants ?? state.GrantsOf(key.Record.Name), call, operation, context, own) ? null
             : byKey.AllowsAccount ? $"because no identity-based policy allows the kms:{operation} action"

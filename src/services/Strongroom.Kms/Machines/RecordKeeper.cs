@@ -25,7 +25,7 @@ internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : I
         }
         catch (AwsException refusal) when (refusal.Code == RightsApproval.Refused)
         {
-            return new(CommitOutcome.Failed, refusal.Message);
+            return new(CommitOutcome.Failed, refusal.Message) { IsRefused = true };
         }
         catch (Exception failed) when (IsFailure(failed))
         {

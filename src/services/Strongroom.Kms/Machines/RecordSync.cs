@@ -94,7 +94,9 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, R
                 return writes is [];
             }
 
-            var act = RightsGain.Describe(stored.Head is null ? local.WithQueue() : stored.Records, writes);
+            var before = stored.Head is null ? local.WithQueue() : stored.Records;
+            ServerVersion.RequireReadable(before, writes, _servers.Where(server => server != machine?.Server));
+            var act = RightsGain.Describe(before, writes);
             await (act is null ? Task.CompletedTask : rights.RequireAsync(act, cancel));
             var isCommitted = await LoggedAsync(act, () =>
                 WithLimitAsync(

@@ -98,12 +98,12 @@ internal sealed class ConsoleCalls(
         return
         [
             iam.CreateApi()
-                .With("GetLoginProfile", "UserName", iam.UserArn, call => new JsonObject { ["HasPassword"] = passwords.Has(iam.FindUser(call).Id) })
-                .With("CreateLoginProfile", "UserName", iam.UserArn, call => new JsonObject
+                .With("GetLoginProfile", "UserName", iam.ResourceOf, call => new JsonObject { ["HasPassword"] = passwords.Has(iam.FindUser(call).Id) })
+                .With("CreateLoginProfile", "UserName", iam.ResourceOf, call => new JsonObject
                 {
                     ["Address"] = addresses.Create(_files.Read()!, iam.FindUser(call).Id).AbsoluteUri,
                 })
-                .With("DeleteLoginProfile", "UserName", iam.UserArn, call =>
+                .With("DeleteLoginProfile", "UserName", iam.ResourceOf, call =>
                 {
                     var id = iam.FindUser(call).Id;
                     addresses.Revoke(id);

@@ -22,6 +22,7 @@ internal static class IdentityPage
             ("Unique id", Id(shown.Text("Id"))),
             ("Created", Time(shown.Moment("Created"))),
             ("Longest session", When(kind == "Role", $"{Count(shown.Number("MaxSessionDuration") / 60)} minutes")),
+            ("Managed policies", shown.Texts("Attached") is [_, ..] attached ? Actions([.. attached.Select(arn => Id(arn))]) : null),
             ("Groups", shown.Texts("Groups") is [_, ..] groups ? Actions([.. groups.Select(group => Link(PeoplePage.AddressOf("Group", group), group))]) : null)
         );
         var parts = kind switch
@@ -92,7 +93,9 @@ internal static class IdentityPage
             };
         return Card(
             "Policies",
-            shown["Policies"] is null ? Needs($"Get{kind}Policy") : Table(["Policy", "Actions"], rows, "There are no policies."),
+            shown["Policies"] is null
+                ? Needs($"Get{kind}Policy")
+                : Table(["Policy", "Actions"], rows, shown.Texts("Attached") is [] ? "There are no policies." : "There are only managed policies."),
             Form.Dialog(
                 "Add policy",
                 "Add a policy",

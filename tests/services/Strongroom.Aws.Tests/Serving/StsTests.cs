@@ -27,8 +27,8 @@ public sealed class StsTests(ServedApi api)
     [Fact]
     public async Task Client_of_another_service_gets_an_error_that_names_Strongroom()
     {
-        var request = TestRequest.Sts(api.Admin, "ListUsers");
-        request.Service = "iam";
+        var request = TestRequest.Sts(api.Admin, "ListQueues");
+        request.Service = "sqs";
         var (status, text) = await request.SendAsync(api.Url);
         Assert.Equal((400, "This is Strongroom, not AWS. It serves only sts, cloudhsm."), (status, Value(text, "Message")));
     }
@@ -91,7 +91,7 @@ public sealed class StsTests(ServedApi api)
                     (other, "work&ExternalId=42", "AccessDenied"),
                     (trusted, "denied&ExternalId=42", "AccessDenied"),
                     (trusted, "work&ExternalId=42&DurationSeconds=7200", "ValidationError"),
-                    (trusted, "work&ExternalId=42&Policy=%7B%7D", "ValidationError"),
+                    (trusted, "work&ExternalId=42&Policy=%7B%7D", "MalformedPolicyDocument"),
                     (trusted, "%20&ExternalId=42", "ValidationError"),
                 ]
         )

@@ -5,16 +5,16 @@ using System.Xml;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Http;
 
-namespace Strongroom.Aws.Sts;
+namespace Strongroom.Aws.Serving;
 
-/// <summary>Writes the responses of STS. They are XML, or JSON if the header Accept asks for it, as aws-iam-authenticator does.</summary>
-internal static class StsAnswer
+/// <summary>Writes the responses of STS and IAM. They are XML, or JSON if the header Accept asks for it, as aws-iam-authenticator does.</summary>
+internal sealed class QueryAnswer(string service, string version)
 {
     private const string Json = "application/json";
-    private static readonly XNamespace Space = $"https://sts.amazonaws.com/doc/{StsProtocol.Version}/";
+    private readonly XNamespace _space = $"https://{service}.amazonaws.com/doc/{version}/";
 
-    /// <param name="result">Contains only objects, texts and times. A time is a number of seconds since 1970.</param>
-    public static Task WriteAsync(HttpContext http, string action, JsonObject result, string requestId)
+    /// <param name="result">Each long is a time, in seconds since 1970. XML omits members that are null.</param>
+    public Task WriteAsync(HttpContext http, string action, JsonObject result, string requestId)
     {
         var (name, members) = (
             $"{action}Response",
@@ -29,7 +29,7 @@ internal static class StsAnswer
             : WriteAsync(http, StatusCodes.Status200OK, Element(name, members));
     }
 
-    public static Task WriteErrorAsync(HttpContext http, string requestId, int status, string code, string message)
+    public Task WriteErrorAsync(HttpContext http, string requestId, int status, string code, string message)
     {
         var members = new JsonObject
         {
@@ -47,11 +47,17 @@ internal static class StsAnswer
     // Some HTTP libraries list JSON among other types by default. Their SDKs expect XML.
     private static bool WantsJson(HttpContext http) => string.Equals(http.Request.Headers.Accept, Json, StringComparison.OrdinalIgnoreCase);
 
-    private static XElement Element(string name, JsonNode value) =>
-        value is JsonObject members ? new XElement(Space + name, members.Select(member => Element(member.Key, member.Value!)))
-        : value.AsValue().TryGetValue(out long seconds)
-            ? new XElement(Space + name, DateTimeOffset.FromUnixTimeSeconds(seconds).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture))
-        : new XElement(Space + name, value.GetValue<string>());
+    private XElement Element(string name, JsonNode value) =>
+        value switch
+        {
+            JsonObject members => new(_space + name, members.Where(member => member.Value is not null).Select(member => Element(member.Key, member.Value!))),
+            JsonArray items => new(_space + name, items.Select(item => Element("member", item!))),
+            JsonValue time when time.TryGetValue(out long seconds) => new(
+                _space + name,
+                DateTimeOffset.FromUnixTimeSeconds(seconds).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)
+            ),
+            _ => new(_space + name, Printable(value.ToString())),
+        };
 
     private static Task WriteAsync(HttpContext http, int status, JsonObject answer) => WriteAsync(http, status, Json, JsonText.Bytes(answer));
 
@@ -65,5 +71,6 @@ internal static class StsAnswer
     }
 
     // XML 1.0 does not allow control characters, not even escaped, and messages quote the client's input.
-    private static string Printable(string text) => string.Concat(text.Select(letter => XmlConvert.IsXmlChar(letter) ? letter : '?'));
+    private static string Printable(string text) =>
+        string.Concat(text.EnumerateRunes().Select(letter => !letter.IsBmp || XmlConvert.IsXmlChar((char)letter.Value) ? letter : new Rune('?')));
 }

@@ -1,0 +1,140 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Requests;
+
+namespace Strongroom.Aws.Iam;
+
+/// <summary>The output of each operation of the IAM API.</summary>
+/// <param name="found">Has the identities after the operation.</param>
+internal sealed class IamAnswers(AwsCall call, IdentityCall found)
+{
+    private const int DefaultPage = 100;
+
+    private readonly IdentityRecord _all = found.All;
+    private readonly IamShapes _shapes = new(found.All, call.Region);
+
+    private IPolicyHolder Holder =>
+        found.Optional("GroupName") is not null ? found.Group
+        : found.Optional("RoleName") is not null ? found.Role
+        : found.User;
+
+    // No policy is a permissions boundary here.
+    private bool WantsBoundaries => found.Optional("PolicyUsageFilter") == "PermissionsBoundary";
+
+    public JsonObject Write() =>
+        call.Operation switch
+        {
+            "CreateUser" or "GetUser" => new() { ["User"] = _shapes.WithTags(found.User) },
+            "CreateRole" or "GetRole" or "UpdateRoleDescription" => new() { ["Role"] = _shapes.WithTags(found.Role) },
+            "CreatePolicy" or "GetPolicy" => new() { ["Policy"] = _shapes.WithTags(found.Policy) },
+            "CreateGroup" => new() { ["Group"] = _shapes.Of(found.Group) },
+            "GetGroup" => With(
+                Entities("Users", _all.Users.IntersectBy(found.Group.Members.Select(name => (found.Account, name)), user => (user.Account, user.Name))),
+                "Group",
+                _shapes.Of(found.Group)
+            ),
+            "ListUsers" => Entities("Users", _all.Users),
+            "ListRoles" => Entities("Roles", _all.AllRoles()),
+            "ListGroups" => Entities("Groups", _all.AllGroups()),
+            "ListGroupsForUser" => Entities("Groups", _all.GroupsOf(found.User)),
+            "ListPolicies" => Entities("Policies", _all.AllManagedPolicies().Where(IsWanted)),
+            "ListEntitiesForPolicy" => ListHolders(found.Policy),
+
+            "CreateAccessKey" => new()
+            {
+                ["AccessKey"] = With(IamShapes.Of(found.User, found.User.Keys[^1]), "SecretAccessKey", found.Output["SecretAccessKey"]),
+            },
+            "ListAccessKeys" => Page("AccessKeyMetadata", found.User.Keys, key => key.Id, key => IamShapes.Of(found.User, key)),
+
+            "GetUserPolicy" or "GetGroupPolicy" or "GetRolePolicy" => IamShapes.InlinePolicy(Holder, found["PolicyName"]),
+            "ListUserPolicies" or "ListGroupPolicies" or "ListRolePolicies" => Page(
+                "PolicyNames",
+                Holder.Policies,
+                policy => policy.Name,
+                policy => policy.Name
+            ),
+            "ListAttachedUserPolicies" or "ListAttachedGroupPolicies" or "ListAttachedRolePolicies" => Page(
+                "AttachedPolicies",
+                Visible((Holder.Attached ?? []).Select(arn => _all.FindManagedPolicy(found.Account, arn))),
+                policy => policy.Name,
+                policy => new JsonObject { ["PolicyName"] = policy.Name, ["PolicyArn"] = _shapes.ArnOf(policy) }
+            ),
+
+            "CreatePolicyVersion" => new() { ["PolicyVersion"] = IamShapes.Of(found.Policy, found.Policy.Versions[^1]) },
+            "GetPolicyVersion" => new() { ["PolicyVersion"] = IamShapes.Of(found.Policy, found.Policy.FindVersion(found["VersionId"]), withDocument: true) },
+            "ListPolicyVersions" => Page("Versions", found.Policy.Versions, NewestFirst, version => IamShapes.Of(found.Policy, version)),
+
+            "CreateOpenIDConnectProvider" => new()
+            {
+                ["OpenIDConnectProviderArn"] = _shapes.ArnOf(found.Provider),
+                ["Tags"] = IamShapes.TagsOf(found.Provider),
+            },
+            "GetOpenIDConnectProvider" => IamShapes.Provider(found.Provider),
+            "ListOpenIDConnectProviders" => new()
+            {
+                ["OpenIDConnectProviderList"] = Members.Array(Visible(_all.AllProviders()).Select(one => new JsonObject { ["Arn"] = _shapes.ArnOf(one) })),
+            },
+
+            "ListUserTags" => Tags(found.User),
+            "ListRoleTags" => Tags(found.Role),
+            "ListPolicyTags" => Tags(found.Policy),
+            "ListOpenIDConnectProviderTags" => Tags(found.Provider),
+
+            // Terraform asks before it deletes a role. The role must exist, and is never in an instance profile.
+            "ListInstanceProfilesForRole" when found.Role is not null => Entities("InstanceProfiles", []),
+            _ => [],
+        };
+
+    private static JsonObject With(JsonObject answer, string member, JsonNode value)
+    {
+        answer[member] = value;
+        return answer;
+    }
+
+    private static string NewestFirst(PolicyVersion version) =>
+        $"{int.MaxValue - int.Parse(version.Id[1..], System.Globalization.CultureInfo.InvariantCulture):D10}";
+
+    private bool IsWanted(ManagedPolicy policy) =>
+        found.Optional("Scope") != "AWS"
+        && !WantsBoundaries
+        && ((!call.Input.Flag("OnlyAttached") && found.Optional("PolicyUsageFilter") is null) || _all.HoldersOf(policy.Arn).Any());
+
+    private IEnumerable<IIamEntity> Visible(IEnumerable<IIamEntity> all) =>
+        all.Where(one => one.Account == call.Caller.AccountId && (one.Path ?? "/").StartsWith(found.Optional("PathPrefix") ?? "/", StringComparison.Ordinal));
+
+    private JsonObject Entities(string member, IEnumerable<IIamEntity> all) => Page(member, Visible(all), one => one.Name, _shapes.Of);
+
+    private JsonObject Tags(IIamEntity entity) => Page("Tags", entity.Tags ?? [], tag => tag.Key, IamShapes.Tag);
+
+    private JsonObject ListHolders(ManagedPolicy policy)
+    {
+        var wanted = Visible(_all.HoldersOf(policy.Arn))
+            .Where(one => !WantsBoundaries && (found.Optional("EntityFilter") is not { } kind || kind == IamShapes.KindOf(one)));
+        var (page, answer) = Cut(wanted, one => $"{IamShapes.KindOf(one)}/{one.Name}");
+        foreach (var kind in (string[])["User", "Group", "Role"])
+        {
+            answer[$"Policy{kind}s"] = Members.Array(page.Where(one => IamShapes.KindOf(one) == kind).Select(IamShapes.NameAndId));
+        }
+
+        return answer;
+    }
+
+    private JsonObject Page<T>(string member, IEnumerable<T> all, Func<T, string> keyOf, Func<T, JsonNode> write)
+    {
+        var (page, answer) = Cut(all, keyOf);
+        return With(answer, member, Members.Array(page.Select(write)));
+    }
+
+    private (T[] Page, JsonObject Answer) Cut<T>(IEnumerable<T> all, Func<T, string> keyOf)
+    {
+        var last = found.Optional("Marker") is { } marker
+            ? PageToken.Read(call, marker) ?? throw IdentityException.Invalid("Invalid Marker. Use the one from the previous page.")
+            : "";
+        var size = call.Input.Number("MaxItems") ?? DefaultPage;
+        T[] rest = [.. all.Where(one => string.CompareOrdinal(keyOf(one), last) > 0).OrderBy(keyOf, StringComparer.Ordinal)];
+        return (
+            [.. rest.Take(size)],
+            new() { ["IsTruncated"] = rest.Length > size, ["Marker"] = rest.Length > size ? PageToken.Write(call, keyOf(rest[size - 1])) : null }
+        );
+    }
+}

@@ -1,0 +1,75 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Delegation;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Aws.Services;
+
+namespace Strongroom.Aws.Iam;
+
+/// <summary>The IAM API. Each change is a row of <see cref="IdentityOperations"/>, so it needs the same approvals as a command.</summary>
+#pragma warning disable CA1001 // Disposing the semaphore would leave its waiters waiting forever, and it holds no handle.
+internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAwsApi
+#pragma warning restore CA1001
+{
+    // No server answers from records that are older than a second.
+    private static readonly TimeSpan SeenEverywhere = TimeSpan.FromSeconds(1.05);
+
+    // A change blocks a thread, and simultaneous changes would only repeat each other's commits.
+    private readonly SemaphoreSlim _turn = new(1);
+
+    public ServiceModel Model => ServiceModel.Iam;
+
+    public IReadOnlyList<string> ResourcesOf(AwsCall call)
+    {
+        var arn = IamTarget.Prepare(call, identities.Read().Record);
+
+        // Tags can give rights, so CreateRole with tags also needs iam:TagRole.
+        if (call.Operation.StartsWith("Create", StringComparison.Ordinal) && call.Input["Tags"] is JsonArray { Count: > 0 })
+        {
+            call.Rights.Require($"iam:Tag{call.Operation["Create".Length..]}", arn);
+        }
+
+        return [arn];
+    }
+
+    public async Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel)
+    {
+        var input = call.Input.ToDictionary(
+            member => member.Key == "AssumeRolePolicyDocument" ? "PolicyDocument" : member.Key,
+            member => member.Value!.ToString()
+        );
+        input[IdentityCall.OnlyIfEmpty] = "true";
+        var operation = new IdentityOperation(call.Operation, call.Caller.AccountId, input);
+        var found = DelegatedCall.IsReading(call.Operation)
+            ? new(identities.Read().Record, operation, time.GetUtcNow(), [])
+            : await ChangeAsync(operation, cancel);
+        return new IamAnswers(call, found).Write();
+    }
+
+    private async Task<IdentityCall> ChangeAsync(IdentityOperation operation, CancellationToken cancel)
+    {
+        IdentityCall done;
+        await _turn.WaitAsync(cancel);
+        try
+        {
+            done = await Task.Factory.StartNew(
+                () => identities.Commit(operation, time.GetUtcNow()),
+                cancel,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
+        }
+        finally
+        {
+            _turn.Release();
+        }
+
+        // The client's next call can reach another server, and can name the new role in a key policy.
+        if (identities.Records.Local.Home == RecordHome.SharedKms)
+        {
+            await Task.Delay(SeenEverywhere, CancellationToken.None);
+        }
+
+        return done;
+    }
+}

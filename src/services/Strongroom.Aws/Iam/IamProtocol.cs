@@ -1,0 +1,117 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Logging;
+using Strongroom.Aws.Requests;
+using Strongroom.Aws.Services;
+using Strongroom.Aws.Serving;
+using Strongroom.Aws.Signatures;
+using Strongroom.Aws.Sts;
+
+namespace Strongroom.Aws.Iam;
+
+/// <summary>Serves <see cref="IamApi"/> in AWS's query protocol.</summary>
+internal sealed class IamProtocol(IdentityStore identities, Authentication authentication, TimeProvider time)
+{
+    private const string Service = "iam",
+        Version = "2010-05-08";
+
+    private static readonly QueryAnswer Answer = new(Service, Version);
+
+    private readonly IamApi _api = new(identities, time);
+
+    /// <summary>It is always on in development mode.</summary>
+    public bool IsOn => authentication.UnknownCallers is not null || identities.Records.Read().ServesIamApi();
+
+    public static bool IsMeant(HttpRequest request) => StsProtocol.IsQuery(request) && StsProtocol.SignedService(request) == Service;
+
+    public async Task AnswerAsync(HttpContext http, ServedCall call, string requestId)
+    {
+        call.Api = Service;
+        try
+        {
+            var who = await authentication.RunAsync(http.Request, Service, mayBePresigned: false);
+            call.Identify(who);
+            var parameters = QueryInput.Parameters(http.Request, who.Body);
+            var operation = Find(parameters.GetValueOrDefault("Action", ""), parameters.GetValueOrDefault("Version"));
+            call.Operation = operation.Name;
+            RequireOpenTo(who);
+            var input = InputOf(parameters, operation.Input, who.Caller);
+            var output = await CheckedCall.AnswerAsync(
+                _api,
+                operation,
+                input,
+                (who.Caller, who.Identities),
+                CallOrigin.Of(http, who.Region),
+                requestId,
+                time.GetUtcNow(),
+                http.RequestAborted,
+                call
+            );
+            await Answer.WriteAsync(http, operation.Name, output, requestId);
+        }
+        catch (OperationCanceledException left) when (http.RequestAborted.IsCancellationRequested)
+        {
+            // The change has not begun, so the log must not show it as made.
+            call.Refuse("RequestAborted", left);
+        }
+        catch (Exception refusal) when (refusal is AwsException or SignatureException || (refusal is IdentityException && call.Caller is not null))
+        {
+            var (code, status) = refusal is SignatureException wrong
+                ? StsProtocol.ErrorOf(wrong.Problem)
+                : ErrorOf((refusal as AwsException)?.Code ?? ((IdentityException)refusal).Code);
+            call.Refuse(code, refusal);
+            await Answer.WriteErrorAsync(http, requestId, status, code, refusal.Message);
+        }
+    }
+
+    private static ServiceOperation Find(string action, string? version) =>
+        version != Version
+            ? throw new AwsException("InvalidAction", $"The parameter Version must be {Version}.")
+            : ServiceModel.Iam.Operations.GetValueOrDefault(action)
+                ?? throw new AwsException(
+                    "InvalidAction",
+                    $"Strongroom's IAM API does not have the operation {action}. The manual's page \"IAM API\" lists its operations."
+                );
+
+    private static JsonObject InputOf(Dictionary<string, string> parameters, Shape shape, Caller caller)
+    {
+        var input = QueryInput.Read(parameters, shape);
+        if (shape.Members.ContainsKey("UserName") && !shape.Required.Contains("UserName"))
+        {
+            input["UserName"] ??= caller.RoleArn is null
+                ? caller.Arn.Split('/')[^1]
+                : throw new AwsException("ValidationError", "Must specify userName when calling with non-User credentials");
+        }
+
+        // Another text may be the key's secret, which must not reach the log.
+        return input.OptionalText("AccessKeyId") is { } id && !LoggedCaller.IsKeyId(id)
+            ? throw new AwsException("ValidationError", "AccessKeyId must be the id of an access key: AKIA…")
+            : input;
+    }
+
+    private static (string Code, int Status) ErrorOf(string code) =>
+        code switch
+        {
+            "ValidationException" => ("ValidationError", StatusCodes.Status400BadRequest),
+            "AccessDenied" or "AccessDeniedException" => ("AccessDenied", StatusCodes.Status403Forbidden),
+            "NoSuchEntity" => (code, StatusCodes.Status404NotFound),
+            "EntityAlreadyExists" or "DeleteConflict" or "LimitExceeded" => (code, StatusCodes.Status409Conflict),
+            "ServiceFailure" => (code, StatusCodes.Status500InternalServerError),
+            _ => (code, JsonProtocol.StatusOf(null, code)),
+        };
+
+    private void RequireOpenTo(Authentication.Authenticated who)
+    {
+        if (!IsOn)
+        {
+            throw new AwsException("InvalidAction", "This is Strongroom, and its IAM API is off. To turn it on, run: strongroom iam api enable");
+        }
+
+        // AWS requires MFA here. Otherwise a temporary credential could create a permanent one.
+        if (who is { IsSession: true, Caller.RoleArn: null })
+        {
+            throw new AwsException("AccessDenied", "Credentials from GetSessionToken can't call IAM. Use the access key, or assume a role.");
+        }
+    }
+}

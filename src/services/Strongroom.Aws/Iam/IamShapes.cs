@@ -1,0 +1,100 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.Aws.Iam;
+
+/// <summary>Writes entities in the shapes of AWS's model. As in AWS, policy documents are URL-encoded.</summary>
+internal sealed class IamShapes(IdentityRecord record, string region)
+{
+    public static string KindOf(IIamEntity entity) => FactsOf(entity).Kind;
+
+    public static JsonObject NameAndId(IIamEntity entity) => new() { [$"{KindOf(entity)}Name"] = entity.Name, [$"{KindOf(entity)}Id"] = FactsOf(entity).Id };
+
+    public static JsonObject Tag(KeyValuePair<string, string> tag) => new() { ["Key"] = tag.Key, ["Value"] = tag.Value };
+
+    public static JsonArray? TagsOf(IIamEntity entity) => entity.Tags is { } tags ? Members.Array(tags.Select(Tag)) : null;
+
+    public static JsonObject Of(User user, AccessKey key) =>
+        new()
+        {
+            ["UserName"] = user.Name,
+            ["AccessKeyId"] = key.Id,
+            ["Status"] = key.IsDisabled ? "Inactive" : "Active",
+            ["CreateDate"] = key.Created.ToUnixTimeSeconds(),
+        };
+
+    public static JsonObject Of(ManagedPolicy policy, PolicyVersion version, bool withDocument = false) =>
+        new()
+        {
+            ["VersionId"] = version.Id,
+            ["IsDefaultVersion"] = version.Id == policy.DefaultVersion,
+            ["CreateDate"] = version.Created.ToUnixTimeSeconds(),
+            ["Document"] = withDocument ? Uri.EscapeDataString(version.Document) : null,
+        };
+
+    public static JsonObject InlinePolicy(IPolicyHolder holder, string name) =>
+        Array.Find(holder.Policies, policy => policy.Name == name) is { } found
+            ? new()
+            {
+                [$"{KindOf(holder)}Name"] = holder.Name,
+                ["PolicyName"] = name,
+                ["PolicyDocument"] = Uri.EscapeDataString(found.Document),
+            }
+            : throw IdentityException.Missing($"The policy with name {name} cannot be found.");
+
+    public static JsonObject Provider(OidcProvider provider) =>
+        new()
+        {
+            // AWS omits the scheme. Terraform can't parse such a URL if it has a port, and would replace the provider in each run.
+            ["Url"] = provider.Name.Contains(':', StringComparison.Ordinal) ? provider.Url : provider.Name,
+            ["ClientIDList"] = Members.Array(provider.Audiences.Select(text => (JsonNode)text)),
+            ["ThumbprintList"] = Members.Array(provider.Thumbprints.Select(text => (JsonNode)text)),
+            ["CreateDate"] = provider.Created.ToUnixTimeSeconds(),
+            ["Tags"] = TagsOf(provider),
+        };
+
+    public string ArnOf(IIamEntity entity) => Partitions.Shown(entity.Arn, region);
+
+    /// <summary>Writes a user, group, role or managed policy as lists show it.</summary>
+    public JsonObject Of(IIamEntity entity)
+    {
+        var shown = NameAndId(entity);
+        (shown["Path"], shown["Arn"], shown["CreateDate"]) = (entity.Path ?? "/", ArnOf(entity), FactsOf(entity).Created.ToUnixTimeSeconds());
+        if (entity is Role role)
+        {
+            shown["AssumeRolePolicyDocument"] = Uri.EscapeDataString(record.Show(role.Trust, role.TrustedIds, region));
+            (shown["Description"], shown["MaxSessionDuration"]) = (role.Description, role.LongestSession);
+        }
+        else if (entity is ManagedPolicy policy)
+        {
+            (shown["Description"], shown["DefaultVersionId"], shown["IsAttachable"]) = (policy.Description, policy.DefaultVersion, true);
+            (shown["AttachmentCount"], shown["PermissionsBoundaryUsageCount"]) = (record.HoldersOf(policy.Arn).Count(), 0);
+            shown["UpdateDate"] = policy.Versions[^1].Created.ToUnixTimeSeconds();
+        }
+
+        return shown;
+    }
+
+    public JsonObject WithTags(IIamEntity entity)
+    {
+        var shown = Of(entity);
+        shown["Tags"] = TagsOf(entity);
+        return shown;
+    }
+
+    // No policy can name a group, so its id is not stored.
+    private static (string Kind, string Id, DateTimeOffset Created) FactsOf(IIamEntity entity) =>
+        entity switch
+        {
+            User user => ("User", user.Id, user.Created),
+            Role role => ("Role", role.Id, role.Created),
+            ManagedPolicy policy => ("Policy", policy.Id, policy.Created),
+            _ => (
+                "Group",
+                "AGPA" + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(entity.Arn)), 0, 8),
+                ((Group)entity).Created ?? DateTimeOffset.UnixEpoch
+            ),
+        };
+}

@@ -1,0 +1,40 @@
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.Aws.Iam;
+
+/// <summary>The resource on which a call of IAM is authorised, in the API and in the console.</summary>
+/// <param name="Arn">* for a list of all entities.</param>
+/// <param name="Entity">Null if it does not exist, or if the call creates it.</param>
+internal sealed record IamTarget(string Arn, IIamEntity? Entity)
+{
+    // The order matters: AddUserToGroup is about the group, and AttachRolePolicy is about the role.
+    public static IamTarget Of(AwsCall call, IdentityRecord record)
+    {
+        var (account, input) = (call.Caller.AccountId, call.Input);
+        return ByName("Group", "group", record.AllGroups())
+            ?? ByName("Role", "role", record.AllRoles())
+            ?? ByName("User", "user", record.Users)
+            ?? ByName("Policy", "policy", [])
+            ?? ByArn("PolicyArn", record.AllManagedPolicies())
+            ?? ByArn("OpenIDConnectProviderArn", record.AllProviders())
+            ?? new(input.OptionalText("Url") is { } url ? OidcProvider.ArnOf(account, url) : "*", null);
+
+        IamTarget? ByName(string kind, string type, IEnumerable<IIamEntity> all) =>
+            input.OptionalText($"{kind}Name") is not { } name ? null
+            : call.Operation != $"Create{kind}" && all.FirstOrDefault(one => one.Account == account && one.Name == name) is { } found ? new(found.Arn, found)
+            : new($"arn:aws:iam::{account}:{type}{input.OptionalText("Path") ?? "/"}{name}", null);
+
+        IamTarget? ByArn(string member, IEnumerable<IIamEntity> all) =>
+            input.OptionalText(member) is { } arn ? new(arn, all.FirstOrDefault(one => one.Account == account && one.Arn == Partitions.Stored(arn))) : null;
+    }
+
+    /// <summary>Sets the request's condition keys, and returns the ARN that the caller's policies must allow.</summary>
+    public static string Prepare(AwsCall call, IdentityRecord record)
+    {
+        var (target, context) = (Of(call, record), call.Rights.Context);
+        context.SetTags(target.Entity, TagSet.Add(null, TagSet.In(call.Input["Tags"])));
+        context["aws:TagKeys"] = [.. context["aws:TagKeys"], .. call.Input.Texts("TagKeys")];
+        context["iam:PolicyARN"] = call.Input.OptionalText("PolicyArn") is { } arn ? [Partitions.Stored(arn)] : [];
+        return target.Arn;
+    }
+}

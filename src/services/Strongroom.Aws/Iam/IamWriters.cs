@@ -1,0 +1,20 @@
+using Strongroom.Aws.Delegation;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
+using Strongroom.Aws.Services;
+
+namespace Strongroom.Aws.Iam;
+
+/// <summary>Finds the users, groups and roles that gain power when the IAM API is turned on.</summary>
+public static class IamWriters
+{
+    /// <summary>Returns the ARNs of all that have an Allow for a change. Resources, conditions and denials are ignored.</summary>
+    public static IEnumerable<string> Find(IdentityRecord record)
+    {
+        string[] actions = [.. ServiceModel.Iam.Operations.Keys.Where(name => !DelegatedCall.IsReading(name)).Select(name => $"iam:{name}")];
+        return record
+            .Holders()
+            .Where(holder => record.PoliciesOf(holder).Any(policy => actions.Any(Policy.Parse(policy.Document).MayAllow)))
+            .Select(holder => holder.Arn);
+    }
+}

@@ -1,0 +1,70 @@
+namespace Strongroom.Aws.Identities;
+
+/// <summary>The changes that are the same for several kinds of <see cref="IIamEntity"/>.</summary>
+internal static class EntityChanges
+{
+    public static IEnumerable<IPolicyHolder> Holders(this IdentityRecord record) =>
+        record.Users.Concat<IPolicyHolder>(record.AllGroups()).Concat(record.AllRoles());
+
+    public static IEnumerable<Group> GroupsOf(this IdentityRecord record, User user) =>
+        record.AllGroups().Where(group => group.Account == user.Account && group.Members.Contains(user.Name));
+
+    /// <summary>Replaces the entity with the same account and name, or adds it.</summary>
+    public static IdentityRecord With(this IdentityRecord record, IIamEntity changed) =>
+        changed switch
+        {
+            User user => record with { Users = Put(record.Users, user) },
+            Group group => record with { Groups = Put(record.AllGroups(), group) },
+            Role role => record with { Roles = Put(record.AllRoles(), role) },
+            ManagedPolicy policy => record with { ManagedPolicies = Put(record.AllManagedPolicies(), policy) },
+            _ => record with { Providers = Put(record.AllProviders(), (OidcProvider)changed) },
+        };
+
+    public static IdentityRecord WithTags(this IdentityRecord record, IIamEntity entity, Dictionary<string, string>? tags) =>
+        record.With(
+            entity switch
+            {
+                User user => user with { Tags = tags },
+                Role role => role with { Tags = tags },
+                ManagedPolicy policy => policy with { Tags = tags },
+                _ => (OidcProvider)entity with { Tags = tags },
+            }
+        );
+
+    public static IdentityRecord WithAttached(this IdentityRecord record, IPolicyHolder holder, string[]? arns) =>
+        record.With(
+            holder switch
+            {
+                User user => user with { Attached = arns },
+                Role role => role with { Attached = arns },
+                _ => (Group)holder with { Attached = arns },
+            }
+        );
+
+    /// <summary>AWS's rule for deletions.</summary>
+    public static void RequireEmpty(this IdentityRecord record, IPolicyHolder holder)
+    {
+        var step = holder switch
+        {
+            { Attached: not null } => "detach all policies",
+            { Policies: not [] } => "delete policies",
+            User { Keys: not [] } => "delete access keys",
+            User user when record.GroupsOf(user).Any() => "remove user from all groups",
+            Group { Members: not [] } => "remove users from group",
+            _ => null,
+        };
+        if (step is not null)
+        {
+            throw IdentityException.InUse($"Cannot delete entity, must {step} first.");
+        }
+    }
+
+    /// <summary>Empty lists of format 2 are not stored, so that the records can return to format 1.</summary>
+    public static T[]? OrNull<T>(this IEnumerable<T> items) => items.ToArray() is [_, ..] some ? some : null;
+
+    private static T[] Put<T>(T[] all, T changed)
+        where T : IIamEntity =>
+        Array.FindIndex(all, one => one.Account == changed.Account && one.Name == changed.Name) is >= 0 and var at
+            ? [.. all[..at], changed, .. all[(at + 1)..]]
+            : [.. all, changed];
+}

@@ -1,0 +1,75 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Strongroom.Aws.Identities;
+
+/// <summary>Reads an issuer's keys and CAs. Each method throws <see cref="IdentityException"/>, whose message never quotes the text.</summary>
+public static class IssuerFiles
+{
+    /// <summary>In bytes.</summary>
+    public const int MaxLength = 256 << 10;
+
+    private const int MaxKeys = 200,
+        MinModulusBytes = 256;
+
+    /// <summary>Returns the text if it is a usable key set without secrets.</summary>
+    public static string CheckKeys(string json)
+    {
+        ReadKeys(json);
+        return json;
+    }
+
+    /// <summary>Returns only the certificates of a PEM file.</summary>
+    public static string CheckAuthorities(string pem)
+    {
+        var found = new X509Certificate2Collection();
+        try
+        {
+            found.ImportFromPem(pem);
+        }
+        catch (CryptographicException)
+        {
+            found.Clear();
+        }
+
+        return found.Count > 0 ? found.ExportCertificatePems() : throw IdentityException.Invalid("The CA's file must have valid certificates in PEM.");
+    }
+
+    /// <summary>Returns the keys of a JSON Web Key Set (RFC 7517) that can verify tokens.</summary>
+    internal static JsonWebKey[] ReadKeys(string json)
+    {
+        try
+        {
+            var keys = new JsonWebKeySet(json).Keys;
+            return keys.Count > MaxKeys ? throw IdentityException.Invalid($"The key set has more than {MaxKeys} keys.")
+                : keys.Any(key => key.D is not null || key.K is not null)
+                    ? throw IdentityException.Invalid("The key set contains a private key. Use the issuer's public keys.")
+                : keys.Where(CanVerify)
+                    .Select(key => new JsonWebKey
+                    {
+                        Kid = key.Kid,
+                        Kty = key.Kty,
+                        N = key.N,
+                        E = key.E,
+                        Crv = key.Crv,
+                        X = key.X,
+                        Y = key.Y,
+                    })
+                    .OrNull()
+                    ?? throw IdentityException.Invalid("The key set has no signing key. It needs an EC key, or an RSA key of at least 2048 bits.");
+        }
+        catch (Exception malformed) when (malformed is ArgumentException or JsonException or FormatException or InvalidOperationException)
+        {
+            throw IdentityException.Invalid("""The keys are not a JSON Web Key Set, which has the form {"keys": […]}.""");
+        }
+    }
+
+    private static bool CanVerify(JsonWebKey key) =>
+        key.Use is null or "sig"
+        && (
+            key is { Kty: "EC", Crv: "P-256" or "P-384" or "P-521", X: not null, Y: not null }
+            || (key is { Kty: "RSA", N: not null, E: not null } && Base64UrlEncoder.DecodeBytes(key.N).Length >= MinModulusBytes)
+        );
+}

@@ -1,0 +1,73 @@
+namespace Strongroom.Aws.Identities;
+
+/// <summary>The changes of managed policies, their versions and their attachments. The limits are AWS's.</summary>
+public static class ManagedPolicyChanges
+{
+    private const int MaxPolicies = 1500,
+        MaxVersions = 5,
+        MaxAttached = 20;
+
+    public static ManagedPolicy[] AllManagedPolicies(this IdentityRecord record) => record.ManagedPolicies ?? [];
+
+    /// <summary>Returns the inline policies, and then the attached ones. The name of an attached policy is its ARN.</summary>
+    public static IEnumerable<UserPolicy> PoliciesOf(this IdentityRecord record, IPolicyHolder holder) =>
+        holder.Policies.Concat((holder.Attached ?? []).Select(arn => new UserPolicy(arn, record.FindManagedPolicy(holder.Account, arn).Document)));
+
+    internal static ManagedPolicy FindManagedPolicy(this IdentityRecord record, string account, string arn) =>
+        Array.Find(record.AllManagedPolicies(), policy =>
+            policy.Account == account && arn.EndsWith(policy.Name, StringComparison.Ordinal) && policy.Arn == Partitions.Stored(arn)
+        )
+        ?? throw IdentityException.Missing(
+            arn.Contains("::aws:", StringComparison.Ordinal)
+                ? $"Strongroom does not have AWS's own policies, such as {arn}. Create a policy with the permissions that you need."
+                : $"The policy {arn} cannot be found in account {account}."
+        );
+
+    internal static IEnumerable<IPolicyHolder> HoldersOf(this IdentityRecord record, string arn) =>
+        record.Holders().Where(holder => holder.Attached?.Contains(arn) == true);
+
+    /// <summary>Returns a policy that still needs its first version.</summary>
+    internal static ManagedPolicy NewManagedPolicy(this IdentityRecord record, string account, string name, DateTimeOffset now) =>
+        record.AllManagedPolicies().Any(other => other.Account == account && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            ? throw IdentityException.Exists($"A policy called {name} already exists.")
+        : record.AllManagedPolicies().Length >= MaxPolicies
+            ? throw IdentityException.Limit($"There are already {MaxPolicies} managed policies, which is the maximum.")
+        : new(account, name, UniqueId.Of("ANPA"), now, [], "", 0);
+
+    internal static IdentityRecord WithoutManagedPolicy(this IdentityRecord record, ManagedPolicy policy) =>
+        record.HoldersOf(policy.Arn).Any() ? throw IdentityException.InUse("Cannot delete a policy attached to entities. Detach it first.")
+        : policy.Versions.Length > 1 ? throw IdentityException.InUse("This policy has more than one version. Delete all versions except the default one first.")
+        : record with { ManagedPolicies = record.AllManagedPolicies().Where(other => other.Id != policy.Id).OrNull() };
+
+    internal static ManagedPolicy WithVersion(this ManagedPolicy policy, string document, bool isDefault, DateTimeOffset now)
+    {
+        IdentityChanges.Check(new UserPolicy(policy.Name, document));
+        var version = new PolicyVersion($"v{policy.LastVersion + 1}", document, now);
+        return policy.Versions.Length < MaxVersions
+            ? policy with
+            {
+                Versions = [.. policy.Versions, version],
+                LastVersion = policy.LastVersion + 1,
+                DefaultVersion = isDefault ? version.Id : policy.DefaultVersion,
+            }
+            : throw IdentityException.Limit($"A managed policy can have up to {MaxVersions} versions. Delete one first.");
+    }
+
+    internal static ManagedPolicy WithoutVersion(this ManagedPolicy policy, string id) =>
+        id == policy.DefaultVersion
+            ? throw IdentityException.InUse("Cannot delete the default version of a policy.")
+            : policy with
+            {
+                Versions = [.. policy.Versions.Except([policy.FindVersion(id)])],
+            };
+
+    internal static IdentityRecord Attach(this IdentityRecord record, IPolicyHolder holder, ManagedPolicy policy) =>
+        (holder.Attached ?? []).Union([policy.Arn]).ToArray() is { Length: <= MaxAttached } arns
+            ? record.WithAttached(holder, arns)
+            : throw IdentityException.Limit($"{holder.Name} already has {MaxAttached} attached policies, which is the maximum.");
+
+    internal static IdentityRecord Detach(this IdentityRecord record, IPolicyHolder holder, ManagedPolicy policy) =>
+        holder.Attached?.Contains(policy.Arn) == true
+            ? record.WithAttached(holder, holder.Attached.Except([policy.Arn]).OrNull())
+            : throw IdentityException.Missing($"The policy {policy.Arn} is not attached to {holder.Name}.");
+}

@@ -1,0 +1,74 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Services;
+using Strongroom.Aws.Signatures;
+
+namespace Strongroom.Aws.Requests;
+
+/// <summary>Reads requests in AWS's query protocol. <see cref="QueryParameters"/> limits the number of values, and the model limits their depth.</summary>
+internal static class QueryInput
+{
+    private const int MaxShownName = 64;
+
+    /// <summary>Returns the parameters of the form, or else of the query string.</summary>
+    /// <exception cref="AwsException">There are too many.</exception>
+    public static Dictionary<string, string> Parameters(HttpRequest request, byte[] body)
+    {
+        try
+        {
+            return QueryParameters
+                .Parse(HttpMethods.IsGet(request.Method) || body.Length == 0 ? SignedRequest.Of(request).Query : Encoding.UTF8.GetString(body))
+                .DistinctBy(pair => pair.Key)
+                .ToDictionary(StringComparer.Ordinal);
+        }
+        catch (FormatException error)
+        {
+            throw new AwsException("MalformedQueryString", error.Message);
+        }
+    }
+
+    /// <summary>Returns the input as the JSON protocol would have it.</summary>
+    /// <exception cref="AwsException">A parameter is not in the shape, or has another type.</exception>
+    public static JsonObject Read(IEnumerable<KeyValuePair<string, string>> parameters, Shape shape)
+    {
+        var unread = parameters.Where(pair => pair.Key is not ("Action" or "Version")).ToDictionary();
+        var input = TakeMembers(unread, "", shape) ?? [];
+        return unread.Keys.FirstOrDefault() is { } name
+            ? throw Invalid($"{string.Concat(name.EnumerateRunes().Take(MaxShownName))} is not supported by this server.")
+            : input;
+    }
+
+    private static JsonNode? Take(Dictionary<string, string> unread, string name, Shape shape) =>
+        shape.Kind == ShapeKind.Structure ? TakeMembers(unread, name + ".", shape)
+        : shape.Kind == ShapeKind.List ? TakeItems(unread, name, shape.Item!)
+        : !unread.Remove(name, out var text) ? null
+        : shape.Kind switch
+        {
+            ShapeKind.String => JsonValue.Create(text),
+            ShapeKind.Integer when int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) => JsonValue.Create(number),
+            ShapeKind.Boolean when bool.TryParse(text, out var flag) => JsonValue.Create(flag),
+            _ => throw Invalid($"{name} must have the type {shape.Kind}."),
+        };
+
+    private static JsonObject? TakeMembers(Dictionary<string, string> unread, string prefix, Shape shape) =>
+        Members.Compact(new(shape.Members.Select(member => KeyValuePair.Create(member.Key, Take(unread, prefix + member.Key, member.Value)))))
+            is { Count: > 0 } found
+            ? found
+            : null;
+
+    // An empty list is sent as its name without a value.
+    private static JsonArray? TakeItems(Dictionary<string, string> unread, string name, Shape shape)
+    {
+        JsonArray items = [];
+        while (Take(unread, $"{name}.member.{items.Count + 1}", shape) is { } item)
+        {
+            items.Add(item);
+        }
+
+        return items.Count > 0 || (unread.GetValueOrDefault(name) is "" && unread.Remove(name)) ? items : null;
+    }
+
+    private static AwsException Invalid(string message) => new("ValidationError", message);
+}

@@ -1,0 +1,153 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
+using Strongroom.Aws.Requests;
+using Strongroom.Aws.Services;
+
+namespace Strongroom.Aws.Sts;
+
+/// <summary>The parameters that AssumeRole and AssumeRoleWithWebIdentity have in common. Each refusal is an <see cref="StsException"/>.</summary>
+internal sealed partial class RoleRequest
+{
+    public const string TagSession = "sts:TagSession";
+
+    private const int MinSeconds = 900,
+        DefaultSeconds = 3600,
+        MaxChainedSeconds = 3600,
+        MaxPolicyLength = 2048,
+        MaxPolicyArns = 10;
+
+    // The session's token is sent in a header, and proxies often limit a header to 8 KiB.
+    private const int MaxScopeBytes = 5000;
+
+    private readonly Dictionary<string, string> _parameters;
+    private Dictionary<string, string>? _tags;
+    private string[]? _transitive;
+
+    public RoleRequest(Dictionary<string, string> parameters)
+    {
+        (_parameters, Arn, Name) = (parameters, Required(parameters, "RoleArn"), Required(parameters, "RoleSessionName"));
+        if (!SessionName().IsMatch(Name))
+        {
+            throw Invalid(
+                $"1 validation error detected: Value '{string.Concat(Name.EnumerateRunes().Take(65))}' at 'roleSessionName' failed to satisfy constraint: Member must satisfy regular expression pattern: [\\w+=,.@-]*"
+            );
+        }
+
+        Lists = QueryInput.Read(
+            parameters.Where(pair => pair.Key.Split('.')[0] is "PolicyArns" or "Tags" or "TransitiveTagKeys"),
+            ServiceModel.Sts.Operations["AssumeRole"].Input
+        );
+    }
+
+    public string Arn { get; }
+
+    public string Name { get; }
+
+    /// <summary>The parameters that are lists.</summary>
+    public JsonObject Lists { get; }
+
+    public static string Required(Dictionary<string, string> parameters, string name) =>
+        parameters.TryGetValue(name, out var value) && value.Length > 0
+            ? value
+            : throw Invalid(
+                $"1 validation error detected: Value null at '{char.ToLowerInvariant(name[0])}{name[1..]}' failed to satisfy constraint: Member must not be null"
+            );
+
+    public static StsException Invalid(string message, string code = "ValidationError") => new(code, StatusCodes.Status400BadRequest, message);
+
+    /// <summary>Returns the percentage of the allowed size.</summary>
+    public static int PackedSize(SessionScope scope) =>
+        (int)Math.Ceiling(100.0 * JsonSerializer.SerializeToUtf8Bytes(scope, IdentityJson.Default.SessionScope).Length / MaxScopeBytes);
+
+    public Role? FindRole(IdentityRecord record) => Array.Find(record.AllRoles(), role => role.Arn == Partitions.Stored(Arn));
+
+    /// <param name="parent">The caller's own session. Its transitive tags can't be replaced.</param>
+    public void SetTags(IEnumerable<(string Key, string Value)> tags, string[] transitive, SessionScope? parent)
+    {
+        var inherited = parent?.TransitiveKeys ?? [];
+        try
+        {
+            _tags = TagSet.Add(null, tags.Concat(inherited.Select(key => (key, parent!.Tags![key]))));
+        }
+        catch (IdentityException refusal)
+        {
+            throw Invalid(inherited is [] ? refusal.Message : $"{refusal.Message} The session also inherits the tags {string.Join(", ", inherited)}.");
+        }
+
+        _transitive = transitive
+            .Select(key =>
+                _tags?.Keys.FirstOrDefault(known => known.Equals(key, StringComparison.OrdinalIgnoreCase))
+                ?? throw Invalid("Each transitive tag key must be the key of a session tag.")
+            )
+            .Union(inherited)
+            .OrNull();
+    }
+
+    /// <summary>Returns the actions that policies must allow.</summary>
+    public string[] ActionsWith(string action) => _tags is null ? [action] : [action, TagSession];
+
+    public void AddTo(Dictionary<string, string[]> context, Role? role)
+    {
+        context["aws:ResourceAccount"] = role is null ? [] : [role.Account];
+        context["sts:RoleSessionName"] = [Name];
+        context["sts:TransitiveTagKeys"] = _transitive ?? [];
+        context.SetTags(role, _tags);
+    }
+
+    /// <summary>Call this only for an authorised caller, because its errors show which policies exist.</summary>
+    /// <returns>Null if the session needs none. Servers of earlier releases accept only such sessions.</returns>
+    public SessionScope? ScopeOf(IdentityRecord record, Role role, Dictionary<string, string[]>? claims)
+    {
+        var (policy, arns) = (_parameters.GetValueOrDefault("Policy"), Lists["PolicyArns"]?.AsArray() ?? []);
+        if (policy?.Length > MaxPolicyLength || arns.Count > MaxPolicyArns)
+        {
+            throw Invalid($"A session can have a Policy of up to {MaxPolicyLength} characters, and up to {MaxPolicyArns} PolicyArns.");
+        }
+
+        try
+        {
+            _ = policy is null ? null : Policy.Parse(policy).RequireNew();
+            var ids = arns.Select(item => record.FindManagedPolicy(role.Account, (string)item!["arn"]!).Id).OrNull();
+            var scope = new SessionScope
+            {
+                Policy = policy,
+                PolicyIds = ids,
+                Tags = _tags,
+                TransitiveKeys = _transitive,
+                Claims = claims,
+            };
+            return scope == new SessionScope() ? null
+                : PackedSize(scope) is > 100 and var size
+                    ? throw Invalid(
+                        $"The session's policies and tags take {size}% of the allowed size. Shorten them, or use PolicyArns.",
+                        "PackedPolicyTooLarge"
+                    )
+                : scope;
+        }
+        catch (Exception refusal) when (refusal is PolicyException or IdentityException)
+        {
+            throw Invalid($"A session policy is not valid: {refusal.Message}", "MalformedPolicyDocument");
+        }
+    }
+
+    public TimeSpan Lifetime(Role role, bool isChained) =>
+        TimeSpan.FromSeconds(
+            !_parameters.TryGetValue("DurationSeconds", out var asked) ? DefaultSeconds
+            : !int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds < MinSeconds
+                ? throw Invalid(
+                    $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value greater than or equal to {MinSeconds}"
+                )
+            : seconds > role.LongestSession ? throw Invalid("The requested DurationSeconds exceeds the MaxSessionDuration set for this role.")
+            : isChained && seconds > MaxChainedSeconds
+                ? throw Invalid("The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.")
+            : seconds
+        );
+
+    [GeneratedRegex(@"\A[A-Za-z0-9_+=,.@-]{2,64}\z")]
+    private static partial Regex SessionName();
+}

@@ -1,0 +1,57 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
+using Strongroom.Aws.Identities;
+using Strongroom.Files;
+
+namespace Strongroom.Aws.WebIdentity;
+
+/// <summary>Fetches the keys of a registered issuer (OpenID Connect Discovery 4). It uses only https, and follows no redirects.</summary>
+internal static class IssuerClient
+{
+    // Both requests must end within the minute for which SDKs wait.
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(25);
+
+    /// <exception cref="IdentityException">The issuer can't be reached, or its answers can't be used.</exception>
+    public static async Task<JsonWebKey[]> FetchAsync(OidcProvider provider)
+    {
+        var address = new Uri(provider.Url.TrimEnd('/') + "/.well-known/openid-configuration");
+        using var handler = new Outgoing().CreateHandler();
+        handler.UseProxy = !address.IsLoopback;
+        handler.SslOptions.CertificateChainPolicy = provider.Authorities is { } pem ? PrivateCa.Policy(pem) : null;
+        handler.SslOptions.RemoteCertificateValidationCallback = provider.Thumbprints is []
+            ? null
+            : (_, _, chain, errors) =>
+                errors == SslPolicyErrors.None || (errors == SslPolicyErrors.RemoteCertificateChainErrors && IsPinned(chain!, provider.Thumbprints));
+        using var http = new HttpClient(handler) { Timeout = AnswerWithin, MaxResponseContentBufferSize = IssuerFiles.MaxLength };
+        try
+        {
+            var found = new OpenIdConnectConfiguration(Encoding.UTF8.GetString(await http.GetByteArrayAsync(address)));
+            address =
+                found.Issuer != provider.Url ? throw new IdentityException($"It names another issuer: {found.Issuer}")
+                : Uri.TryCreate(found.JwksUri, UriKind.Absolute, out var keys) && keys.Scheme == Uri.UriSchemeHttps ? keys
+                : throw new IdentityException("Its jwks_uri is missing, or is not an https URL.");
+            return IssuerFiles.ReadKeys(Encoding.UTF8.GetString(await http.GetByteArrayAsync(address)));
+        }
+        catch (Exception failed)
+            when (failed
+                    is HttpRequestException
+                        or OperationCanceledException
+                        or JsonException
+                        or ArgumentException
+                        or InvalidOperationException
+                        or IdentityException
+            )
+        {
+            throw new IdentityException($"{address}: {(failed is HttpRequestException ? failed.GetBaseException() : failed).Message}", failed);
+        }
+    }
+
+    /// <summary>Whether the chain has one of these certificates, and its only fault is that it reaches no trusted root.</summary>
+    public static bool IsPinned(X509Chain chain, string[] thumbprints) =>
+        chain.ChainStatus.All(fault => fault.Status is X509ChainStatusFlags.UntrustedRoot or X509ChainStatusFlags.PartialChain)
+        && chain.ChainElements.Any(element => thumbprints.Contains(element.Certificate.Thumbprint, StringComparer.OrdinalIgnoreCase));
+}

@@ -1,0 +1,50 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Strongroom.Aws.Serving;
+
+namespace Strongroom.Aws.WebIdentity;
+
+/// <summary>Limits the size and the rate of requests whose body must be read before their caller is known. Thread-safe.</summary>
+internal sealed class UnsignedRequests(TimeProvider time)
+{
+    public const int MaxBody = 64 << 10,
+        MaxPerSecond = 50,
+        MaxBurst = 500;
+
+    // Addresses share these quotas by their hash, which bounds the memory and the total rate. Each is the time at which the quota is full again.
+    // The array is its own lock.
+    private readonly long[] _fullAt = new long[64];
+
+    /// <exception cref="AwsException">The request exceeds a limit.</exception>
+    public ValueTask<byte[]> ReadAsync(HttpContext http)
+    {
+        if (!Admits(http.Connection.RemoteIpAddress))
+        {
+            throw new AwsException(
+                "Throttling",
+                $"Rate exceeded: an address can send {MaxPerSecond} unsigned requests a second. Reuse each session until it expires."
+            );
+        }
+
+        if (http.Request.ContentLength > MaxBody)
+        {
+            throw Authentication.TooLarge(MaxBody);
+        }
+
+        http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxBody;
+        return Authentication.ReadBodyAsync(http.Request, MaxBody);
+    }
+
+    public bool Admits(IPAddress? address)
+    {
+        var (now, cost) = (time.GetTimestamp(), time.TimestampFrequency / MaxPerSecond);
+        lock (_fullAt)
+        {
+            ref var fullAt = ref _fullAt[(uint)HashCode.Combine(address) % _fullAt.Length];
+            var next = Math.Max(fullAt, now) + cost;
+            fullAt = next - now <= MaxBurst * cost ? next : fullAt;
+            return fullAt == next;
+        }
+    }
+}

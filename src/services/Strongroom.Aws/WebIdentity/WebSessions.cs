@@ -1,0 +1,95 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
+using Strongroom.Aws.Requests;
+using Strongroom.Aws.Services;
+using Strongroom.Aws.Serving;
+using Strongroom.Aws.Sts;
+
+namespace Strongroom.Aws.WebIdentity;
+
+/// <summary>The operation AssumeRoleWithWebIdentity. Only the token and the role's trust policy decide.</summary>
+internal sealed class WebSessions(IdentityStore identities, SessionTokens sessions, TimeProvider time)
+{
+    public const string Operation = "AssumeRoleWithWebIdentity";
+
+    private readonly IssuerKeys _keys = new(time);
+
+    public async Task<JsonObject> BeginAsync(HttpContext http, ServedCall call, Dictionary<string, string> parameters)
+    {
+        if (QueryInput.Read(parameters, ServiceModel.Sts.Operations[Operation].Input).ContainsKey("ProviderId"))
+        {
+            throw RoleRequest.Invalid("ProviderId is not supported by this server. Leave it out for OpenID Connect tokens.");
+        }
+
+        var (request, token) = (new RoleRequest(parameters), WebToken.Parse(RoleRequest.Required(parameters, "WebIdentityToken")));
+        (call.Parameters!["issuer"], call.Parameters["subject"]) = (token.Issuer, token.Subject);
+        var (partition, account) =
+            request.Arn.Split(':', 6) is ["arn", var named, "iam", "", var number, _] && IdentityChanges.IsAccount(number)
+                ? (named, number)
+                : throw RoleRequest.Invalid("RoleArn must have the form arn:aws:iam::ACCOUNT:role/NAME.");
+
+        var (record, provider) = await ValidateAsync(token, account, http.RequestAborted);
+        var audience = token.AudiencesOf(provider)[0];
+        call.WebIdentity = new(account, provider.Arn, audience, token.Subject);
+        request.SetTags(token.Tags, token.TransitiveKeys, parent: null);
+        var role = Authorize(request, request.FindRole(record), token, provider, CallOrigin.Of(http, ""));
+
+        var scope = request.ScopeOf(record, role, token.SessionKeys(provider));
+        var lifetime = request.Lifetime(role, isChained: false);
+        call.BeginChange();
+        var answer = RoleSessions.Answer(
+            sessions.Issue(provider.Id, time.GetUtcNow(), lifetime, role.Id, request.Name, $"{provider.Arn}:{token.Subject}", scope),
+            role,
+            partition
+        );
+        (answer["SubjectFromWebIdentityToken"], answer["Audience"], answer["Provider"]) = (token.Subject, audience, provider.Url);
+        return answer;
+    }
+
+    private static StsException Denied(string action, string cause) =>
+        StsException.WithHiddenCause("AccessDenied", StatusCodes.Status403Forbidden, $"Not authorized to perform {action}", cause);
+
+    private async Task<(IdentityRecord, OidcProvider)> ValidateAsync(WebToken token, string account, CancellationToken cancel)
+    {
+        var (_, before) = await FindAsync();
+        var keys = await _keys.FindAsync(before, token.KeyId, cancel);
+
+        // An admin may have withdrawn something while the keys were fetched.
+        var (record, provider) = await FindAsync();
+        await token.ValidateAsync(provider, provider.KeySource == before.KeySource ? keys : [], time.GetUtcNow());
+        return (record, provider);
+
+        async Task<(IdentityRecord, OidcProvider)> FindAsync()
+        {
+            await identities.Records.FollowAsync(needsKms: false, cancel);
+            var all = identities.Read().Record;
+            return (
+                all,
+                all.ProviderOf(account, token.Issuer) ?? throw WebToken.Invalid($"No OpenIDConnect provider found in your account for {token.Issuer}")
+            );
+        }
+    }
+
+    private Role Authorize(RoleRequest request, Role? role, WebToken token, OidcProvider provider, CallOrigin origin)
+    {
+        if (role is not { HasCurrentTrust: true })
+        {
+            throw Denied(WebTrust.Action, role is null ? "the role does not exist" : Role.EarlierTrust);
+        }
+
+        var (context, trust) = (ConditionKeys.Of(origin, time.GetUtcNow()), role.ReadTrust());
+        request.AddTo(context, role);
+        token.AddTo(context, provider);
+        foreach (var action in request.ActionsWith(WebTrust.Action))
+        {
+            if (WebTrust.Refuse(trust, provider.Arn, new(action, role.Arn, context)) is { } cause)
+            {
+                throw Denied(action, cause);
+            }
+        }
+
+        return role;
+    }
+}

@@ -1,0 +1,146 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Sts;
+
+namespace Strongroom.Aws.WebIdentity;
+
+/// <summary>A JSON Web Token that a caller presents. Its claims count only after <see cref="ValidateAsync"/>. Each refusal is an <see cref="StsException"/>.</summary>
+internal sealed class WebToken
+{
+    private const int MaxLength = 20_000,
+        MaxName = 600,
+        MaxDepth = 16;
+
+    private const string TagsClaim = "https://aws.amazon.com/tags",
+        FlatTag = $"{TagsClaim}/principal_tags/",
+        SourceClaim = "https://aws.amazon.com/source_identity";
+
+    private static readonly string[] Algorithms = ["RS256", "RS384", "RS512", "ES256", "ES384", "ES512"];
+
+    // As in AWS.
+    private static readonly TimeSpan Skew = TimeSpan.FromMinutes(5);
+
+    private readonly JsonWebToken _token;
+    private readonly JsonObject _claims;
+
+    private WebToken(JsonWebToken token, JsonObject claims) => (_token, _claims, Issuer, Subject) = (token, claims, Name(claims, "iss"), Name(claims, "sub"));
+
+    public string Issuer { get; }
+
+    public string Subject { get; }
+
+    /// <summary>Empty if the token names no key.</summary>
+    public string KeyId => _token.Kid ?? "";
+
+    /// <summary>The session tags, in AWS's nested or flattened form.</summary>
+    public (string Key, string Value)[] Tags =>
+        [
+            .. ObjectOf(ObjectOf(_claims[TagsClaim])["principal_tags"]).Select(tag => (tag.Key, TagValue(tag.Value))),
+            .. _claims.Where(claim => claim.Key.StartsWith(FlatTag, StringComparison.Ordinal)).Select(tag => (tag.Key[FlatTag.Length..], TagValue(tag.Value))),
+        ];
+
+    public string[] TransitiveKeys => [.. Texts(ObjectOf(_claims[TagsClaim])["transitive_tag_keys"]), .. Texts(_claims[$"{TagsClaim}/transitive_tag_keys"])];
+
+    /// <param name="text">SDKs send the token's file with its final newline.</param>
+    public static WebToken Parse(string text)
+    {
+        try
+        {
+            var token =
+                text.Length <= MaxLength ? new JsonWebToken(text.Trim()) : throw RoleRequest.Invalid($"WebIdentityToken has more than {MaxLength} characters.");
+            if (token.IsEncrypted || !Algorithms.Contains(token.Alg) || token.TryGetHeaderValue("crit", out object _))
+            {
+                throw Invalid($"The token must be signed with one of {string.Join(", ", Algorithms)}, without encryption or critical headers.");
+            }
+
+            var claims = JsonNode.Parse(
+                Base64UrlEncoder.Decode(token.EncodedPayload),
+                documentOptions: new() { AllowDuplicateProperties = false, MaxDepth = MaxDepth }
+            );
+            return new(token, claims as JsonObject ?? []);
+        }
+        catch (Exception malformed)
+            when (malformed is ArgumentException or JsonException or FormatException or InvalidOperationException or SecurityTokenException)
+        {
+            throw Invalid("The ID Token provided is not a valid JWT.");
+        }
+    }
+
+    public static StsException Invalid(string message) => new("InvalidIdentityToken", StatusCodes.Status400BadRequest, message);
+
+    public async Task ValidateAsync(OidcProvider provider, JsonWebKey[] keys, DateTimeOffset now)
+    {
+        var rules = new TokenValidationParameters
+        {
+            ValidIssuer = provider.Url,
+            IssuerSigningKeys = keys,
+            ValidAlgorithms = Algorithms,
+            TryAllIssuerSigningKeys = KeyId.Length == 0,
+            AudienceValidator = (_, _, _) => AudiencesOf(provider) is not [],
+            LifetimeValidator = (begins, ends, _, _) => ends > now.UtcDateTime - Skew && !(begins > now.UtcDateTime + Skew),
+        };
+        if (await new JsonWebTokenHandler().ValidateTokenAsync(_token, rules) is { IsValid: false } result)
+        {
+            throw result.Exception switch
+            {
+                SecurityTokenInvalidLifetimeException { Expires: null } => Invalid("The token has no claim exp."),
+                SecurityTokenInvalidLifetimeException { Expires: { } end } when end < now.UtcDateTime => new StsException(
+                    "ExpiredTokenException",
+                    StatusCodes.Status400BadRequest,
+                    $"Token expired at {end:s}Z. Get a new one from its issuer."
+                ),
+                SecurityTokenInvalidLifetimeException => Invalid("The token is not valid yet. Check the clocks of its issuer and of this server."),
+                SecurityTokenInvalidAudienceException => Invalid("Incorrect token audience. Request a token for one of the provider's audiences."),
+                _ => Invalid($"The token is not signed with a key of the provider {provider.Url}."),
+            };
+        }
+
+        if (_claims.ContainsKey(SourceClaim))
+        {
+            throw Invalid($"The claim {SourceClaim} is not supported by this server.");
+        }
+    }
+
+    /// <summary>Returns the token's audiences that are registered.</summary>
+    public string[] AudiencesOf(OidcProvider provider) => [.. Texts(_claims["aud"]).Intersect(provider.Audiences)];
+
+    /// <summary>Returns the condition keys that the session keeps.</summary>
+    public Dictionary<string, string[]> SessionKeys(OidcProvider provider) =>
+        new()
+        {
+            ["aws:FederatedProvider"] = [provider.Arn],
+            [$"{provider.Name}:sub"] = [Subject],
+            [$"{provider.Name}:aud"] = Texts(_claims["azp"]).OrNull() ?? AudiencesOf(provider),
+        };
+
+    /// <summary>Adds the condition keys for the trust policy. They ignore case, so a claim such as SUB must not replace sub.</summary>
+    public void AddTo(Dictionary<string, string[]> context, OidcProvider provider)
+    {
+        context[$"{provider.Name}:oaud"] = Texts(_claims["aud"]);
+        var others = _claims
+            .OrderBy(claim => claim.Key.Any(char.IsUpper))
+            .Select(claim => KeyValuePair.Create($"{provider.Name}:{claim.Key}", Texts(claim.Value)));
+        foreach (var (key, values) in SessionKeys(provider).Concat(others))
+        {
+            context.TryAdd(key, values);
+        }
+    }
+
+    private static string Name(JsonObject claims, string claim) =>
+        claims[claim] is JsonValue value && value.TryGetValue(out string? text) && text.Length is > 0 and <= MaxName && !text.Any(char.IsControl)
+            ? text
+            : throw Invalid($"The token needs a claim {claim} of 1 to {MaxName} printable characters.");
+
+    private static string[] Texts(JsonNode? claim) =>
+        [.. (claim is JsonArray items ? items.AsEnumerable() : [claim]).OfType<JsonValue>().Select(value => value.ToString())];
+
+    private static JsonObject ObjectOf(JsonNode? claim) =>
+        claim is null ? [] : claim as JsonObject ?? throw Invalid($"The claim {TagsClaim} and its principal_tags must be objects.");
+
+    private static string TagValue(JsonNode? value) =>
+        Texts(value) is [var only] ? only : throw Invalid("Each session tag in the token must have exactly one value.");
+}

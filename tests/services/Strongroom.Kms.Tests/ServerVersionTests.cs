@@ -1,0 +1,20 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Kms.Machines;
+
+namespace Strongroom.Kms.Tests;
+
+public sealed class ServerVersionTests
+{
+    [Theory]
+    [InlineData("old", false, true)]
+    [InlineData("old", true, false)]
+    [InlineData("unknown", true, false)]
+    [InlineData("new", true, true)]
+    public void Format_2_of_the_identities_waits_for_all_servers(string other, bool servesApi, bool isAccepted)
+    {
+        var records = RecordSet.Empty.WithOnly(ServerVersion.Kind, [new("old", "0.6.0"), new("new", "0.10.0")]);
+        var writes = records.WritesTo(records.WithIdentities(new(1, ["000000000001"], []) { ServesApi = servesApi }));
+        Assert.Equal(isAccepted, Record.Exception(() => ServerVersion.RequireReadable(records, writes, [other])) is null);
+    }
+}
