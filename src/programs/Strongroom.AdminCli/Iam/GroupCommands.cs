@@ -78,16 +78,15 @@ internal static class GroupCommands
 
     private static Task<int> List(ParseResult parsed, CancellationToken cancel)
     {
-        var identities = IamCommand.Open(parsed);
+        var record = IamCommand.Open(parsed).Read().Record;
         Results.Print(
             parsed,
             ["group", "account", "users", "policies"],
             [
-                .. identities
-                    .Read()
-                    .Record.AllGroups()
+                .. record
+                    .AllGroups()
                     .Select(group =>
-                        new Cell[] { group.Name, group.Account, Cell.List(group.Members), Cell.List(group.Policies.Select(policy => policy.Name)) }
+                        new Cell[] { group.Name, group.Account, Cell.List(group.Members), Cell.List(record.PoliciesOf(group).Select(policy => policy.Name)) }
                     ),
             ]
         );

@@ -46,6 +46,8 @@ internal static class IamCommand
                 RoleCommands.Create(),
                 GroupCommands.Create(),
                 PolicyCommands.Create(),
+                ProviderCommands.Create(),
+                ApiCommands.Create(),
             },
             "strongroom iam user list"
         );

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Strongroom.Aws.Identities;
 
 namespace Strongroom.AdminCli.Iam;
 
@@ -60,8 +61,8 @@ internal static class IamUserCommands
 
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var identities = IamCommand.Open(parsed);
-        var users = identities.Read().Record.Users;
+        var record = IamCommand.Open(parsed).Read().Record;
+        var users = record.Users;
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             PrintedUser[] printed =
@@ -73,7 +74,7 @@ internal static class IamUserCommands
                     user.Id,
                     user.Created,
                     [.. user.Keys.Select(key => key.Id)],
-                    [.. user.Policies.Select(policy => policy.Name)]
+                    [.. record.PoliciesOf(user).Select(policy => policy.Name)]
                 )),
             ];
             Screen.Line(JsonSerializer.Serialize(printed, PrintedJson.Default.PrintedUserArray));
@@ -89,7 +90,7 @@ internal static class IamUserCommands
                             user.Name,
                             user.Account,
                             user.Keys.Length.ToString(CultureInfo.InvariantCulture),
-                            string.Join(", ", user.Policies.Select(policy => policy.Name)),
+                            string.Join(", ", record.PoliciesOf(user).Select(policy => policy.Name)),
                         }
                     ),
                 ]

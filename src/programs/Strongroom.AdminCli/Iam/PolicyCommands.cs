@@ -51,7 +51,7 @@ internal static class PolicyCommands
                 ),
                 CommandLineOptions.Command(
                     "delete",
-                    "Remove a policy from a user, role or group.",
+                    "Remove a policy from a user, role or group. To detach a managed policy, give its ARN as the name.",
                     "strongroom iam policy delete --user app --name clusters",
                     DeleteAsync,
                     CommandLineOptions.Directory,
@@ -87,13 +87,19 @@ internal static class PolicyCommands
         var record = identities.Read().Record;
         PrintedPolicy[] policies =
         [
-            .. record.Users.SelectMany(user => user.Policies.Select(policy => new PrintedPolicy(user.Account, user.Name, policy.Name, policy.Document))),
+            .. record.Users.SelectMany(user =>
+                record.PoliciesOf(user).Select(policy => new PrintedPolicy(user.Account, user.Name, policy.Name, policy.Document))
+            ),
             .. record
                 .AllRoles()
-                .SelectMany(role => role.Policies.Select(policy => new PrintedPolicy(role.Account, "", policy.Name, policy.Document, Role: role.Name))),
+                .SelectMany(role =>
+                    record.PoliciesOf(role).Select(policy => new PrintedPolicy(role.Account, "", policy.Name, policy.Document, Role: role.Name))
+                ),
             .. record
                 .AllGroups()
-                .SelectMany(group => group.Policies.Select(policy => new PrintedPolicy(group.Account, "", policy.Name, policy.Document, Group: group.Name))),
+                .SelectMany(group =>
+                    record.PoliciesOf(group).Select(policy => new PrintedPolicy(group.Account, "", policy.Name, policy.Document, Group: group.Name))
+                ),
         ];
         if (parsed.GetValue(CommandLineOptions.Json))
         {

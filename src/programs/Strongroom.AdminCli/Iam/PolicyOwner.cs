@@ -25,13 +25,8 @@ internal static class PolicyOwner
             parsed.GetValue(Role) is not null ? "Role"
             : parsed.GetValue(Group) is not null ? "Group"
             : "User";
-        return IamCommand.RunAsync(
-            parsed,
-            $"{verb}{kind}Policy",
-            cancel,
-            ($"{kind}Name", NameOf(parsed)),
-            ("PolicyName", policy),
-            ("PolicyDocument", document)
-        );
+        return document is null && policy?.StartsWith("arn:", StringComparison.Ordinal) == true
+            ? IamCommand.RunAsync(parsed, $"Detach{kind}Policy", cancel, ($"{kind}Name", NameOf(parsed)), ("PolicyArn", policy))
+            : IamCommand.RunAsync(parsed, $"{verb}{kind}Policy", cancel, ($"{kind}Name", NameOf(parsed)), ("PolicyName", policy), ("PolicyDocument", document));
     }
 }

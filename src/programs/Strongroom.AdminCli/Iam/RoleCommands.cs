@@ -160,7 +160,7 @@ internal static class RoleCommands
                         role.Created,
                         role.LongestSession,
                         record.Show(role.Trust, role.TrustedIds),
-                        [.. role.Policies.Select(policy => policy.Name)]
+                        [.. record.PoliciesOf(role).Select(policy => policy.Name)]
                     )),
             ];
             Screen.Line(JsonSerializer.Serialize(printed, PrintedJson.Default.PrintedRoleArray));
@@ -177,7 +177,7 @@ internal static class RoleCommands
                         {
                             role.Arn,
                             role.LongestSession.ToString(CultureInfo.InvariantCulture) + " s",
-                            string.Join(", ", role.Policies.Select(policy => policy.Name)),
+                            string.Join(", ", record.PoliciesOf(role).Select(policy => policy.Name)),
                         }
                     ),
             ]

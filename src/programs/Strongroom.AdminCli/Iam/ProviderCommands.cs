@@ -1,0 +1,111 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.AdminCli.Iam;
+
+/// <summary><c>strongroom iam provider</c> manages the issuers whose tokens AssumeRoleWithWebIdentity accepts.</summary>
+internal static class ProviderCommands
+{
+    private static readonly Option<string> Issuer = new("--issuer")
+    {
+        Description = "the issuer's URL, exactly as in the claim iss of its tokens",
+        HelpName = "URL",
+        Required = true,
+    };
+
+    private static readonly Option<string[]> Audiences = new("--audience")
+    {
+        Description = "an audience that tokens may have. Repeat it for several",
+        HelpName = "AUDIENCE",
+        Required = true,
+    };
+
+    private static readonly Option<string?> Keys = new("--keys")
+    {
+        Description = "the issuer's public keys, as a JSON Web Key Set. Default: the servers fetch them from the issuer",
+        HelpName = "FILE",
+    };
+
+    private static readonly Option<string?> Authorities = new("--ca")
+    {
+        Description = "the CA of the issuer's web server, in PEM. Default: the CAs that each machine trusts",
+        HelpName = "FILE",
+    };
+
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("provider", "Manage OpenID Connect providers, whose tokens let pods and CI jobs assume roles.")
+            {
+                CommandLineOptions.Command(
+                    "put",
+                    "Register an issuer, or replace its audiences and the source of its keys. Existing sessions continue.",
+                    "strongroom iam provider put --issuer https://gitlab.example.com --audience strongroom",
+                    PutAsync,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    Issuer,
+                    Audiences,
+                    Keys,
+                    Authorities
+                ),
+                CommandLineOptions.Command(
+                    "list",
+                    "List the providers of all accounts.",
+                    "strongroom iam provider list",
+                    List,
+                    CommandLineOptions.Directory,
+                    CommandLineOptions.Json
+                ),
+                CommandLineOptions.Command(
+                    "delete",
+                    "Delete a provider. The sessions that began with its tokens end at once.",
+                    "strongroom iam provider delete --issuer https://gitlab.example.com",
+                    DeleteAsync,
+                    CommandLineOptions.Directory,
+                    IamCommand.Account,
+                    Issuer
+                ),
+            },
+            "strongroom iam provider list"
+        );
+
+    private static async Task<int> PutAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var provider = await IamCommand.RunAsync(
+            parsed,
+            "PutOpenIDConnectProvider",
+            cancel,
+            ("Url", parsed.GetValue(Issuer)),
+            ("ClientIDList", Aws.Members.Array(parsed.GetValue(Audiences)!.Select(audience => (JsonNode)audience)).ToJsonString()),
+            ("Keys", await ReadAsync(parsed.GetValue(Keys), IssuerFiles.CheckKeys, cancel)),
+            ("Authorities", await ReadAsync(parsed.GetValue(Authorities), IssuerFiles.CheckAuthorities, cancel))
+        );
+        Screen.Done($"trust policies can name {provider["Arn"]}");
+        return 0;
+    }
+
+    // The operation's input is logged, so a private key in the file must be found before that.
+    private static async Task<string?> ReadAsync(string? file, Func<string, string> check, CancellationToken cancel) =>
+        file is null ? null
+        : !File.Exists(file) ? throw new RefusalException($"{file} does not exist.")
+        : new FileInfo(file).Length > IssuerFiles.MaxLength ? throw new RefusalException($"{file} has more than {IssuerFiles.MaxLength} bytes.")
+        : check(await SavedText.ReadFileAsync(file, cancel));
+
+    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await IamCommand.RunAsync(parsed, "DeleteOpenIDConnectProvider", cancel, ("Url", parsed.GetValue(Issuer)));
+        Screen.Done($"deleted the provider {parsed.GetValue(Issuer)}; its sessions are refused");
+        return 0;
+    }
+
+    private static Task<int> List(ParseResult parsed, CancellationToken cancel)
+    {
+        var providers = IamCommand.Open(parsed).Read().Record.AllProviders();
+        Results.Print(
+            parsed,
+            ["provider", "audiences", "keys"],
+            [.. providers.Select(one => new Cell[] { one.Arn, Cell.List(one.Audiences), one.Keys is null ? "fetched" : "stored" })]
+        );
+        return Task.FromResult(0);
+    }
+}
