@@ -92,6 +92,13 @@ strongroom iam key create --user web --json >access
 strongroom iam key delete --access-key-id "$(jq -r .access_key_id access)"
 refused 'waits for 2' strongroom iam key create --user web
 
+echo "the IAM API needs the same approvals"
+refused 'waits for 2' strongroom iam api enable
+approve alice bob
+strongroom iam api enable >said
+refused 'AccessDenied.*waits for 2' /usr/bin/python3 -c 'import boto3, os
+boto3.client("iam", endpoint_url=os.environ["AWS_ENDPOINT_URL"]).create_access_key(UserName="mallory")'
+
 echo "a stopped machine queues only withdrawals"
 strongroom stop >said
 refused 'approve' strongroom iam key create --user mallory
