@@ -69,7 +69,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     /// <summary>Reserves room for the event of a call that is about to change something.</summary>
     public void Reserve(ServedCall call) => call.Place = Open().Promise(Write(call, unlogged: 0).Length + MaxOutcomeLength);
 
-    /// <summary>Logs a call once, unless its API has logged it. Of the calls without a signature, it logs each new session, and refusals at a bounded rate.</summary>
+    /// <summary>Logs a call once, unless its API has logged it. An unsigned call is logged if it begins a session. Its refusals are logged at a bounded rate.</summary>
     public async Task WriteAsync(ServedCall call)
     {
         using var place = call.Place;

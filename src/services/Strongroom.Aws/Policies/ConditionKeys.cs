@@ -5,7 +5,7 @@ namespace Strongroom.Aws.Policies;
 
 /// <summary>
 /// The condition keys that policies can use. The server has values for some of them. The others are AWS keys that have no value for callers
-/// like Strongroom's, who use no organisation, device, network or service of AWS. Of the other keys, only those of IAM and of providers have values. A
+/// like Strongroom's, who use no organisation, device, network or service of AWS. Other keys have values only if they belong to IAM or a provider. A
 /// policy with an unknown key of aws, kms, sts or cloudhsm is refused, because a Deny with it would never apply.
 /// </summary>
 public static class ConditionKeys
