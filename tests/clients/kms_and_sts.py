@@ -34,10 +34,12 @@ temporary = boto3.client("sts", aws_access_key_id=session["AccessKeyId"], aws_se
 identity = temporary.get_caller_identity()
 assert identity["Arn"] == sts.get_caller_identity()["Arn"]
 assert (identity["ResponseMetadata"]["HTTPHeaders"]["content-type"] == "application/cbor") == (sys.argv[1] == "application/cbor")
-role = {"RoleArn": f"arn:aws:iam::{identity['Account']}:role/nobody", "RoleSessionName": "test"}
-assert refusal(sts.assume_role, **role) == ("AccessDenied", 403)
-assert refusal(sts.assume_role, **role, Tags=[{"Key": "a", "Value": "b"}]) == ("ValidationError", 400)
-assert refusal(sts.assume_role, **role, PolicyArns=[{"arn": role["RoleArn"]}]) == ("ValidationError", 400)
+role = {"RoleArn": f"arn:aws:iam::{identity['Account']}:role/protocols", "RoleSessionName": "test"}
+assert refusal(sts.assume_role, RoleArn=role["RoleArn"] + "-none", RoleSessionName="test") == ("AccessDenied", 403)
+assert refusal(sts.assume_role, **role, Tags=[{"Key": "a", "Value": "b"}]) == ("AccessDenied", 403)
+assert sts.assume_role(**role, Policy='{"Statement": {"Effect": "Deny", "Action": "*", "Resource": "*"}}')["PackedPolicySize"] > 0
+assert refusal(sts.assume_role_with_web_identity, **role, WebIdentityToken="wrong") == ("InvalidIdentityToken", 400)
+assert refusal(sts.assume_role, **role, PolicyArns=[{"arn": role["RoleArn"]}]) == ("MalformedPolicyDocument", 400)
 assert refusal(sts.get_session_token, DurationSeconds=999999) == ("ValidationError", 400)
 assert refusal(boto3.client("sts", aws_access_key_id="AKIA" + "A" * 16, aws_secret_access_key="a").get_caller_identity) == ("InvalidClientTokenId", 403)
 print(key, end="")

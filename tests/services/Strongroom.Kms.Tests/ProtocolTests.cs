@@ -8,8 +8,9 @@ namespace Strongroom.Kms.Tests;
 public sealed class ProtocolTests(KmsWorld world)
 {
     [Fact]
-    public void Boto3_gets_the_same_results_and_events_in_both_protocols()
+    public async Task Boto3_gets_the_same_results_and_events_in_both_protocols()
     {
+        await world.AddRoleAsync("protocols", null);
         var json = EventsOf(ClientScripts.RunNewBoto3(world.Admin, world.Url, isCbor: false, "kms_and_sts.py", "application/x-amz-json-1.1"));
         var cbor = EventsOf(ClientScripts.RunNewBoto3(world.Admin, world.Url, isCbor: true, "kms_and_sts.py", "application/cbor"));
         Assert.Equal(7, json.Length);
