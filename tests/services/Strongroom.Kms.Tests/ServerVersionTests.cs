@@ -13,7 +13,7 @@ public sealed class ServerVersionTests
     [InlineData("new", true, true)]
     public void Format_2_of_the_identities_waits_for_all_servers(string other, bool servesApi, bool isAccepted)
     {
-        var records = RecordSet.Empty.WithOnly(ServerVersion.Kind, [new("old", "0.6.0"), new("new", "0.10.0")]);
+        var records = RecordSet.Empty.WithOnly(ServerVersion.Kind, [new("old", "0.7.0"), new("new", "0.10.0")]);
         var writes = records.WritesTo(records.WithIdentities(new(1, ["000000000001"], []) { ServesApi = servesApi }));
         Assert.Equal(isAccepted, Record.Exception(() => ServerVersion.RequireReadable(records, writes, [other])) is null);
     }

@@ -5,7 +5,7 @@ namespace Strongroom.Aws.Identities;
 /// <summary>Stores each user, role and group as one of the deployment's records, with its policies and access keys.</summary>
 /// <remarks>
 /// Format 2 adds managed policies, providers, tags, paths of groups, descriptions and the IAM API. It is written only while one of them is in use. Its
-/// record of the accounts is an object instead of a list. So releases before 0.7.0 refuse all callers, and can't ignore or drop a restriction.
+/// record of the accounts is an object instead of a list. So releases before 0.8.0 refuse all callers, and can't ignore or drop a restriction.
 /// </remarks>
 public static class IdentityRecords
 {

@@ -3,7 +3,7 @@ using Strongroom.HsmHost.Trust.Shares;
 
 namespace Strongroom.HsmHost.Trust;
 
-/// <summary>Format 2 of root.json, as release 0.7.0 writes it, and its part in backups.</summary>
+/// <summary>Format 2 of root.json, as release 0.8.0 writes it, and its part in backups.</summary>
 public sealed class ExternalRootFileTests : IDisposable
 {
     private const string Hsm = "hsm-cjjtrkdac5d";
