@@ -14,7 +14,7 @@ public sealed class ReferenceTests
         ("shared", "Wire", ""),
         ("shared", "Audit", ""),
         ("shared", "Forwarding", "Audit"),
-        ("shared", "KeyFiles", ""),
+        ("shared", "KeyFiles", "Wire"),
         ("shared", "Store", "Crypto"),
         ("shared", "Store.Etcd", "Store"),
         ("client", "Client", "Wire"),

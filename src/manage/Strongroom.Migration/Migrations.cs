@@ -16,7 +16,7 @@ public static class Migrations
     /// <param name="askPassphrase">Gets the path of an encrypted file, and returns the forms of its passphrase in UTF-8. The result is cleared.</param>
     public static async Task FromFilesAsync(
         IEnumerable<string> paths,
-        FileLabels labels,
+        FileImportOptions options,
         Func<string, byte[][]> askPassphrase,
         OwnToken strongroom,
         MigrationReport report
@@ -29,11 +29,7 @@ public static class Migrations
             contents.Read(path, File.ReadAllBytes(path));
         }
 
-        await strongroom.UseAsync(token =>
-        {
-            new FileMigration(token, labels, report).Run(contents);
-            return Task.CompletedTask;
-        });
+        await strongroom.UseAsync(token => new FileMigration(token, options, report).RunAsync(contents));
     }
 
     /// <summary>Copies the exportable keys of Vault's transit engine into the HSM.</summary>

@@ -10,6 +10,9 @@ public sealed class ClearKey(ulong keyClass, ulong type, byte[] bytes) : IDispos
     /// <summary>The CKK_ number.</summary>
     public ulong Type { get; } = type;
 
+    /// <summary>The SubjectPublicKeyInfo. Null for a secret key.</summary>
+    public byte[]? PublicKey { get; init; }
+
     /// <summary>Notes for the user, such as the parts of the file that are left out.</summary>
     public string[] Notes { get; init; } = [];
 

@@ -12,4 +12,5 @@ internal enum DerFormat
     Pkcs7,
     Certificate,
     PublicKey,
+    Pkcs1PublicKey,
 }

@@ -28,6 +28,8 @@ internal static class DerFormats
             [Integer, Integer, Integer, Integer, Integer, Integer] => DerFormat.Dsa,
             [Sequence, Octets] => DerFormat.EncryptedPkcs8,
             [Sequence, Bits] => DerFormat.PublicKey,
+            // DH parameters have the same fields, but their second number is 2 or 5.
+            [Integer, Integer] when Fields(der)[1].Span is not [_, 1, 2 or 5] => DerFormat.Pkcs1PublicKey,
             [Oid, Tagged] => DerFormat.Pkcs7,
 
             // Requests and CRLs are signed in the same way.

@@ -12,7 +12,7 @@ namespace Strongroom.KeyFiles;
 /// <param name="PublicKey">The SubjectPublicKeyInfo.</param>
 public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[] PublicKey) : IDisposable
 {
-    public const string PssNote = "the file limits the key to RSA-PSS, but the HSM also signs with other paddings";
+    private const string PssNote = "the file limits the key to RSA-PSS, but the HSM also signs with other paddings";
 
     internal const int MaxRsaBits = 8192;
     private const int Size25519 = 32;
@@ -27,10 +27,13 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         ["1.3.132.0.10"] = 32,
     };
 
-    /// <summary>Why no HSM takes this key. Null if its size and curve are supported.</summary>
-    public string? Obstacle { get; private init; }
+    /// <summary>Why the key must not be imported, or null.</summary>
+    public string? Obstacle { get; internal init; }
 
     public bool IsForPss { get; init; }
+
+    /// <summary>Whether the file has nothing that would show a damage of the secret.</summary>
+    public bool IsUnchecked { get; internal init; }
 
     public string Kind =>
         Type switch
@@ -108,6 +111,7 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         reader.Read("", Encoding.UTF8.GetBytes(text));
         return reader.Keys switch
         {
+            [{ IsUnchecked: true, Obstacle: { } mismatch }] => throw new CryptographicException(mismatch),
             [var key] when key.Type == type => key with { PrivateKey = [.. key.PrivateKey] },
             [var key] => throw new CryptographicException($"it is an {key.Kind} key"),
             [] when skipped is [var first, ..] => throw new CryptographicException(first.Reason),
@@ -130,6 +134,16 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
         return (
             stated.Oid.Value == Pkcs8.RsaPss ? new(new Oid(Pkcs8.Rsa), new AsnEncodedData([5, 0]), stated.EncodedKeyValue) : stated
         ).ExportSubjectPublicKeyInfo();
+    }
+
+    /// <summary>Returns a copy for the import. The caller must dispose it.</summary>
+    public ClearKey ToClearKey(params IEnumerable<string> notes)
+    {
+        var own =
+            IsForPss ? PssNote
+            : IsUnchecked ? $"the file has no public key that would show a damage, so check that your public key in DER has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(PublicKey))}"
+            : null;
+        return new(Cko.PrivateKey, Type, [.. PrivateKey]) { PublicKey = PublicKey, Notes = own is null ? [.. notes] : [own, .. notes] };
     }
 
     public void Dispose() => CryptographicOperations.ZeroMemory(PrivateKey);

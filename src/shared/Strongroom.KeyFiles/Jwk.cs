@@ -28,9 +28,9 @@ public static class Jwk
             return Name(members, "kty") switch
             {
                 "oct" => new ClearKey(Cko.SecretKey, secretType, Need("k")),
-                "RSA" => new ClearKey(Cko.PrivateKey, Ckk.Rsa, Rsa(Need)),
-                "EC" => new ClearKey(Cko.PrivateKey, Ckk.Ec, Ec(path, Name(members, "crv"), Need)),
-                "OKP" when Name(members, "crv") == "Ed25519" => new ClearKey(Cko.PrivateKey, Ckk.EcEdwards, Ed25519(Need("d"))),
+                "RSA" => Finish(path, Rsa(Need)),
+                "EC" => Finish(path, Ec(path, Name(members, "crv"), Need)),
+                "OKP" when Name(members, "crv") == "Ed25519" => Finish(path, Ed25519(members.ContainsKey("x") ? Need("x") : null, Need("d"))),
                 _ => throw new KeyFileException($"{path}: this kty and crv can't be imported. Supported: RSA, EC, OKP with Ed25519, and oct"),
             };
         }
@@ -107,7 +107,7 @@ public static class Jwk
         return right;
     }
 
-    private static byte[] Rsa(Func<string, byte[]> need)
+    private static FileKey Rsa(Func<string, byte[]> need)
     {
         var parameters = new RSAParameters
         {
@@ -123,7 +123,7 @@ public static class Jwk
         try
         {
             using var rsa = RSA.Create(parameters);
-            return rsa.ExportPkcs8PrivateKey();
+            return FileKey.Of("", rsa);
         }
         finally
         {
@@ -133,7 +133,7 @@ public static class Jwk
         }
     }
 
-    private static byte[] Ec(string path, string? curve, Func<string, byte[]> need)
+    private static FileKey Ec(string path, string? curve, Func<string, byte[]> need)
     {
         var parameters = new ECParameters
         {
@@ -150,7 +150,7 @@ public static class Jwk
         try
         {
             using var ec = ECDsa.Create(parameters);
-            return ec.ExportPkcs8PrivateKey();
+            return FileKey.Of("", ec);
         }
         finally
         {
@@ -158,10 +158,19 @@ public static class Jwk
         }
     }
 
-    private static byte[] Ed25519(byte[] seed)
+    private static FileKey Ed25519(byte[]? point, byte[] seed)
     {
-        var pkcs8 = Pkcs8.Encode25519(Pkcs8.Ed25519, seed);
-        CryptographicOperations.ZeroMemory(seed);
-        return pkcs8;
+        var key = FilePassphrase.Wiping(seed, secret => FileKey.Of25519("", isEdwards: true, secret));
+        return point is null ? key with { IsUnchecked = true }
+            : key.PublicKey.AsSpan(^32).SequenceEqual(point) ? key
+            : key with { Obstacle = $"it is damaged: {PrivateKeyDer.OtherPublicKey}" };
+    }
+
+    private static ClearKey Finish(string path, FileKey key)
+    {
+        using (key)
+        {
+            return key.Obstacle is { } obstacle ? throw new KeyFileException($"{path}: {obstacle}") : key.ToClearKey();
+        }
     }
 }

@@ -21,9 +21,10 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
 
     public void Read(byte[] bytes)
     {
-        var text = SavedText.ToUtf8(bytes);
+        var (text, publicKeysBefore) = (SavedText.ToUtf8(bytes), found.PublicKeys.Count);
         Guard(WholeFile, path, () => ReadAny(bytes, text));
         CryptographicOperations.ZeroMemory(text);
+        CheckKeysWith([.. found.PublicKeys[publicKeysBefore..], .. found.Certificates[_before.Certificates..].Select(one => one.PublicKey.ExportSubjectPublicKeyInfo())]);
         NumberEqualLabels();
         if (!_hasReported && _others.TrueForAll(other => other.Name == path) && _before == (found.Keys.Count, found.Certificates.Count))
         {
@@ -36,6 +37,23 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         foreach (var (name, what, _) in _others.Where(other => !imported.Contains(other.PublicKey)))
         {
             skip(new("entry", name, $"its {what} is neither a private key nor a certificate") { IsUnsupported = true });
+        }
+    }
+
+    // Any number is a valid secret of a curve. So only a public key shows whether a secret is damaged.
+    private void CheckKeysWith(byte[][] publicKeys)
+    {
+        var stated = publicKeys.Select(PublicKeyDer.CoordinateOf).OfType<string>().ToHashSet();
+        var withoutSecret = stated.Except(found.Keys[_before.Keys..].Select(key => PublicKeyDer.CoordinateOf(key.PublicKey))).Select(x => x!.Length).ToHashSet();
+        for (var index = _before.Keys; index < found.Keys.Count; index++)
+        {
+            if (found.Keys[index] is { IsUnchecked: true } key && PublicKeyDer.CoordinateOf(key.PublicKey) is { } own)
+            {
+                found.Keys[index] =
+                    stated.Contains(own) ? key with { IsUnchecked = false }
+                    : withoutSecret.Contains(own.Length) ? key with { Obstacle = "the private key does not match the file's certificate or public key, so it may be damaged. If they don't belong together, save it in its own file" }
+                    : key;
+            }
         }
     }
 
@@ -133,8 +151,9 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             case DerFormat.Other:
                 _others.Add((path, what, null));
                 break;
-            case DerFormat.PublicKey:
-                _others.Add((path, "public key", Convert.ToHexString(block.Span)));
+            case (DerFormat.PublicKey or DerFormat.Pkcs1PublicKey) and var format:
+                found.PublicKeys.Add(format == DerFormat.PublicKey ? block.ToArray() : PublicKeyDer.FromPkcs1(block.Span));
+                _others.Add((path, "public key", Convert.ToHexString(found.PublicKeys[^1])));
                 break;
             case DerFormat.Certificate:
                 // OpenSSL's TRUSTED CERTIFICATE has its settings behind the certificate.

@@ -13,6 +13,9 @@ public sealed class KeyFileReader(Func<string, byte[][]> askPassphrase, Action<S
 
     public List<X509Certificate2> Certificates { get; } = [];
 
+    /// <summary>Each is a SubjectPublicKeyInfo.</summary>
+    internal List<byte[]> PublicKeys { get; } = [];
+
     /// <param name="bytes">The content of the file. It is cleared.</param>
     public void Read(string path, byte[] bytes)
     {

@@ -6,7 +6,7 @@ namespace Strongroom.KeyFiles;
 internal static class PrivateKeyDer
 {
     private const string Supported = "only RSA, EC, Ed25519 and X25519 keys can be imported from files";
-    private const string OtherPublicKey = "its public key does not belong to its secret";
+    public const string OtherPublicKey = "its public key does not belong to its secret";
 
     public static FileKey Read(string label, ReadOnlyMemory<byte> der) =>
         DerFormats.Of(der) switch
@@ -40,9 +40,10 @@ internal static class PrivateKeyDer
     private static FileKey Curve25519(string label, bool isEdwards, ReadOnlyMemory<byte> der, ReadOnlySpan<byte> lastField)
     {
         var key = FileKey.Of25519(label, isEdwards, der.Span is [4, ..] ? Reader(der).PeekContentBytes().Span : default);
-        if (lastField is [4 or 0xA0, ..] and not [0xA0, _, 3, ..] || lastField.EndsWith(key.PublicKey.AsSpan(^32)))
+        var lacksPublicKey = lastField is [4 or 0xA0, ..] and not [0xA0, _, 3, ..];
+        if (lacksPublicKey || lastField.EndsWith(key.PublicKey.AsSpan(^32)))
         {
-            return key;
+            return key with { IsUnchecked = lacksPublicKey };
         }
 
         key.Dispose();
@@ -93,13 +94,13 @@ internal static class PrivateKeyDer
         });
         return Optional(0xA1) is { IsEmpty: false } point && point.Span.IndexOf(key.ExportParameters(includePrivateParameters: false).Q.X) < 0
             ? throw new CryptographicException(OtherPublicKey)
-            : FileKey.Of(label, key);
+            : FileKey.Of(label, key) with { IsUnchecked = Optional(0xA1).IsEmpty };
 
         ReadOnlyMemory<byte> Optional(byte tag) =>
             fields.Find(field => field.Span[0] == tag) is { IsEmpty: false } found ? Reader(found).PeekContentBytes() : default;
     }
 
-    private static (ECCurve Curve, int Size) CurveOf(ReadOnlyMemory<byte> parameters)
+    public static (ECCurve Curve, int Size) CurveOf(ReadOnlyMemory<byte> parameters)
     {
         var oid = parameters.Span is [6, ..] ? Reader(parameters).ReadObjectIdentifier() : FileKey.Curves.Keys.FirstOrDefault(IsSpelledOut);
         return oid is not null && FileKey.Curves.TryGetValue(oid, out var size)

@@ -285,6 +285,40 @@ public sealed class ImportExportTests : IDisposable
         Assert.Equal(0, _cli.AsUser("key", "list", "--filter", "attr.label=" + _label).GetProperty("total_key_count").GetInt32());
     }
 
+    [Theory]
+    [InlineData("--public-label LABEL --public-attributes verfy=true")]
+    [InlineData("--public-label LABEL --public-attributes sign=true")]
+    [InlineData("--public-label LABEL --attributes local=true")]
+    [InlineData("--public-attributes verify=true")]
+    public void Refused_import_leaves_nothing(string options)
+    {
+        _cli.Refused(["key", "import", "pkcs8", "--path", Generate("-algorithm ED25519"), "--label", _label, .. options.Replace("LABEL", _label, StringComparison.Ordinal).Split(' ')]);
+        Assert.Equal(0, CountKeys());
+    }
+
+    [Theory]
+    [InlineData("RSA", true)]
+    [InlineData("EC -pkeyopt group:P-521", false)]
+    [InlineData("ED25519", true)]
+    [InlineData("X25519", false)]
+    public void Both_commands_recognize_the_key_that_either_has_imported(string algorithm, bool migratesFirst)
+    {
+        var file = Generate("-algorithm " + algorithm);
+        string[] import = ["key", "import", "pkcs8", "--path", file, "--label", _label, "--public-label", _label, "--attributes"];
+        var program = Path.Combine(Path.GetDirectoryName(CommandLine.Executable)!, "strongroom");
+        foreach (var migrates in (bool[])[migratesFirst, !migratesFirst, migratesFirst])
+        {
+            (migrates
+                ? Programs.Run(program, ["migrate", "files", file, "--label", _label, "--not-extractable"], _deployment.Variables)
+                : Programs.Run(CommandLine.Executable, [.. import, "extractable=false"], _deployment.Variables)).MustSucceed();
+            Assert.Equal(2, CountKeys());
+        }
+
+        Assert.Contains("other attributes", _cli.Refused([.. import, "extractable=true"]), StringComparison.Ordinal);
+    }
+
+    private int CountKeys() => _cli.AsUser("key", "list", "--filter", "attr.label=" + _label).GetProperty("total_key_count").GetInt32();
+
     private JsonElement Import(string form, string file, params string[] more) =>
         _cli.AsUser([
             "key",

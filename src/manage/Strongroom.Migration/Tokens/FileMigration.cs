@@ -1,114 +1,115 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Strongroom.KeyFiles;
+using Strongroom.KeyFiles.Importing;
 using Strongroom.Pkcs11;
 using static Strongroom.Devices.Pkcs11.Ck.Attribute;
 
 namespace Strongroom.Migration.Tokens;
 
-/// <summary>Imports keys and certificates. The id of each object is a hash of its public key, so a certificate gets the id of its key.</summary>
-internal sealed class FileMigration(Pkcs11Token token, FileLabels labels, MigrationReport report)
+/// <summary>Imports the keys and certificates of files. A certificate gets the label and id of its key.</summary>
+internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options, MigrationReport report)
 {
-    private const int IdLength = 20;
-    private readonly Lazy<ImportKeyPair> _import = new(() => new ImportKeyPair(token));
+    private readonly TokenTarget _target = new(token);
 
-    // The labels of the keys that are in the HSM, or that a dry run would have moved. By id.
-    private readonly Dictionary<string, string> _labelOf = [];
+    // The keys that are in the HSM, or that a dry run would have moved. By their public keys.
+    private readonly Dictionary<string, (string Label, byte[] Id)> _names = [];
     private readonly HashSet<string> _taken = [];
 
-    public void Run(KeyFileReader contents)
+    public async Task RunAsync(KeyFileReader contents)
     {
-        var ids = contents.Keys.ToLookup(key => Convert.ToHexString(IdOf(key.PublicKey)));
-        if (labels.Only is not null && ids.Count != 1)
+        var keys = contents.Keys.ToLookup(key => Convert.ToHexString(key.PublicKey));
+        if (options.Label is not null && keys.Count != 1)
         {
-            throw new RefusalException($"--label needs exactly one private key, and {ids.Count} were read.", "For several keys, use --label-prefix.");
+            throw new RefusalException($"--label needs exactly one private key, and {keys.Count} were read.", "For several keys, use --label-prefix.");
         }
 
         foreach (var key in report.Track(contents.Keys))
         {
-            var label = labels.Prefix + (labels.Only ?? key.Label);
-            report.Add(
-                $"{key.Kind} private key",
-                label,
-                key.Obstacle is { } obstacle ? MoveResult.Failed(obstacle) : Try(() => Move(label, IdOf(key.PublicKey), key))
-            );
+            var label = options.Prefix + (options.Label ?? key.Label);
+            report.Add($"{key.Kind} private key", label, key.Obstacle is { } obstacle ? MoveResult.Failed(obstacle) : await TryAsync(() => MoveAsync(label, key)));
         }
 
         foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
         {
-            var id = IdOf(FileKey.PublicKeyOf(certificate, contents.Keys));
-            var (key, moved) = (ids[Convert.ToHexString(id)].FirstOrDefault(), _labelOf.GetValueOrDefault(Convert.ToHexString(id)));
-            var label = moved ?? labels.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false));
+            var publicKey = FileKey.PublicKeyOf(certificate, contents.Keys);
+            var (key, isMoved) = (keys[Convert.ToHexString(publicKey)].FirstOrDefault(), _names.TryGetValue(Convert.ToHexString(publicKey), out var names));
+            var (label, id) = isMoved ? names : (options.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false)), KeyImporter.IdOf(publicKey));
             report.Add(
                 "certificate",
                 label,
-                key is not null && moved is null ? MoveResult.Stays("its private key was not moved") : Try(() => Move(label, id, certificate))
+                key is not null && !isMoved ? MoveResult.Stays("its private key was not moved") : await TryAsync(() => Task.FromResult(Move(label, id, certificate)))
             );
         }
     }
 
-    private static byte[] IdOf(byte[] publicKey) => SHA256.HashData(publicKey)[..IdLength];
-
-    private static MoveResult Try(Func<MoveResult> move)
+    private static async Task<MoveResult> TryAsync(Func<Task<MoveResult>> move)
     {
         try
         {
-            return move();
+            return await move();
         }
-        catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
+        catch (Exception refused) when (refused is KeyFileException or Pkcs11Exception { IsTokenLost: false })
         {
             return MoveResult.Failed(refused.Message);
         }
     }
 
-    private MoveResult Move(string label, byte[] id, FileKey key)
+    private static ObjectAttributes UsesOf(FileKey key) =>
+        ObjectAttributes.Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type).Allow(
+            key.Type switch
+            {
+                Ckk.Rsa when !key.IsForPss => [Sign, Decrypt],
+                Ckk.Ec => [Sign, Derive],
+                Ckk.EcMontgomery => [Derive],
+                _ => [Sign],
+            }
+        );
+
+    private async Task<MoveResult> MoveAsync(string label, FileKey key)
     {
-        if (_labelOf.TryGetValue(Convert.ToHexString(id), out var earlier))
+        var (name, id) = (Convert.ToHexString(key.PublicKey), KeyImporter.IdOf(key.PublicKey));
+        if (_names.TryGetValue(name, out var earlier))
         {
-            return new(MoveOutcome.Present, $"it is the same key as {earlier}, and has that label");
+            return new(MoveOutcome.Present, $"it is the same key as {earlier.Label}, and has that label");
         }
 
-        var same = token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Id, id));
-        if (same is [] && (_taken.Contains(label) || token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not []))
+        using var clear = key.ToClearKey();
+        var importer = new KeyImporter(_target, clear);
+        var wanted = TokenTarget.TemplateOf(options.ForbidsExport ? new ObjectAttributes().Set(Extractable, false) : new(), UsesOf(key).Allow(Token).Set(Label, label));
+        var found = await importer.FindAsync(wanted);
+        if (found is null && (!_taken.Add(label) || token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not []))
         {
             return MoveResult.Failed("another private key has this label; migrate this file separately, with --label or --label-prefix");
         }
 
-        if (same is [] && report.IsDryRun)
+        if ((report.IsDryRun ? found : (await importer.StoreAsync(wanted, TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key))))).Key) is not { } handle)
         {
-            _taken.Add(_labelOf[Convert.ToHexString(id)] = label);
-            return new(MoveOutcome.Moved, key.IsForPss ? FileKey.PssNote : "");
+            _names[name] = (label, id);
+            return new(MoveOutcome.Moved, string.Join("; ", clear.Notes));
         }
 
-        var handle = same is [var found, ..] ? found : Import(label, id, key);
-        if (!IsSame(handle, key))
+        // A key that was already stored may not be allowed to sign.
+        var signs = found is null && key.Type is Ckk.Rsa or Ckk.Ec;
+        if (signs ? !SignsLike(handle, key) : await importer.FindAsync(wanted) is null)
         {
-            return MoveResult.Failed($"the key with id {Convert.ToHexStringLower(id)} in the HSM is not the key in the file");
+            return MoveResult.Failed("the key in the HSM is not the key in the file");
         }
 
-        if (!report.IsDryRun)
-        {
-            PublicHalf.Ensure(token, handle);
-        }
-
-        var stored = _labelOf[Convert.ToHexString(id)] = same is []
-            ? label
-            : System.Text.Encoding.UTF8.GetString(TokenObject.Read(token, handle).Attributes[Label].AsSpan());
-        var notes = (stored == label ? "" : $"; its label is {stored}") + (key.IsForPss ? $"; {FileKey.PssNote}" : "");
-        return new(
-            same is [] ? MoveOutcome.Moved : MoveOutcome.Present,
-            $"verified by {(key.Type is Ckk.Rsa or Ckk.Ec ? "a signature" : "its public key")}{notes}; id {Convert.ToHexStringLower(id)}"
-        );
+        var stored = token.Read(handle, Id)[Id];
+        _names[name] = (LabelOf(handle), stored is [] ? id : stored);
+        var advice = stored is [] ? "it has no id; to pair it with its certificate, use `cloudhsm-cli key set-attribute` to set the " : "";
+        string[] details = [$"verified by {(signs ? "a signature" : "its public key")}{OtherLabel(handle, label)}", .. clear.Notes, $"{advice}id {Convert.ToHexStringLower(_names[name].Id)}"];
+        return new(found is null ? MoveOutcome.Moved : MoveOutcome.Present, string.Join("; ", details));
     }
 
-    private bool IsSame(ulong handle, FileKey key)
-    {
-        if (key.Type is not (Ckk.Rsa or Ckk.Ec))
-        {
-            // The HSM computes the point from the private key.
-            return TokenObject.Read(token, handle).Attributes[EcPoint].AsSpan().EndsWith(key.PublicKey.AsSpan(^32));
-        }
+    private string LabelOf(ulong handle) => Encoding.UTF8.GetString(token.Read(handle, Label)[Label]);
 
+    private string OtherLabel(ulong handle, string expected) => LabelOf(handle) is var label && label != expected ? $"; its label is {label}" : "";
+
+    private bool SignsLike(ulong handle, FileKey key)
+    {
         var challenge = Challenge.Create();
         using AsymmetricAlgorithm known = key.Type == Ckk.Rsa ? RSA.Create() : ECDsa.Create();
         known.ImportSubjectPublicKeyInfo(key.PublicKey, out _);
@@ -117,26 +118,12 @@ internal sealed class FileMigration(Pkcs11Token token, FileLabels labels, Migrat
             : ((ECDsa)known).VerifyData(challenge, token.Sign(Ck.Mechanism.Ecdsa, handle, SHA512.HashData(challenge)), HashAlgorithmName.SHA512);
     }
 
-    private ulong Import(string label, byte[] id, FileKey key)
-    {
-        var template = ObjectAttributes.Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type).Set(Label, label).Set(Id, id).Allow(Token);
-        template = key.Type switch
-        {
-            Ckk.Rsa => key.IsForPss ? template.Allow(Sign) : template.Allow(Sign, Decrypt),
-            Ckk.Ec => template.Allow(Sign, Derive),
-            Ckk.EcEdwards => template.Allow(Sign),
-            _ => template.Allow(Derive),
-        };
-        using var recipient = ImportKeyPair.ToRsa(_import.Value.PublicKey);
-        return _import.Value.Import(RsaAesWrapping.Wrap(recipient, key.PrivateKey), template);
-    }
-
     private MoveResult Move(string label, byte[] id, X509Certificate2 certificate)
     {
         var template = ObjectAttributes.Of(Ck.Class.Certificate).Allow(Token).Set(Id, id).Set(Value, certificate.RawData);
-        if (token.Find(template) is not [])
+        if (token.Find(template) is [var stored, ..])
         {
-            return new(MoveOutcome.Present, certificate.Subject);
+            return new(MoveOutcome.Present, certificate.Subject + OtherLabel(stored, label));
         }
 
         var serial = new AsnWriter(AsnEncodingRules.DER);

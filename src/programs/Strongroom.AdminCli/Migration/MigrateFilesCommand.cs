@@ -14,6 +14,7 @@ internal static class MigrateFilesCommand
     };
     private static readonly Option<string?> Label = new("--label") { Description = "the label, if the files contain one private key", HelpName = "LABEL" };
     private static readonly Option<string?> Prefix = new("--label-prefix") { Description = "text to put before every label", HelpName = "TEXT" };
+    private static readonly Option<bool> NotExtractable = new("--not-extractable") { Description = "let nobody export the private keys from the HSM" };
 
     public static Command Create()
     {
@@ -24,14 +25,15 @@ internal static class MigrateFilesCommand
             (parsed, report, _) =>
                 Migrations.FromFilesAsync(
                     parsed.GetValue(Paths)!,
-                    new(parsed.GetValue(Label), parsed.GetValue(Prefix) ?? ""),
+                    new(parsed.GetValue(Label), parsed.GetValue(Prefix) ?? "", parsed.GetValue(NotExtractable)),
                     path => SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), $"Passphrase of {path}"),
                     new OwnToken(Environment.GetEnvironmentVariable),
                     report
                 ),
             PassphraseFile,
             Label,
-            Prefix
+            Prefix,
+            NotExtractable
         );
         command.Add(Paths);
         return command;

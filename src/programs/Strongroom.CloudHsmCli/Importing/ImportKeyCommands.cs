@@ -2,6 +2,7 @@ using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Keys;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.KeyFiles;
+using Strongroom.KeyFiles.Importing;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Importing;
@@ -51,10 +52,10 @@ internal static class ImportKeyCommands
             shell,
             "pkcs8",
             "Import a private key from PEM, DER, OpenSSH or PuTTY, also encrypted. Example: key import pkcs8 --path key.pem --label web --attributes sign=true",
-            Pkcs8Key,
+            PrivateKey,
             [.. common, Passphrase]
         );
-        yield return Define(shell, "pkcs12", "Import the private key of a PKCS#12 file or a Java keystore", Pkcs12Key, [.. common, Passphrase]);
+        yield return Define(shell, "pkcs12", "Import the private key of a PKCS#12 file or a Java keystore", PrivateKey, [.. common, Passphrase]);
         yield return Define(shell, "jwk", "Import a private or secret JSON Web Key", JwkKey, [.. common, OctClass]);
         yield return Define(
             shell,
@@ -72,11 +73,8 @@ internal static class ImportKeyCommands
     private static Command Define(CommandShell shell, string name, string description, Func<Call, string, byte[], ClearKey> read, params Option[] options) =>
         shell.Define(name, description, call => RunAsync(call, read), options);
 
-    private static ClearKey Pkcs8Key(Call call, string path, byte[] file) =>
-        PrivateKeyChoice.Read(path, file, mustBeOnly: false, () => PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
-
-    private static ClearKey Pkcs12Key(Call call, string path, byte[] file) =>
-        PrivateKeyChoice.Read(path, file, mustBeOnly: true, () => PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
+    private static ClearKey PrivateKey(Call call, string path, byte[] file) =>
+        PrivateKeyChoice.Read(path, file, () => PasswordChoice.Existing(call.Prompt, call.Get(Passphrase)));
 
     private static ClearKey JwkKey(Call call, string path, byte[] file) => Jwk.Read(path, file, SecretClasses[call.Need(OctClass)].Number);
 
@@ -92,45 +90,33 @@ internal static class ImportKeyCommands
         var path = call.Need(Path);
         using var file = SecretFile.Read(path);
         using var key = read(call, path, file.Bytes);
-        var (label, isSession) = (call.Need(Label), call.Get(NewKey.Session));
-        var template = (key.Class == Cko.PrivateKey ? NewKey.Private(label, isSession) : NewKey.Secret(label, isSession)).Set(call.Get(Attributes) ?? []);
-        var publicTemplate = call.Get(PublicLabel) is { } publicLabel ? NewKey.Public(publicLabel, isSession).Set(Cka.Class, KeyClass.Public.Number) : null;
-        if (publicTemplate is not null && key.Class != Cko.PrivateKey)
+        var template = TemplateOf(call, key.Class == Cko.PrivateKey ? NewKey.Private : NewKey.Secret, call.Need(Label), Attributes);
+        var publicTemplate = call.Get(PublicLabel) switch
         {
-            throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public key");
-        }
+            null when call.Get(PublicAttributes) is [_, ..] => throw new CommandRefusedException($"{PublicAttributes.Name} needs {PublicLabel.Name}"),
+            null => null,
+            _ when key.Class != Cko.PrivateKey => throw new CommandRefusedException($"{PublicLabel.Name}: a secret key has no public key"),
+            var label => TemplateOf(call, NewKey.Public, label, PublicAttributes),
+        };
 
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
-        var handle = await SecureImport.RunAsync(session, key, template, call.Cancel);
-        var answer = new JsonObject { ["key"] = await KeyView.ReadAsync(session, handle, call.Cancel) };
-        if (publicTemplate is not null)
+        var stored = await new KeyImporter(new SessionTarget(session, cluster.Login!.Name, call.Cancel), key).StoreAsync(template, publicTemplate);
+        var answer = new JsonObject { ["key"] = await KeyView.ReadAsync(session, stored.Key, call.Cancel) };
+        if (stored.PublicKey is { } publicKey)
         {
-            answer["public_key"] = await PublicHalfAsync(session, handle, publicTemplate, call.Get(PublicAttributes) ?? [], call.Cancel);
+            answer["public_key"] = await KeyView.ReadAsync(session, publicKey, call.Cancel);
         }
 
-        if (key.Notes is not [])
+        if ((stored.IsNew ? key.Notes : ["the HSM already had this key with this label", .. key.Notes]) is [_, ..] notes)
         {
-            answer["notes"] = new JsonArray([.. key.Notes.Select(note => JsonValue.Create(note))]);
+            answer["notes"] = new JsonArray([.. notes.Select(note => JsonValue.Create(note))]);
         }
 
         answer["message"] = "Successfully imported key";
         return answer;
     }
 
-    private static async Task<JsonObject> PublicHalfAsync(
-        HsmSession session,
-        ulong privateKey,
-        AttributeList template,
-        string[] attributes,
-        CancellationToken cancel
-    )
-    {
-        var read = await session.GetAttributesAsync(privateKey, [Cka.PublicKeyInfo], cancel);
-        var handle = await session.CreateObjectAsync(
-            template.Set(PublicKeyFile.Components((read[0].Value ?? default).ToArray())).Set(attributes).ToArray(),
-            cancel
-        );
-        return await KeyView.ReadAsync(session, handle, cancel);
-    }
+    private static ImportTemplate TemplateOf(Call call, Func<string, bool, AttributeList> defaults, string label, Option<string[]> given) =>
+        new(new AttributeList().Set(Cka.Label, label).Set(call.Get(given) ?? []).ToArray(), defaults(label, call.Get(NewKey.Session)).ToArray());
 }

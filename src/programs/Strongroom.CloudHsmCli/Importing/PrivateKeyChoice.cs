@@ -1,42 +1,32 @@
 using Strongroom.KeyFiles;
-using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Importing;
 
 /// <summary>Chooses the key of a file that <c>key import</c> sends to the HSM.</summary>
 internal static class PrivateKeyChoice
 {
-    /// <summary>Returns the first private key, with a note for everything else in the file.</summary>
-    /// <param name="mustBeOnly">Whether to refuse a file with several keys.</param>
+    /// <summary>Returns the only private key, with a note for everything else in the file.</summary>
     /// <param name="password">Called only if the file is encrypted. The result is cleared.</param>
-    public static ClearKey Read(string path, byte[] file, bool mustBeOnly, Func<byte[]> password)
+    public static ClearKey Read(string path, byte[] file, Func<byte[]> password)
     {
-        List<string> notes = [];
-        string? failure = null;
-        KeyFileReader? reader = null;
-        using var contents = reader = new KeyFileReader(_ => reader!.Keys is [] ? [password()] : throw new KeyFileException("it is encrypted"), Skip);
+        List<SkippedEntry> skipped = [];
+        using var contents = new KeyFileReader(_ => [password()], skipped.Add);
         contents.Read(path, file);
-        failure ??= contents.Keys switch
-        {
-            [] => "it contains no private key. `strongroom migrate files` imports certificates",
-            [_, _, ..] when mustBeOnly => $"it contains {contents.Keys.Count} private keys. `strongroom migrate files` imports all of them",
-            [var first, ..] => first.Obstacle,
-        };
-        var key = failure is null ? contents.Keys[0] : throw new KeyFileException($"{path}: {failure}");
-        notes.AddRange(contents.Keys.Skip(1).Select(other => $"not imported: the further {other.Kind} key {other.Label}"));
-        notes.AddRange(contents.Certificates.Select(certificate => $"not imported: the certificate {certificate.Subject}"));
-        return new(Cko.PrivateKey, key.Type, [.. key.PrivateKey]) { Notes = key.IsForPss ? [FileKey.PssNote, .. notes] : [.. notes] };
 
-        // If the first key can't be read, a later one must not take its place.
-        void Skip(SkippedEntry entry)
-        {
-            var reason = string.Join(' ', [entry.Reason.Replace("passphrase", "password", StringComparison.Ordinal), .. entry.Remedy]);
-            failure ??= reader!.Keys is [] && entry.Kind is not ("certificate" or "entry") ? reason : null;
-            failure ??=
-                mustBeOnly && entry.Kind == "private key"
-                    ? $"it also contains the private key {entry.Name}. `strongroom migrate files` reads several keys"
-                    : null;
-            notes.Add($"not imported: {entry.Kind} {entry.Name}: {reason}");
-        }
+        // A part that can't be read may be the key that the user means.
+        var failure = skipped.Find(entry => entry.Kind is not ("certificate" or "entry")) is { } unread
+            ? ReasonOf(unread)
+            : contents.Keys.DistinctBy(key => Convert.ToHexString(key.PublicKey)).ToArray() switch
+            {
+                [] => "it contains no private key. `strongroom migrate files` imports certificates",
+                [var only] => only.Obstacle,
+                var several => $"it contains {several.Length} private keys. Save each in its own file, or import all with `strongroom migrate files`",
+            };
+        var others = skipped
+            .Select(entry => $"{entry.Kind} {entry.Name}: {ReasonOf(entry)}")
+            .Concat(contents.Certificates.Select(certificate => $"the certificate {certificate.Subject}"));
+        return failure is null ? contents.Keys[0].ToClearKey(others.Select(other => $"not imported: {other}")) : throw new KeyFileException($"{path}: {failure}");
     }
+
+    private static string ReasonOf(SkippedEntry entry) => string.Join(' ', [entry.Reason.Replace("passphrase", "password", StringComparison.Ordinal), .. entry.Remedy]);
 }

@@ -17,15 +17,26 @@ internal sealed class SecretFile : IDisposable
     /// <exception cref="CommandRefusedException">The file is empty or larger than 64 KiB.</exception>
     public static SecretFile Read(string path)
     {
-        using var file = File.OpenRead(path);
-        if (file.Length is 0 or > MaxSize)
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+
+        // A pipe has no length.
+        using var buffer = new SecretFile(GC.AllocateUninitializedArray<byte>(MaxSize + 1, pinned: true));
+        var length = file.ReadAtLeast(buffer.Bytes, buffer.Bytes.Length, throwOnEndOfStream: false);
+        if (length is 0 or > MaxSize)
         {
-            throw new CommandRefusedException($"{path} has {file.Length} bytes; a key file must have 1 to {MaxSize}");
+            throw new CommandRefusedException($"{path} is {(length == 0 ? "empty" : "too large")}; a key file must have 1 to {MaxSize} bytes");
         }
 
-        var bytes = GC.AllocateUninitializedArray<byte>((int)file.Length, pinned: true);
-        file.ReadExactly(bytes);
+        var bytes = GC.AllocateUninitializedArray<byte>(length, pinned: true);
+        buffer.Bytes.AsSpan(0, length).CopyTo(bytes);
         return new SecretFile(bytes);
+    }
+
+    /// <inheritdoc cref="KeyFiles.PublicKeyDer.Read"/>
+    public static WireAttribute[] ReadPublicKey(string path, IEnumerable<ulong> types)
+    {
+        using var file = Read(path);
+        return KeyFiles.PublicKeyDer.Read(path, file.Bytes, types);
     }
 
     public void Dispose() => CryptographicOperations.ZeroMemory(Bytes);

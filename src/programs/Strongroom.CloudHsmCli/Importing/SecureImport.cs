@@ -20,10 +20,9 @@ internal static class SecureImport
     private static readonly byte[] SharedInfo = "strongroom key import v1"u8.ToArray();
 
     /// <summary>Imports a key.</summary>
-    /// <param name="template">The attributes of the new key, without class and type.</param>
     /// <param name="cancel">Cancels the import. The key may then exist.</param>
     /// <returns>The handle of the new key.</returns>
-    public static async Task<ulong> RunAsync(HsmSession session, ClearKey key, AttributeList template, CancellationToken cancel)
+    public static async Task<ulong> RunAsync(HsmSession session, ClearKey key, WireAttribute[] template, CancellationToken cancel)
     {
         var pair = await session.GenerateKeyPairAsync(
             Mechanisms.Plain(Mechanisms.EcKeyPairGen),
@@ -42,7 +41,7 @@ internal static class SecureImport
                 Mechanisms.Plain(Mechanisms.AesKeyWrapKwp),
                 agreed,
                 wrapped,
-                template.Set(Cka.Class, key.Class).Set(Cka.KeyType, key.Type).ToArray(),
+                template,
                 cancel
             );
         }

@@ -1,5 +1,6 @@
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
+using Strongroom.CloudHsmCli.Importing;
 using Strongroom.Files;
 using Strongroom.Pkcs11;
 
@@ -46,7 +47,7 @@ internal static class ExportKeyCommand
             throw new CommandRefusedException($"Give either {Recipient.Name} or {Wrapping.Name}");
         }
 
-        var components = recipient is null ? null : PublicKeyFile.Read(recipient, type => type == KeyKind.Rsa.Number, "RSA public");
+        var components = recipient is null ? null : SecretFile.ReadPublicKey(recipient, [Ckk.Rsa]);
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var key = await filter.FindOneAsync(session, call.Cancel);

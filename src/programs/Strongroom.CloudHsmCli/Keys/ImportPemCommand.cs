@@ -1,4 +1,5 @@
 using Strongroom.CloudHsmCli.Attributes;
+using Strongroom.CloudHsmCli.Importing;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;
@@ -28,7 +29,7 @@ internal static class ImportPemCommand
         var path = call.Need(Path);
         var template = NewKey.Public(call.Need(Label), call.Get(NewKey.Session)).Set(Cka.Class, KeyClass.Public.Number);
         var wanted = call.Need(KeyTypeClass) == RsaPublic ? KeyKind.Rsa : KeyKind.Ec;
-        template.Set(PublicKeyFile.Read(path, wanted.Numbers.Contains, call.Need(KeyTypeClass))).Set(call.Get(Attributes) ?? []);
+        template.Set(SecretFile.ReadPublicKey(path, wanted.Numbers)).Set(call.Get(Attributes) ?? []);
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var key = await session.CreateObjectAsync(template.ToArray(), call.Cancel);

@@ -126,13 +126,80 @@ public sealed class PrivateKeyFormsTests : IDisposable
         Assert.Contains(cause, Assert.Throws<KeyFileException>(() => Read("secret1")).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("pkey", "", "2 private keys")]
+    [InlineData("ec -aes256 -passout pass:secret1", "", "2 private keys")]
+    [InlineData("pkey -aes256 -passout pass:another", "", "password is wrong")]
+    [InlineData("pkey", "!", "damaged")]
+    public void File_with_a_second_key_is_refused(string command, string damage, string cause)
+    {
+        using var one = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        Make(command, other);
+        string[] blocks = [one.ExportPkcs8PrivateKeyPem(), File.ReadAllText(Made).Insert(60, damage)];
+        foreach (var first in (int[])[0, 1])
+        {
+            File.WriteAllLines(Made, [blocks[first], blocks[1 - first]]);
+            Assert.Contains(cause, Assert.Throws<KeyFileException>(() => Read("secret1")).Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Theory]
+    [InlineData("ED25519", "pkey", "pkey -pubout -in")]
+    [InlineData("X25519", "pkey", "pkey -pubout -in")]
+    [InlineData("ED25519", "pkey", "req -x509 -subj /CN=a -key")]
+    [InlineData("EC -pkeyopt group:P-256", "ec -no_public", "req -x509 -subj /CN=a -key")]
+    [InlineData("EC -pkeyopt group:P-384", "ec -no_public", "ec -pubout -conv_form compressed -in")]
+    public void Bare_secret_is_checked_with_a_public_key_beside_it(string algorithm, string form, string beside)
+    {
+        OpenSsl($"genpkey -algorithm {algorithm} -out {Made}.key");
+        OpenSsl($"{form} -in {Made}.key -outform DER -out {Made}");
+        OpenSsl($"{beside} {Made}.key -outform DER -out {Made}.public");
+        using var alone = Read("");
+        Assert.EndsWith(Convert.ToHexStringLower(SHA256.HashData(alone.PublicKey!)), Assert.Single(alone.Notes), StringComparison.Ordinal);
+
+        byte[] both = [.. File.ReadAllBytes(Made), .. File.ReadAllBytes(Made + ".public")];
+        File.WriteAllBytes(Made, both);
+        using var confirmed = Read("");
+        Assert.DoesNotContain(alone.Notes[0], confirmed.Notes);
+
+        both[20] ^= 1;
+        File.WriteAllBytes(Made, both);
+        Assert.Contains("may be damaged", Assert.Throws<KeyFileException>(() => Read("")).Message, StringComparison.Ordinal);
+    }
+
+    // The key of RFC 8037, A.1.
+    [Theory]
+    [InlineData("nWGx", true)]
+    [InlineData("nWGy", false)]
+    public void Ed25519_JWK_is_checked_with_its_public_key(string start, bool isIntact)
+    {
+        var text = $$"""{"kty":"OKP","crv":"Ed25519","d":"{{start}}ne_9WmC6hEr0kuwsxERJxWl7MmkZcDusAxyuf2A","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}""";
+        Assert.Equal(isIntact ? null : typeof(KeyFileException), Record.Exception(() => Jwk.Read("", Encoding.UTF8.GetBytes(text), 0).Dispose())?.GetType());
+    }
+
+    [Theory]
+    [InlineData("rsa -RSAPublicKey_out")]
+    [InlineData("rsa -RSAPublicKey_out -outform DER")]
+    [InlineData("rsa -pubout -outform DER")]
+    [InlineData("ec -pubout -outform DER")]
+    [InlineData("ec -pubout -param_enc explicit")]
+    public void Every_form_of_a_public_key_gives_the_same_attributes(string command)
+    {
+        using AsymmetricAlgorithm key = command.StartsWith("ec", StringComparison.Ordinal) ? ECDsa.Create(ECCurve.NamedCurves.nistP256) : RSA.Create(RsaKey);
+        Make(command, key);
+        Assert.Equal(ValuesOf(Encoding.ASCII.GetBytes(key.ExportSubjectPublicKeyInfoPem())), ValuesOf(File.ReadAllBytes(Made)));
+
+        static IEnumerable<byte[]> ValuesOf(byte[] file) => PublicKeyDer.Read("", file, [0, 3]).Select(attribute => attribute.Value!.Value.ToArray());
+    }
+
     private static RSAParameters GenerateRsaKey()
     {
         using var key = RSA.Create(2048);
         return key.ExportParameters(includePrivateParameters: true);
     }
 
-    private ClearKey Read(string password) => PrivateKeyChoice.Read(Made, File.ReadAllBytes(Made), mustBeOnly: false, () => Encoding.UTF8.GetBytes(password));
+    private ClearKey Read(string password) => PrivateKeyChoice.Read(Made, File.ReadAllBytes(Made), () => Encoding.UTF8.GetBytes(password));
 
     private void Make(string command, AsymmetricAlgorithm key)
     {

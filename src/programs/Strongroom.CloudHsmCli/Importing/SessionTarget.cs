@@ -1,0 +1,24 @@
+using Strongroom.KeyFiles;
+using Strongroom.KeyFiles.Importing;
+
+namespace Strongroom.CloudHsmCli.Importing;
+
+/// <summary>Imports through the session of a command.</summary>
+internal sealed class SessionTarget(HsmSession session, string user, CancellationToken cancel) : IImportTarget
+{
+    /// <summary>Omits the keys of other users, because these can withdraw them.</summary>
+    public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query)
+    {
+        var found = await session.FindAsync(query, cancel);
+        var infos = await Task.WhenAll(found.Select(handle => session.Client.GetKeyInfoAsync(handle, cancel)));
+        return [.. found.Where((_, index) => infos[index].Owner.Equals(user, StringComparison.OrdinalIgnoreCase))];
+    }
+
+    public async Task<byte[]> ReadAsync(ulong handle, ulong type) => (await session.GetAttributesAsync(handle, [type], cancel))[0].Value.GetValueOrDefault().ToArray();
+
+    public Task<ulong> ImportAsync(ClearKey key, WireAttribute[] attributes) => SecureImport.RunAsync(session, key, attributes, cancel);
+
+    public Task<ulong> CreateAsync(WireAttribute[] attributes) => session.CreateObjectAsync(attributes, cancel);
+
+    public Task DestroyAsync(ulong handle) => session.DestroyObjectAsync(handle, CancellationToken.None);
+}

@@ -1,0 +1,18 @@
+using Strongroom.Wire;
+
+namespace Strongroom.KeyFiles.Importing;
+
+/// <summary>A crypto user's session, through the .NET client or the PKCS#11 library.</summary>
+public interface IImportTarget
+{
+    Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query);
+
+    Task<byte[]> ReadAsync(ulong handle, ulong type);
+
+    /// <summary>Sends a key to the HSM in wrapped form.</summary>
+    Task<ulong> ImportAsync(ClearKey key, WireAttribute[] attributes);
+
+    Task<ulong> CreateAsync(WireAttribute[] attributes);
+
+    Task DestroyAsync(ulong handle);
+}

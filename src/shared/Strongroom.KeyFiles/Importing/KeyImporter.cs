@@ -1,0 +1,79 @@
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.KeyFiles.Importing;
+
+/// <summary>
+/// Imports one key, for <c>key import</c> and <c>migrate files</c>. It recognizes a stored key pair by its public key, so an import can be repeated with
+/// either command. A refused import leaves nothing in the HSM.
+/// </summary>
+public sealed class KeyImporter(IImportTarget target, ClearKey key)
+{
+    private const int IdLength = 20;
+
+    private readonly WireAttribute[] _values = key.PublicKey is null ? [Number(Cka.KeyType, key.Type)] : PublicKeyDer.AttributesOf(key.PublicKey);
+
+    /// <summary>The default id of a key pair and of its certificates.</summary>
+    public static byte[] IdOf(byte[] publicKey) => SHA256.HashData(publicKey)[..IdLength];
+
+    /// <summary>Returns the stored key, or null. Secret keys are not recognized, because their check values are too short to prove equality.</summary>
+    /// <exception cref="KeyFileException">The stored key lacks a required attribute.</exception>
+    public Task<ulong?> FindAsync(ImportTemplate wanted) => FindAsync(key.Class, wanted);
+
+    /// <summary>Stores the key and its public key, unless they are stored.</summary>
+    /// <param name="ofPublicKey">Null if no public key is wanted. By default, it gets the private key's label and id.</param>
+    /// <exception cref="KeyFileException">A stored key lacks a required attribute.</exception>
+    public async Task<(ulong Key, ulong? PublicKey, bool IsNew)> StoreAsync(ImportTemplate wanted, ImportTemplate? ofPublicKey)
+    {
+        var found = await FindAsync(wanted);
+        wanted = key.PublicKey is null ? wanted : wanted.Or(new WireAttribute(Cka.Id, IdOf(key.PublicKey)));
+
+        // The public key comes first, so that an interrupted import leaves no secret.
+        ulong? created = null,
+            publicKey = null;
+        if (ofPublicKey is not null)
+        {
+            var (label, id) = (await NameAsync(Cka.Label), await NameAsync(Cka.Id));
+            var named = ofPublicKey.Or(id) with { Required = [.. ofPublicKey.Required.Append(label).DistinctBy(attribute => attribute.Type)] };
+            publicKey = await FindAsync(Cko.PublicKey, named);
+            publicKey ??= created = await target.CreateAsync(named.Or([Number(Cka.Class, Cko.PublicKey), .. _values]).All);
+        }
+
+        try
+        {
+            return (found ?? await target.ImportAsync(key, wanted.Or(Number(Cka.Class, key.Class), _values[0]).All), publicKey, found is null);
+        }
+        catch when (created is { } unused)
+        {
+            // The first failure names the cause.
+            await target.DestroyAsync(unused).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        async Task<WireAttribute> NameAsync(ulong type) => found is { } stored ? new(type, await target.ReadAsync(stored, type)) : wanted[type];
+    }
+
+    internal static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
+
+    // A user who asks for another label or id gets a second copy.
+    private async Task<ulong?> FindAsync(ulong keyClass, ImportTemplate wanted)
+    {
+        if (key.PublicKey is null || wanted[Cka.Token].Value is not { Span: [not 0] })
+        {
+            return null;
+        }
+
+        WireAttribute[] same = [Number(Cka.Class, keyClass), wanted[Cka.Token], .. _values];
+        if (await target.FindAsync([.. same, .. wanted.Required.Where(attribute => attribute.Type is Cka.Label or Cka.Id)]) is not [var first, ..])
+        {
+            return null;
+        }
+
+        return await target.FindAsync(new ImportTemplate(wanted.Required, same).All) is [var matching, ..]
+            ? matching
+            : throw new KeyFileException(
+                $"the HSM already has this {(keyClass == Cko.PublicKey ? "public" : "private")} key with the label {System.Text.Encoding.UTF8.GetString(await target.ReadAsync(first, Cka.Label))}, "
+                    + "but with other attributes. Change them with `cloudhsm-cli key set-attribute`, or delete that key"
+            );
+    }
+}
