@@ -60,7 +60,9 @@ public static class Migrations
     {
         RequireFile(path, MaxSeedSize, "a seed file");
         using var alone = MigrationLock.Take($"{access.Endpoint} {access.Region}");
-        using var kms = new MigrationKms(access, time, cancel);
+
+        // These test keys are stored in the clear, so the fastest wrapping is enough.
+        using var kms = new MigrationKms(access, time, cancel) { WrappingKeySpec = "RSA_2048" };
         try
         {
             var seed = YamlTree.Parse(await SavedText.ReadFileAsync(path, cancel)) as JsonObject ?? [];

@@ -81,7 +81,9 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
 
         var copy = earlier;
         var tags = copy is null ? await TagsOfCopyAsync(arn, material.LacksFile) : [];
-        if (tags.Count > MaxTags)
+
+        // Only Strongroom keeps ids. It does not count the migration's own tags.
+        if (tags.Count > MaxTags && !options.KeepsIds)
         {
             var surplus = tags.Count - MaxTags;
             report.Add(

@@ -8,6 +8,9 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
     public const string Bypass = "BypassPolicyLockoutSafetyCheck";
     private readonly KmsConnection _connection = new(access, time, KmsRetries.Throttled);
 
+    /// <summary>The KMS generates such a key for each import, which takes most of the time.</summary>
+    public string WrappingKeySpec { get; init; } = "RSA_3072";
+
     public Task<JsonObject> CallAsync(string operation, JsonObject input) => _connection.CallJsonAsync(operation, input, cancel);
 
     public Task<JsonObject> CallAsync(string operation, string key, JsonObject? more = null)
@@ -55,7 +58,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         var wanted = new JsonObject
         {
             ["WrappingAlgorithm"] = isSecretKey ? "RSAES_OAEP_SHA_256" : "RSA_AES_KEY_WRAP_SHA_256",
-            ["WrappingKeySpec"] = "RSA_3072",
+            ["WrappingKeySpec"] = WrappingKeySpec,
         };
         var parameters = await CallAsync("GetParametersForImport", key, wanted);
         using var recipient = RSA.Create();

@@ -8,14 +8,16 @@ internal sealed class KeyPairs
 {
     // Tokens put different headers before a modulus or a point, so only the last bytes are compared.
     private const int ComparedLength = 28;
-    private readonly Dictionary<(Ck.Attribute, string), List<PrivateKey>> _byName = [];
+    // Each key is listed with its public value, and also with null.
+    private readonly Dictionary<(Ck.Attribute, string, string?), List<PrivateKey>> _byName = [];
 
     /// <param name="copy">The key's copy, or null. Strongroom's private EC keys show their public point. Those of other tokens usually don't.</param>
     /// <param name="obstacle">Why the key's public key and certificates must stay, or null.</param>
     public void Add(ObjectAttributes key, ObjectAttributes? copy, string? obstacle)
     {
         var entry = new PrivateKey(key, PublicValueOf(key) ?? (copy is null ? null : PublicValueOf(copy)), obstacle);
-        foreach (var name in new[] { Id, Label }.Where(name => key[name] is not []).Select(name => (name, Convert.ToHexString(key[name]))))
+        var names = from type in new[] { Id, Label } where key[type] is not [] from value in new[] { null, entry.PublicValue }.Distinct() select (type, Convert.ToHexString(key[type]), value);
+        foreach (var name in names)
         {
             _byName.TryAdd(name, []);
             _byName[name].Add(entry);
@@ -26,15 +28,15 @@ internal sealed class KeyPairs
     public string? ObstacleOf(ObjectAttributes item)
     {
         var name = item[Id] is [] ? Label : Id;
-        if (item.Class is not (Ck.Class.PublicKey or Ck.Class.Certificate) || !_byName.TryGetValue((name, Convert.ToHexString(item[name])), out var keys))
+        if (item.Class is not (Ck.Class.PublicKey or Ck.Class.Certificate) || !_byName.TryGetValue((name, Convert.ToHexString(item[name]), null), out var keys))
         {
             return null;
         }
 
         // The strongest evidence comes first. If it leaves a doubt, the object stays.
         var value = item.Class == Ck.Class.Certificate ? PublicValueOf(item[Value]) : PublicValueOf(item);
-        return keys.MaxBy(key =>
-            (value is not null && key.PublicValue == value, key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null)
+        return _byName.GetValueOrDefault((name, Convert.ToHexString(item[name]), value), keys).MaxBy(key =>
+            (key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null)
         )!.Obstacle;
     }
 

@@ -8,8 +8,8 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
     private readonly HashSet<ulong> _claimed = [];
     private readonly byte[] _challenge = Challenge.Create();
 
-    // By the handle in the target.
-    private readonly Dictionary<ulong, Sample?> _samples = [];
+    // For each group of the target's objects with the same names: its members by the method and the result of their samples.
+    private readonly Dictionary<List<TokenObject>, Dictionary<string, ILookup<string?, TokenObject>>> _indexes = [];
 
     // By the handle of the original.
     private readonly Dictionary<ulong, (TokenObject Copy, string By)> _verified = [];
@@ -55,35 +55,23 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
 
     private bool IsGenerated(ulong handle) => target.Read(handle, Local).Is(Local);
 
-    // Thousands of secret keys can have the same names. One result of each key rules out most pairs without further calls of the tokens.
+    // Thousands of objects can have the same names. One sample of each rules out most pairs without further calls of the tokens.
     private IEnumerable<TokenObject> Candidates(TokenObject item)
     {
-        var all = Namesakes(item);
-        var own = all.Count > 1 ? SampleOf(item) : null;
-        return own is null
-            ? all
-            : all.Where(other =>
-            {
-                var sample = _samples.TryGetValue(other.Handle, out var known) ? known : _samples[other.Handle] = SampleOf(other);
-                return sample?.Mechanism != own.Mechanism || sample == own;
-            });
-    }
-
-    private Sample? SampleOf(TokenObject key)
-    {
-        var (mechanism, use) = key.Attributes.KeyType == Ck.KeyType.Aes ? (Ck.Mechanism.AesEcb, Encrypt) : (Ck.Mechanism.Sha256Hmac, Sign);
-        Func<Pkcs11Mechanism, ulong, byte[], byte[]> operation = use == Encrypt ? key.Owner.Encrypt : key.Owner.Sign;
-        try
+        var all = objects.NamedLike(item);
+        if (all.Count < 2 || ObjectSample.Of(item, _challenge) is not { Method: not "" } own)
         {
-            return key.Attributes.Class == Ck.Class.SecretKey && key.Attributes.Is(use)
-                ? new(mechanism, Convert.ToHexString(operation(mechanism, key.Handle, _challenge)))
-                : null;
+            return Namesakes(item);
         }
-        catch (Pkcs11Exception refused) when (!refused.IsTokenLost)
-        {
-            return null;
-        }
-    }
 
-    private sealed record Sample(Ck.Mechanism Mechanism, string Result);
+        if (!_indexes.TryGetValue(all, out var index))
+        {
+            var samples = from other in all let sample = ObjectSample.Of(other, _challenge) from result in sample.Results.DefaultIfEmpty() select (sample.Method, result, other);
+            _indexes[all] = index = samples.GroupBy(one => one.Method).ToDictionary(same => same.Key, same => same.ToLookup(one => (string?)one.result, one => one.other));
+        }
+
+        var alike = own.Results.SelectMany(result => index.GetValueOrDefault(own.Method)?[result] ?? []);
+        var unknown = index.Where(group => group.Key != own.Method).SelectMany(group => group.Value).SelectMany(same => same);
+        return alike.Concat(unknown).Distinct().Where(other => !_claimed.Contains(other.Handle));
+    }
 }

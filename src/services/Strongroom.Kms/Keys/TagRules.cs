@@ -11,7 +11,7 @@ internal static class TagRules
         Tag[] tags = [.. (input["Tags"]?.AsArray() ?? []).Select(tag => new Tag(tag!.AsObject().Text("TagKey"), tag.AsObject().Text("TagValue")))];
         return tags.Any(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) ? throw KmsErrors.Tag("Tags beginning with aws: are reserved")
             : tags.DistinctBy(tag => tag.Key).Count() < tags.Length ? throw KmsErrors.Tag("Duplicate tag keys")
-            : tags.Length > MaxTags ? throw KmsErrors.Tag("Too many tags")
+            : Count(tags) > MaxTags ? throw KmsErrors.Tag("Too many tags")
             : tags;
     }
 
@@ -19,6 +19,9 @@ internal static class TagRules
     public static Tag[] Merge(Tag[] old, Tag[] added)
     {
         Tag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
-        return merged.Length <= MaxTags ? merged : throw KmsErrors.Tag("Too many tags");
+        return Count(merged) <= MaxTags ? merged : throw KmsErrors.Tag("Too many tags");
     }
+
+    // `migrate kms` adds these two to a key's own tags.
+    private static int Count(Tag[] tags) => tags.Count(tag => tag.Key is not ("migrated-from" or "migration-awaits-material"));
 }
