@@ -51,7 +51,11 @@ internal sealed class SigningScheme
             { CurveBits: > 0 } => $"ECDSA_SHA_{KmsDigestBits}",
             _ => $"RSASSA_{PaddingOf(request)}_SHA_{_hashBits}",
         };
+        AcceptsAnySalt = _algorithm.StartsWith("RSASSA_PSS_", StringComparison.Ordinal) && SaltOf(request) is "" or "auto" or "0";
     }
+
+    /// <summary>By default, Vault signs with the longest possible salt, and verifies every length.</summary>
+    public bool AcceptsAnySalt { get; }
 
     private int KmsDigestBits => _type.CurveBits > 0 ? Math.Min(_type.CurveBits, 512) : _hashBits;
 
@@ -68,6 +72,8 @@ internal sealed class SigningScheme
             ),
         };
 
+    private static string SaltOf(JsonObject request) => $"{request["salt_length"]}".ToLowerInvariant();
+
     private byte[] DigestOf(byte[] input)
     {
         var digest =
@@ -81,7 +87,7 @@ internal sealed class SigningScheme
     }
 
     private string PaddingOf(JsonObject request) =>
-        (request.Text("signature_algorithm"), $"{request["salt_length"]}".ToLowerInvariant()) switch
+        (request.Text("signature_algorithm"), SaltOf(request)) switch
         {
             ("pkcs1v15", _) => "PKCS1_V1_5",
             (not (null or "" or "pss") and var other, _) => throw Parameters.Invalid($"signature_algorithm {other} is not supported: use pss or pkcs1v15"),

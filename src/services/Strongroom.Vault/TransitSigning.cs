@@ -57,6 +57,7 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
     private async Task<JsonObject> VerifyAsync(JsonObject item)
     {
         var input = InputOf(item);
+        input["AnySaltLength"] = scheme.AcceptsAnySalt ? true : null;
         input["Signature"] = format.Read(item.Text("signature") ?? throw Parameters.Invalid("missing signature")) is [_, ..] signature
             ? Convert.ToBase64String(signature)
             : throw Parameters.Invalid("supplied signature is invalid");

@@ -15,6 +15,9 @@ internal sealed partial record KeyAlgorithm
         SignBy("RSASSA_PSS_SHA_256", DigestAlgorithm.Sha256, SignatureScheme.Pss(DigestAlgorithm.Sha256, DigestAlgorithm.Sha256, 32)),
         SignBy("RSASSA_PSS_SHA_384", DigestAlgorithm.Sha384, SignatureScheme.Pss(DigestAlgorithm.Sha384, DigestAlgorithm.Sha384, 48)),
         SignBy("RSASSA_PSS_SHA_512", DigestAlgorithm.Sha512, SignatureScheme.Pss(DigestAlgorithm.Sha512, DigestAlgorithm.Sha512, 64)),
+        VerifyPssBy("RSASSA_PSS_SHA_256", DigestAlgorithm.Sha256),
+        VerifyPssBy("RSASSA_PSS_SHA_384", DigestAlgorithm.Sha384),
+        VerifyPssBy("RSASSA_PSS_SHA_512", DigestAlgorithm.Sha512),
         SignBy("ECDSA_SHA_256", DigestAlgorithm.Sha256, SignatureScheme.Ecdsa),
         SignBy("ECDSA_SHA_384", DigestAlgorithm.Sha384, SignatureScheme.Ecdsa),
         SignBy("ECDSA_SHA_512", DigestAlgorithm.Sha512, SignatureScheme.Ecdsa),
@@ -29,6 +32,10 @@ internal sealed partial record KeyAlgorithm
 
     private static KeyAlgorithm MacBy(string name, DigestAlgorithm hash) =>
         new(name, (use, key, _, data, mac, output) => Mac(hash, use, key, data, mac, output));
+
+    // For Vault's API. With the length -2, libcrypto reads the length of the salt from the signature.
+    private static KeyAlgorithm VerifyPssBy(string name, DigestAlgorithm hash) =>
+        SignBy(name + "_ANY_SALT", hash, SignatureScheme.Pss(hash, hash, -2)) with { VerifiesFor = name };
 
     private static KeyAlgorithm SignBy(string name, DigestAlgorithm hash, SignatureScheme scheme) =>
         new(name, (use, key, isDigest, data, signature, output) => Sign(hash, scheme, use, key, isDigest, data, signature, output));

@@ -21,9 +21,13 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     /// <summary>AWS's name for encryption with a symmetric key. It is not in the table.</summary>
     public const string Symmetric = KmsKeySpec.Symmetric;
 
+    /// <summary>Null for AWS's algorithms. Otherwise this one only verifies, with the keys of the named algorithm.</summary>
+    private string? VerifiesFor { get; init; }
+
     /// <summary>Returns the mechanism that computes the same, if <see cref="Mechanisms.FipsRules"/> can refuse it. All other algorithms are approved.</summary>
     public Mechanisms.MechanismCall? MechanismOf(bool isDigest) =>
         Name == "ED25519_PH_SHA_512" ? new(Pkcs11.Ckm.Eddsa, Bits: 1)
+        : VerifiesFor is not null ? new(Pkcs11.Ckm.RsaPkcsPss, Bits: FipsRules.AnySalt)
         : isDigest && Name.StartsWith("ECDSA_", StringComparison.Ordinal) ? new(Pkcs11.Ckm.Ecdsa)
         : null;
 
@@ -31,8 +35,9 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     public static string? NameOf(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
 
     /// <summary>Returns the algorithm with this name, or null if the key can't be used for it.</summary>
-    public static KeyAlgorithm? Find(string name, KeyToken token) =>
-        token.Spec.Row.AlgorithmsFor(token.Usage).Contains(name) ? Array.Find(All, algorithm => algorithm.Name == name) : null;
+    public static KeyAlgorithm? Find(string name, KeyToken token, Use use) =>
+        Array.Find(All, algorithm => algorithm.Name == name) is { } known
+        && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(use == Use.Verify ? known.VerifiesFor ?? name : name) ? known : null;
 
     private static Outcome Mac(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, ReadOnlySpan<byte> mac, IBufferWriter<byte> output)
     {

@@ -9,11 +9,16 @@ namespace Strongroom.Hsm.Mechanisms;
 /// </summary>
 internal static class FipsRules
 {
+    /// <summary>Stands for a PSS salt of any length.</summary>
+    public const ulong AnySalt = ulong.MaxValue;
+
     private static readonly Rule[] All =
     [
         // SP 800-131A r2, 9: no new signatures with SHA-1. FIPS 186-5, 5.4: only the paddings of PKCS#1 v1.5 and PSS.
         new(Ckm.RsaPkcs, MechanismRefusals.SignedHashWeak, (use, _, _, data) => Signs(use) && !SignedHashes.IsApprovedDigestInfo(data)),
         new(Ckm.RsaX509, MechanismRefusals.SignedBlockWeak, (use, _, key, data) => Signs(use) && !SignedHashes.IsApprovedBlock(data, key.Bits)),
+        // FIPS 186-5, 5.4: a salt is not longer than the hash.
+        new(Ckm.RsaPkcsPss, MechanismRefusals.NotApproved, (_, call, _, _) => call.Bits == AnySalt) { IsOfProvider = true },
         // FIPS 186-5, 6.1.1
         new(Ckm.Ecdsa, MechanismRefusals.SignedHashShort, (use, _, key, data) => Signs(use) && !SignedHashes.IsAsStrongAsCurve(data, key.Bits)),
         new(Ckm.Eddsa, MechanismRefusals.NotApproved, (_, call, _, _) => Ec.Eddsa.IsVariant(call)),

@@ -235,7 +235,7 @@ public sealed partial class KeyTokenRequests
     ) =>
         With(caller, new TokenUse(AuditOperation.UseKeyToken, use, KeyAlgorithm.NameOf(algorithm)), call, token, null, key =>
             {
-                Outcome done = KeyAlgorithm.Find(algorithm, key) is { } known
+                Outcome done = KeyAlgorithm.Find(algorithm, key, use) is { } known
                     ? (known.MechanismOf(isDigest) is { } same ? _fips.Refuse(use, same, key.Key, data.Span) : null)
                         ?? known.Run(use, key.Key, isDigest, data.Span, signature.Span, output)
                     : Refusals.KmsAlgorithm;

@@ -24,7 +24,8 @@ internal static class ServiceModelReader
 
     private static ServiceModel Read(JsonElement model, JsonElement? more)
     {
-        var described = All("shapes");
+        // Strongroom's shapes replace AWS's shapes of the same name.
+        JsonProperty[] described = [.. Enumerable.Reverse(All("shapes")).DistinctBy(shape => shape.Name)];
         var shapes = described.ToDictionary(shape => shape.Name, shape => ReadShape(shape.Name, shape.Value), StringComparer.Ordinal);
         foreach (var shape in described)
         {

@@ -15,6 +15,9 @@ namespace Strongroom.Kms.Fleet;
 /// health check gets no answer in time. Null: never called.</param>
 internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = null, Func<Task<bool>>? areGone = null) : IAsyncDisposable
 {
+    /// <summary>Follows the name of a PSS algorithm, to verify signatures with a salt of any length.</summary>
+    public const string AnySalt = "_ANY_SALT";
+
     private readonly TaskCompletionSource _unknown = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Whether an HSM has reported that it has no room. This can mean that its audit log is full. Without the audit log, HSMs do not use keys.
@@ -218,6 +221,11 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
                 cancel
             );
             return true;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.MechanismInvalid && algorithm.EndsWith(AnySalt, StringComparison.Ordinal))
+        {
+            // FIPS mode and HSMs before 0.8.0 accept only a salt that is as long as the hash.
+            return await VerifyAsync(key, algorithm[..^AnySalt.Length], isDigest, data, signature, cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SignatureInvalid or Ckr.SignatureLenRange)
         {

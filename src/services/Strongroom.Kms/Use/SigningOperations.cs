@@ -24,7 +24,11 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
     public async Task<JsonObject> VerifyAsync(AwsCall call, CancellationToken cancel)
     {
         var (key, algorithm, isDigest, message) = Read(call);
-        if (!await fleet.VerifyAsync(UseRequest.Current(call, key), algorithm, isDigest, message, call.Input.Blob("Signature"), cancel))
+        var scheme =
+            (bool?)call.Input["AnySaltLength"] != true ? algorithm
+            : algorithm.StartsWith("RSASSA_PSS_", StringComparison.Ordinal) ? algorithm + KeyFleet.AnySalt
+            : throw KmsErrors.Invalid($"AnySaltLength is not valid for algorithm {algorithm}.");
+        if (!await fleet.VerifyAsync(UseRequest.Current(call, key), scheme, isDigest, message, call.Input.Blob("Signature"), cancel))
         {
             throw new AwsException("KMSInvalidSignatureException", "");
         }
