@@ -20,6 +20,16 @@ public sealed class TypedTextTests
         Assert.Equal(composed, Encoding.UTF8.GetString(TypedText.Normalize(Encoding.UTF8.GetBytes(typed))));
     }
 
+    [Theory]
+    [InlineData("a\U00010EFD\u0301", "\u00E1\U00010EFD")]
+    [InlineData("x\u1AD0\u0323", "x\u0323\u1AD0")]
+    [InlineData("\U000105D2\u0307", "\U000105C9")]
+    [InlineData("\U00016D63\U00016D68", "\U00016D6A")]
+    [InlineData("u\u0308", "u\u0308")]
+    [InlineData("\uFEFFword", "\uFEFFword")]
+    public void Forms_include_what_earlier_releases_stored(string typed, string stored) =>
+        Assert.Contains(Encoding.UTF8.GetBytes(stored), TypedText.FormsOf(Encoding.UTF8.GetBytes(typed)));
+
     [Fact]
     public void Bytes_that_are_not_text_are_unchanged() => Assert.Equal([0x50, 0xFC, 0x66], TypedText.Normalize([0x50, 0xFC, 0x66]));
 

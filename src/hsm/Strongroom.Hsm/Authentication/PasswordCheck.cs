@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Strongroom.Files;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
@@ -42,7 +43,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
     {
         if (_users.Find(role, name) is not { } user)
         {
-            await PasswordHash.VerifyAsync(password, await _nobody.Value, cancel);
+            await MatchesAsync(password, await _nobody.Value, cancel);
             return Refusals.PinWrong;
         }
 
@@ -57,13 +58,37 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
             return otherWay;
         }
 
-        bool right = factor.Holds(user) & await PasswordHash.VerifyAsync(password, user.PasswordHash, cancel);
+        bool right = factor.Holds(user) & await MatchesAsync(password, user.PasswordHash, cancel);
         FormerPassword? former = right || !factor.Holds(user) ? null : FormerPassword.Of(user, state, clock.Wall);
-        right |= former is not null && await PasswordHash.VerifyAsync(password, former.Hash, cancel);
+        right |= former is not null && await MatchesAsync(password, former.Hash, cancel);
         Outcome<UserRecord> done = await CountAsync(user, right, attempt, cancel);
 
         // A login with the former password ends with that password.
         return done.IsOk && former is not null ? done.Value with { Generation = former.Generation } : done;
+    }
+
+    // The HSM tries all Unicode forms of a password, so that they count as one attempt.
+    private static async ValueTask<bool> MatchesAsync(ReadOnlyMemory<byte> password, ReadOnlyMemory<byte> hash, CancellationToken cancel)
+    {
+        byte[][] forms = [];
+        try
+        {
+            bool matches = false;
+            foreach (byte[] form in forms = TypedText.FormsOf(password.Span))
+            {
+                matches |= await PasswordHash.VerifyAsync(form, hash, cancel);
+            }
+
+            return matches;
+        }
+        catch (DllNotFoundException)
+        {
+            return await PasswordHash.VerifyAsync(password, hash, cancel);
+        }
+        finally
+        {
+            Array.ForEach(forms, form => System.Security.Cryptography.CryptographicOperations.ZeroMemory(form));
+        }
     }
 
     private async ValueTask<Outcome<UserRecord>> CountAsync(UserRecord user, bool right, ulong attempt, CancellationToken cancel)

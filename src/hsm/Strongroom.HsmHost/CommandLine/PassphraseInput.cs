@@ -85,9 +85,7 @@ internal static class PassphraseInput
             : [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
     }
 
-    // Returns the normalised Unicode form, which is used for new passphrases. If the text was typed in another form, returns this form too.
-    private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) =>
-        TypedText.Normalize(text) is var composed && text.SequenceEqual(composed) ? [composed] : [composed, Pinned(text)];
+    private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) => [.. TypedText.FormsOf(text)];
 
     /// <summary>Copies a secret into pinned memory, which the caller must clear.</summary>
     public static Memory<byte> Pinned(ReadOnlySpan<byte> secret)

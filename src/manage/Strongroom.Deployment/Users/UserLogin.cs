@@ -1,6 +1,5 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Users;
@@ -8,7 +7,7 @@ namespace Strongroom.Deployment.Users;
 /// <summary>Logs in to a cluster of this deployment. Users with a second factor are supported.</summary>
 public static class UserLogin
 {
-    /// <param name="passwords">The passwords to try, one after the other. If the last one is refused, its error is thrown.</param>
+    /// <param name="passwords">The forms of the password.</param>
     /// <param name="sign">Signs a challenge. Called if the user has a second factor.</param>
     public static async Task<HsmClient> LoginAsync(
         ClusterControl clusters,
@@ -27,29 +26,19 @@ public static class UserLogin
             var hasSecondFactor = (await client.ListUsersAsync(cancel)).Any(user =>
                 user.MultiFactor && user.Role == (ulong)role && string.Equals(user.Name, name, StringComparison.OrdinalIgnoreCase)
             );
-            for (var i = 0; ; i++)
-            {
-                try
-                {
-                    if (hasSecondFactor)
-                    {
-                        var challenge = await client.BeginMfaLoginAsync(type, name, cancel);
-                        await client.LoginWithMfaAsync(type, name, passwords[i], challenge, await sign(challenge), cancel);
-                    }
-                    else
-                    {
-                        await client.LoginAsync(type, name, passwords[i], cancel);
-                    }
-
-                    return client;
-                }
-                catch (HsmRefusedException e) when (e.Rv == Ckr.PinIncorrect && i + 1 < passwords.Length) { }
-            }
+            await PasswordForms.TryAsync(client, passwords, hasSecondFactor ? WithSignatureAsync : password => client.LoginAsync(type, name, password, cancel), cancel);
+            return client;
         }
         catch
         {
             await client.DisposeAsync();
             throw;
+        }
+
+        async Task WithSignatureAsync(byte[] password)
+        {
+            var challenge = await client.BeginMfaLoginAsync(type, name, cancel);
+            await client.LoginWithMfaAsync(type, name, password, challenge, await sign(challenge), cancel);
         }
     }
 }

@@ -24,7 +24,7 @@ internal static class SecretInput
     /// Reads a secret that was set earlier. Returns the forms in which different releases stored it: converted to one Unicode form, as it was typed, and, if
     /// the file is not plain UTF-8, as the bytes of the file.
     /// </summary>
-    /// <returns>One to three forms in UTF-8. Try them in this order.</returns>
+    /// <returns>The forms in UTF-8. Try them in this order.</returns>
     public static byte[][] ReadExisting(string? file, string prompt) => ReadAll(file, prompt, confirm: false);
 
     /// <summary>Waits until the user presses Enter. Reads only to the end of the line, because the next line of a pipe may be a password.</summary>
@@ -74,8 +74,12 @@ internal static class SecretInput
         return Forms(secret);
     }
 
-    private static byte[][] Forms(byte[] text) =>
-        TypedText.Normalize(text) is var composed && composed.AsSpan().SequenceEqual(text) ? [text] : [composed, text];
+    private static byte[][] Forms(byte[] text)
+    {
+        var forms = TypedText.FormsOf(text);
+        CryptographicOperations.ZeroMemory(text);
+        return forms;
+    }
 
     private static FileStream Open(string file)
     {

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Strongroom.CloudHsmCli.Configuration;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.Files;
-using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Shell;
 
@@ -33,14 +32,14 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
 
     public async Task LogInAsync(Credentials credentials, CancellationToken cancel)
     {
-        await InOneFormAsync(credentials, password => _client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel));
+        await InOneFormAsync(credentials, password => _client.LoginAsync(credentials.Identity.UserType, credentials.Identity.Name, password, cancel), cancel);
         Login = credentials.Identity;
     }
 
     public async Task LogInAsync(Credentials credentials, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature, CancellationToken cancel)
     {
         await InOneFormAsync(credentials, password =>
-            _client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel)
+            _client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel), cancel
         );
         Login = credentials.Identity;
     }
@@ -55,21 +54,16 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
     // Closing the connection also ends the session and the login.
     public ValueTask DisposeAsync() => _client.DisposeAsync();
 
-    // New passwords are stored in one Unicode form, so this is tried first. Passwords from earlier releases have the form in which they were typed.
-    private static async Task InOneFormAsync(Credentials credentials, Func<ReadOnlyMemory<byte>, Task> login)
+    private async Task InOneFormAsync(Credentials credentials, Func<byte[], Task> login, CancellationToken cancel)
     {
-        var composed = TypedText.Normalize(credentials.Password.Span);
+        var forms = TypedText.FormsOf(credentials.Password.Span);
         try
         {
-            await login(composed);
-        }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect && !credentials.Password.Span.SequenceEqual(composed))
-        {
-            await login(credentials.Password);
+            await PasswordForms.TryAsync(_client, forms, login, cancel);
         }
         finally
         {
-            CryptographicOperations.ZeroMemory(composed);
+            Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form));
         }
     }
 

@@ -49,7 +49,7 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     {
         RequireStrong(password);
         var (step, salt) = (totpKey is null ? (long?)null : Totp.Check(totpKey, code, time.GetUtcNow()), RandomNumberGenerator.GetBytes(16));
-        var hash = Hash(password, salt, Iterations);
+        var hash = Hash(TypedText.Normalize(System.Text.Encoding.UTF8.GetBytes(password)), salt, Iterations);
         _records.Change(all =>
         {
             var old = Find(all, userId).MaxBy(login => login.LastStep); // the one with which the user has last logged in
@@ -94,7 +94,8 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     // Only attempts with a right factor are written. So neither the time nor a failure of that write may show in a refusal.
     private bool Check(Login known, string password, string code)
     {
-        var hash = Hash(password, known.Salt, known.Iterations);
+        var hashes = Array.ConvertAll(TypedText.FormsOf(System.Text.Encoding.UTF8.GetBytes(password)), form => Hash(form, known.Salt, known.Iterations));
+        var hash = Array.Find(hashes, one => CryptographicOperations.FixedTimeEquals(one, known.Hash)) ?? hashes[0];
         var began = Stopwatch.GetTimestamp();
         try
         {
@@ -137,8 +138,8 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
         return isRight;
     }
 
-    private static byte[] Hash(string password, byte[] salt, int iterations) =>
-        Rfc2898DeriveBytes.Pbkdf2(TypedText.Normalize(password), salt, iterations, HashAlgorithmName.SHA512, 32);
+    private static byte[] Hash(byte[] password, byte[] salt, int iterations) =>
+        Rfc2898DeriveBytes.Pbkdf2(password, salt, iterations, HashAlgorithmName.SHA512, 32);
 
     private static Login[] Find(RecordSet all, string? userId) => [.. all.All(Logins).Where(login => login.UserId == userId)];
 }

@@ -41,23 +41,27 @@ public static class TypedText
     /// <exception cref="DllNotFoundException">The text is not ASCII, and libunistring is not installed.</exception>
     /// <param name="secret">UTF-8</param>
     /// <returns>a new pinned array, which the caller clears; the bytes as they were if they are not UTF-8</returns>
-    public static byte[] Normalize(ReadOnlySpan<byte> secret)
+    public static byte[] Normalize(ReadOnlySpan<byte> secret) => Normalize(secret, Compose);
+
+    /// <summary>Returns each form in which a release may have stored a secret. The first is that of new secrets. The caller clears all of them.</summary>
+    /// <exception cref="DllNotFoundException">The text is not ASCII, and libunistring is not installed.</exception>
+    /// <param name="secret">UTF-8, as it was typed</param>
+    public static byte[][] FormsOf(ReadOnlySpan<byte> secret)
     {
-        if (Ascii.IsValid(secret) || !Utf8.IsValid(secret))
+        var text = secret.StartsWith(Encoding.UTF8.Preamble) ? secret[Encoding.UTF8.Preamble.Length..] : secret;
+        List<byte[]> forms = [Normalize(text)];
+        foreach (var form in (byte[][])[Normalize(text, OperatingSystem.IsWindows() ? Compose : Unicode17.Compose), Pinned(text), Pinned(secret)])
         {
-            return Pinned(secret);
+            if (forms.Exists(known => CryptographicOperations.FixedTimeEquals(known, form)))
+            {
+                CryptographicOperations.ZeroMemory(form);
+                continue;
+            }
+
+            forms.Add(form);
         }
 
-        // Use arrays instead of strings, because strings can't be cleared.
-        var composed = GC.AllocateUninitializedArray<byte>(checked(secret.Length * Unistring.MaxExpansion), pinned: true);
-        try
-        {
-            return Pinned(composed.AsSpan(0, Compose(secret, composed)));
-        }
-        finally
-        {
-            CryptographicOperations.ZeroMemory(composed);
-        }
+        return [.. forms];
     }
 
     /// <summary>
@@ -70,6 +74,25 @@ public static class TypedText
         Span<byte> lost = stackalloc byte[3];
         new Rune(Replacement).EncodeToUtf8(lost);
         return secret.IndexOf(lost) >= 0;
+    }
+
+    private static byte[] Normalize(ReadOnlySpan<byte> secret, Func<ReadOnlySpan<byte>, Span<byte>, int> compose)
+    {
+        if (Ascii.IsValid(secret) || !Utf8.IsValid(secret))
+        {
+            return Pinned(secret);
+        }
+
+        // Use arrays instead of strings, because strings can't be cleared.
+        var composed = GC.AllocateUninitializedArray<byte>(checked(secret.Length * Unistring.MaxExpansion), pinned: true);
+        try
+        {
+            return Pinned(composed.AsSpan(0, compose(secret, composed)));
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(composed);
+        }
     }
 
     private static int Compose(ReadOnlySpan<byte> text, Span<byte> composed) =>

@@ -8,32 +8,41 @@ namespace Strongroom.Files;
 /// </summary>
 internal static unsafe class Unistring
 {
-    /// <summary>The largest factor by which NFC can lengthen UTF-8.</summary>
+    /// <summary>The largest factor by which NFC or NFD can lengthen UTF-8.</summary>
     public const int MaxExpansion = 3;
 
     // A failure is not cached, so a running server finds a library that is installed later.
-    private static readonly Lazy<(nint Normalize, nint Nfc)> Exports = new(Load, LazyThreadSafetyMode.PublicationOnly);
+    private static readonly Lazy<nint> Library = new(Load, LazyThreadSafetyMode.PublicationOnly);
 
     /// <summary>Writes the NFC form of valid UTF-8, and returns its length.</summary>
     /// <param name="composed">Must be <see cref="MaxExpansion"/> times as long as the text.</param>
-    public static int Compose(ReadOnlySpan<byte> text, Span<byte> composed)
+    public static int Compose(ReadOnlySpan<byte> text, Span<byte> composed) => Normalize("uninorm_nfc", text, composed);
+
+    /// <summary>Like <see cref="Compose"/>, for NFD.</summary>
+    public static int Decompose(ReadOnlySpan<byte> text, Span<byte> decomposed) => Normalize("uninorm_nfd", text, decomposed);
+
+    public static int CombiningClassOf(int letter) => ((delegate* unmanaged<int, int>)Export("uc_combining_class"))(letter);
+
+    /// <summary>Returns 0 if the two characters have no composed form.</summary>
+    public static int CompositeOf(int first, int second) => ((delegate* unmanaged<int, int, int>)Export("uc_composition"))(first, second);
+
+    private static int Normalize(string form, ReadOnlySpan<byte> text, Span<byte> result)
     {
-        var normalize = (delegate* unmanaged<nint, byte*, nuint, byte*, nuint*, byte*>)Exports.Value.Normalize;
-        var length = (nuint)composed.Length;
-        fixed (
-            byte* input = text,
-                output = composed
-        )
+        var normalize = (delegate* unmanaged<nint, byte*, nuint, byte*, nuint*, byte*>)Export("u8_normalize");
+        var length = (nuint)result.Length;
+        fixed (byte* input = text, output = result)
         {
-            return normalize(Exports.Value.Nfc, input, (nuint)text.Length, output, &length) == output
+            return normalize(Export(form), input, (nuint)text.Length, output, &length) == output
                 ? (int)length
                 : throw new InsufficientMemoryException("libunistring could not normalize the text");
         }
     }
 
-    private static (nint, nint) Load() =>
+    private static nint Export(string name) => NativeLibrary.GetExport(Library.Value, name);
+
+    private static nint Load() =>
         NativeLibrary.TryLoad("libunistring.so.5", out var library) || NativeLibrary.TryLoad("libunistring.so.2", out library)
-            ? (NativeLibrary.GetExport(library, "u8_normalize"), NativeLibrary.GetExport(library, "uninorm_nfc"))
+            ? library
             : throw new DllNotFoundException(
                 "Passwords and policies with characters outside ASCII need GNU libunistring, which is not installed. "
                     + "Install the package libunistring2 (Debian 12), libunistring5 (Debian 13) or libunistring (RPM)."

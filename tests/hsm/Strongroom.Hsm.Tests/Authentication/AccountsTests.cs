@@ -62,6 +62,23 @@ public sealed class AccountsTests
             (await hsm.Module.Users.CreateAsync(admin.Caller, name, role, TestHsm.Bytes(password), TestHsm.Cancel)).Cause;
     }
 
+    [Theory]
+    [InlineData("Pr\u00FCfung-1", "Pru\u0308fung-1")]
+    [InlineData("Pru\u0308fung-1", "Pru\u0308fung-1")]
+    [InlineData("Pr\u00FC\U00010EFDfung-1", "Pru\U00010EFD\u0308fung-1")]
+    public async Task All_Unicode_forms_of_a_password_are_one_attempt(string stored, string typed)
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        TestInstance admin = await hsm.AdminAsync();
+        Assert.Equal(Outcome.Ok, await hsm.Module.Users.ChangePasswordAsync(admin.Caller, "alice", Role.CryptoUser, TestHsm.Bytes(stored), TestHsm.Cancel));
+        for (int guess = 0; guess < 4; guess++)
+        {
+            Assert.Equal(Refusals.PinWrong, (await hsm.TryLoginAsync($"alice:{typed}{guess}")).Cause);
+        }
+
+        Assert.Equal(Outcome.Ok, await hsm.TryLoginAsync($"alice:{typed}"));
+    }
+
     [Fact]
     public async Task Five_wrong_passwords_lock_a_user_until_an_admin_changes_the_password()
     {
