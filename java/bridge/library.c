@@ -74,10 +74,11 @@ BRIDGE(jlong, openSession, jlong library) {
   return (jlong)session;
 }
 
-BRIDGE(void, logIn, jlong library, jlong session, jobject pin) {
+BRIDGE(void, logIn, jlong library, jlong session, jobject pin, jboolean is_unattended) {
   struct call call = call_begin(env, library);
   CK_ULONG size = (CK_ULONG)(*env)->GetDirectBufferCapacity(env, pin);
-  call_end(&call, RUN(call, C_Login, session, CKU_USER, (*env)->GetDirectBufferAddress(env, pin), size));
+  CK_USER_TYPE type = is_unattended ? CKU_SR_UNATTENDED_USER : CKU_USER;
+  call_end(&call, RUN(call, C_Login, session, type, (*env)->GetDirectBufferAddress(env, pin), size));
 }
 
 BRIDGE(void, logOut, jlong library, jlong session) {

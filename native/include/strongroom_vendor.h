@@ -38,6 +38,9 @@ typedef struct SR_FUNCTION_LIST {
 // --enable-default-key-uses).
 #define CKA_SR_DEFAULT_USES 0x93520001UL
 
+// For C_Login, like CKU_USER. A wrong PIN counts only once towards the lockout, however often programs start with it.
+#define CKU_SR_UNATTENDED_USER 0xD3520001UL
+
 #define SR_VENDOR_INTERFACE "Vendor Strongroom"
 
 #endif

@@ -8,6 +8,7 @@
 #include "cluster/exchange.h"
 #include "cluster/pool.h"
 #include "cluster/upkeep.h"
+#include "strongroom_vendor.h"
 
 static void end_login(struct sr_cluster *cluster) {
   struct sr_call call;
@@ -172,7 +173,7 @@ CK_RV C_GetSessionInfo(CK_SESSION_HANDLE hSession, CK_SESSION_INFO_PTR pInfo) {
 }
 
 static void begin_login(struct sr_cluster *cluster, CK_USER_TYPE type, const sr_bytes *ticket, uint64_t lifetime) {
-  cluster->is_user = type == CKU_USER;
+  cluster->is_user = type != CKU_SO;
   sr_cluster_keep_ticket(cluster, SR_NEW_LOGIN, ticket, lifetime);
 }
 
@@ -224,8 +225,14 @@ static CK_RV confirm(struct sr_session *s, const uint8_t *pin, size_t size) {
 }
 
 static CK_RV login_as(struct sr_session *s, CK_USER_TYPE type, const uint8_t *pin, size_t size) {
-  return type == CKU_CONTEXT_SPECIFIC ? confirm(s, pin, size) : login(s, type, pin, size);
+  if (type == CKU_CONTEXT_SPECIFIC) return confirm(s, pin, size);
+  if (type != CKU_SR_UNATTENDED_USER) return login(s, type, pin, size);
+  CK_RV rv = login(s, SR_USER_TYPE_UNATTENDED_USER, pin, size);
+  // HSMs before 0.8.0 do not know this type.
+  return rv == CKR_USER_TYPE_INVALID ? login(s, CKU_USER, pin, size) : rv;
 }
+
+static bool is_unknown(CK_USER_TYPE type) { return type > CKU_CONTEXT_SPECIFIC && type != CKU_SR_UNATTENDED_USER; }
 
 static const char pin_lengths[] = "a PIN must have 1 to 256 bytes";
 
@@ -235,7 +242,7 @@ CK_RV C_Login(CK_SESSION_HANDLE hSession, CK_USER_TYPE userType, CK_UTF8CHAR_PTR
   struct sr_session *s;
   CK_RV rv = sr_enter_session(__func__, hSession, &s);
   if (rv != CKR_OK) return rv;
-  if (userType > CKU_CONTEXT_SPECIFIC) rv = sr_refuse(CKR_USER_TYPE_INVALID, "unknown user type %lu", userType);
+  if (is_unknown(userType)) rv = sr_refuse(CKR_USER_TYPE_INVALID, "unknown user type %lu", userType);
   else if (pPin == NULL) rv = sr_refuse(CKR_ARGUMENTS_BAD, "pPin is NULL, but a PIN is the only way to log in");
   else if (is_bad_pin_length(ulPinLen)) rv = sr_refuse(CKR_PIN_LEN_RANGE, pin_lengths);
   else rv = login_as(s, userType, pPin, ulPinLen);
@@ -249,7 +256,7 @@ CK_RV C_LoginUser(CK_SESSION_HANDLE hSession, CK_USER_TYPE userType, CK_UTF8CHAR
   CK_RV rv = sr_enter_session(__func__, hSession, &s);
   if (rv != CKR_OK) return rv;
   uint8_t pin[256];
-  if (userType > CKU_CONTEXT_SPECIFIC) rv = sr_refuse(CKR_USER_TYPE_INVALID, "unknown user type %lu", userType);
+  if (is_unknown(userType)) rv = sr_refuse(CKR_USER_TYPE_INVALID, "unknown user type %lu", userType);
   else if (pPin == NULL || pUsername == NULL) rv = sr_refuse(CKR_ARGUMENTS_BAD, "pPin or pUsername is NULL");
   else if (ulUsernameLen > 31 || ulPinLen == 0 || ulPinLen > sizeof pin - 32)
     rv = sr_refuse(CKR_PIN_LEN_RANGE, "a user name must have at most 31 bytes, and a password 1 to 224 bytes");

@@ -29,7 +29,7 @@ internal sealed partial class LoginService(
         CancellationToken cancel
     )
     {
-        if (type is not (LoginType.User or LoginType.SecurityOfficer or LoginType.ContextSpecific))
+        if (!Enum.IsDefined(type))
         {
             return Refusals.UserTypeWrong;
         }
@@ -44,7 +44,7 @@ internal sealed partial class LoginService(
         {
             return type == LoginType.ContextSpecific
                 ? await AgainAsync(caller, pin, request, cancel)
-                : await FreshAsync(caller, type == LoginType.User ? Role.CryptoUser : Role.Admin, pin, SecondFactor.NotShown, request, cancel);
+                : await FreshAsync(caller, type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser, pin, SecondFactor.NotShown, type == LoginType.UnattendedUser ? LoginAttempts.OfAnyInstance : request, cancel);
         }
         finally
         {

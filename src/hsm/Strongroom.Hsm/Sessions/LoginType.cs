@@ -6,4 +6,7 @@ public enum LoginType
     SecurityOfficer = 0,
     User = 1,
     ContextSpecific = 2,
+
+    /// <summary>Like <see cref="User"/>, but a wrong password counts once, however many programs send it.</summary>
+    UnattendedUser = 3,
 }

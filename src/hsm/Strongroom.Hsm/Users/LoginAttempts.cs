@@ -11,6 +11,9 @@ namespace Strongroom.Hsm.Users;
 /// </summary>
 internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
 {
+    /// <summary>The number of a request that other instances can repeat too. A repeated password tells a guesser nothing new.</summary>
+    public const ulong OfAnyInstance = ulong.MaxValue;
+
     // Each tag is stored with its wrong password until newer ones replace it or the user is unlocked.
     private readonly SecretBuffer _key = keys.Open(LastingKeys.Attempt);
 
@@ -24,7 +27,7 @@ internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
 
         byte[] name = Encoding.UTF8.GetBytes(user);
         byte[] attempt = new byte[InstanceKey.Size + sizeof(ulong) + name.Length + 1];
-        instance.ToArray().CopyTo(attempt, 0);
+        (request == OfAnyInstance ? [] : instance.ToArray()).CopyTo(attempt, 0);
         BinaryPrimitives.WriteUInt64BigEndian(attempt.AsSpan(InstanceKey.Size), request);
         name.CopyTo(attempt, InstanceKey.Size + sizeof(ulong));
         Span<byte> code = stackalloc byte[HmacSha256.Size];

@@ -10,7 +10,7 @@ internal static class LoginFunctions
 
     public static async ValueTask<Outcome<LoginReply>> LoginAsync(Exchange exchange, LoginRequest request, CancellationToken cancel)
     {
-        if (request.UserType > (ulong)LoginType.ContextSpecific)
+        if (request.UserType > (ulong)LoginType.UnattendedUser)
         {
             return UnknownUserType;
         }

@@ -79,6 +79,20 @@ public sealed class AccountsTests
         Assert.Equal(Outcome.Ok, await hsm.TryLoginAsync($"alice:{typed}"));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(5, true)]
+    public async Task Unattended_logins_count_each_wrong_password_once(int passwords, bool locks)
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        for (int start = 0; start < 7; start++)
+        {
+            Assert.False((await hsm.TryLoginAsync($"alice:old-password-{start % passwords}", LoginType.UnattendedUser)).IsOk);
+        }
+
+        Assert.Equal(locks ? Rv.PinLocked : Rv.Ok, (await hsm.TryLoginAsync($"alice:{TestHsm.UserPassword}", LoginType.UnattendedUser)).Rv);
+    }
+
     [Fact]
     public async Task Five_wrong_passwords_lock_a_user_until_an_admin_changes_the_password()
     {

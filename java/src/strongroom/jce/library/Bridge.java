@@ -21,7 +21,7 @@ public final class Bridge {
     static native long openSession(long library);
 
     /** The PIN fills a direct buffer. */
-    static native void logIn(long library, long session, ByteBuffer pin);
+    static native void logIn(long library, long session, ByteBuffer pin, boolean isUnattended);
 
     static native void logOut(long library, long session);
 

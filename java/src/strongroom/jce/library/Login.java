@@ -16,6 +16,9 @@ final class Login {
     /** The number of successful logins. Written under the lock. */
     private volatile long count;
 
+    /** Guarded by the lock. Until a PIN is refused, an attempt may only repeat that of an earlier start of the program. */
+    private boolean wasRefused;
+
     Login(long library) {
         this.library = library;
     }
@@ -31,8 +34,9 @@ final class Login {
     synchronized Void begin(char[] text, long session) {
         ByteBuffer given = encode(text);
         try {
-            Bridge.logIn(library, session, given);
+            Bridge.logIn(library, session, given, !wasRefused);
         } catch (Refusal e) {
+            wasRefused |= e.is(CKR_PIN_INCORRECT);
             clear(given);
             throw e;
         }
@@ -86,11 +90,12 @@ final class Login {
 
     private void renew(long session) {
         try {
-            Bridge.logIn(library, session, pin);
+            Bridge.logIn(library, session, pin, true);
             count++;
         } catch (Refusal e) {
             if (e.is(CKR_PIN_INCORRECT)) {
                 // Five wrong attempts would lock the user.
+                wasRefused = true;
                 forgetPin();
             }
             throw e.is(CKR_PIN_INCORRECT, CKR_PIN_LOCKED)

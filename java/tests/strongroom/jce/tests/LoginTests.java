@@ -63,6 +63,19 @@ final class LoginTests {
         refused(ProviderException.class, "disconnect()", () -> Hsm.secret(provider, "AES"));
     }
 
+    public static void Restarts_with_a_wrong_password_do_not_lock_the_user() throws Exception {
+        String user = Hsm.SECOND.createUser(Hsm.PASSWORD);
+        for (int start = 0; start < 6; start++) {
+            CloudHsmProvider provider = Hsm.provider(Hsm.SECOND.cluster("start" + start));
+            if (start < 5) {
+                refused(FailedLoginException.class, "wrong", () -> provider.login(null, Hsm.pin(user, "old-password")));
+            } else {
+                provider.login(null, Hsm.pin(user, Hsm.PASSWORD));
+            }
+            provider.disconnect();
+        }
+    }
+
     public static void Disconnect_releases_the_class_loader() throws Exception {
         WeakReference<ClassLoader> loader = deployAndDisconnect();
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
