@@ -16,6 +16,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Collections;
 import java.util.Date;
 import java.util.List;
+import java.util.regex.Pattern;
 import strongroom.jce.encoding.Bytes;
 import strongroom.jce.encoding.Software;
 
@@ -27,6 +28,9 @@ final class CertificateFile {
     /** PKCS#12 stores a chain only with a private key. This is the P-256 key with the value 1. */
     private static final byte[] PLACEHOLDER =
             Bytes.fromHex("3041020100301306072a8648ce3d020106082a8648ce3d030107042730250201010420" + String.format("%064x", 1));
+
+    /** Printable text with a letter, digit or pictogram. It does not begin with a space or a combining mark. */
+    private static final Pattern NAME = Pattern.compile("(?![\\p{Z}\\p{M}])(?=.*[\\p{Lu}\\p{Ll}\\p{Lo}\\p{Nd}\\p{So}])\\P{Cc}*|");
 
     private final KeyStore file = Software.pkcs12();
 
@@ -60,8 +64,9 @@ final class CertificateFile {
         return read(() -> file.isCertificateEntry(encode(alias)));
     }
 
+    /** No file shows whether "6361" is a plain alias or stands for "ca". So both find its certificate. */
     Certificate certificate(String alias) {
-        return read(() -> file.getCertificate(encode(alias)));
+        return read(() -> file.getCertificate(file.containsAlias(encode(alias)) ? encode(alias) : alias));
     }
 
     Certificate[] chain(String alias) {
@@ -103,13 +108,13 @@ final class CertificateFile {
         return isEncoded(stored) ? new String(Bytes.fromHex(stored), UTF_8) : stored;
     }
 
-    /** Plain aliases such as "ca" and "01" are hexadecimal too, but their bytes are not printable UTF-8. */
+    /** Plain aliases such as "ca", "dead" and "2024" are hexadecimal too, but their bytes are not the UTF-8 of a name. */
     private static boolean isEncoded(String stored) {
         if (stored.length() % 2 != 0 || !stored.matches("[0-9a-fA-F]*")) {
             return false;
         }
         String text = new String(Bytes.fromHex(stored), UTF_8);
-        return Bytes.toHex(text.getBytes(UTF_8)).equalsIgnoreCase(stored) && text.chars().noneMatch(Character::isISOControl);
+        return Bytes.toHex(text.getBytes(UTF_8)).equalsIgnoreCase(stored) && NAME.matcher(text).matches();
     }
 
     private static <T> T read(Access<T> access) {

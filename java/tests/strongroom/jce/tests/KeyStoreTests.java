@@ -51,7 +51,7 @@ final class KeyStoreTests {
 
     public static void A_plain_file_keeps_aliases_that_look_hexadecimal() throws Exception {
         Certificate certificate = certify(Hsm.rsa.getPublic())[0];
-        for (String alias : "ca cafe 01 10 ec beef root".split(" ")) {
+        for (String alias : "ca cafe 01 10 ec beef root dead deaf 2024 2030 20242025 23".split(" ")) {
             KeyStore plain = KeyStore.getInstance("PKCS12");
             plain.load(null, null);
             plain.setCertificateEntry(alias, certificate);
