@@ -64,9 +64,8 @@ for signal in INT KILL; do
     if wait $!; then false; fi
     [ $signal = KILL ] || nothing_left
 done
-eventually test ! -S srv/a/backup-test/hsm/control.sock
-strongroom doctor >out 2>&1 || true
-shows "interrupted backup test has left"
+eventually test ! -e srv/a/backup-test
+nothing_left
 piped_test secrets/shares/share-[12]-*
 nothing_left
 [ "$(handles)" = "$before" ]

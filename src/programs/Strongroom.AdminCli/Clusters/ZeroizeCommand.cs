@@ -40,13 +40,12 @@ internal static class ZeroizeCommand
             ?? throw new RefusalException($"{layout.Root} has no HSM {id}. Nothing was zeroized.", OwnCommand.In(layout, "status"));
         var isLastHere = all.Count(other => other.Cluster == hsm.Cluster) == 1;
         var loss = isLastHere ? $" Unless {hsm.Cluster} has HSMs on other machines, only a backup brings its keys back." : "";
-        if (
-            !parsed.GetValue(Yes)
-            && !Question.Confirm(
-                $"This destroys the keys of {id} for good.{loss}{await DescribeKmsLossAsync(layout, hsm, cancel)} Zeroize it?",
-                "Nothing was zeroized: there is no terminal to confirm it on. Add --yes."
-            )
-        )
+        var warning = $"This destroys the keys of {id} for good.{loss}{await DescribeKmsLossAsync(layout, hsm, cancel)}";
+        if (parsed.GetValue(Yes))
+        {
+            Screen.Warning(warning);
+        }
+        else if (!Question.Confirm($"{warning} Zeroize it?", "Nothing was zeroized: there is no terminal to confirm it on. Add --yes."))
         {
             throw new RefusalException("Nothing was zeroized.");
         }
@@ -62,19 +61,19 @@ internal static class ZeroizeCommand
             Screen.Warning($"{copy} still opens the backups of the CloudHSM API. Move it to another medium, or delete it.");
         }
 
-        if (await DescribeKmsLossAsync(layout, hsm, cancel) is { Length: > 0 } kmsLoss)
-        {
-            Screen.Warning(kmsLoss.TrimStart());
-        }
-
         var place = isLastHere ? ". Run this on one of their machines, with that machine's --dir" : "";
         Screen.Line($"Backups were not touched. If the cluster has other HSMs, remove this one from it{place}:");
         Screen.Command(OwnCommand.In(layout, "hsm remove", "--cluster", hsm.Cluster, "--hsm", id.Value));
         return 0;
     }
 
-    private static async Task<string> DescribeKmsLossAsync(Layout layout, HsmRecord hsm, CancellationToken cancel) =>
-        await new KmsKeyArrival(layout, TimeProvider.System).FindOthersLackingAsync(hsm, cancel) is [_, ..] lacking
-            ? $" The KMS's epoch keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
+    // No fault of another process or file may prevent a zeroization, or delay it for long.
+    private static async Task<string> DescribeKmsLossAsync(Layout layout, HsmRecord hsm, CancellationToken cancel)
+    {
+        var asking = Task.Run(() => new KmsKeyArrival(layout, TimeProvider.System).FindOthersLackingAsync(hsm, cancel), cancel);
+        await Task.WhenAny(asking, Task.Delay(TimeSpan.FromSeconds(3), cancel));
+        return !asking.IsCompletedSuccessfully ? " It is not known whether another HSM has the KMS's keys."
+            : await asking is [_, ..] lacking ? $" The KMS's epoch keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
             : "";
+    }
 }

@@ -246,7 +246,7 @@ public sealed class BackupCheck
         return !_hasKms ? null
             : _own.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause }
                 ? new(BackupProblemKind.WithoutKms, $"{text}. The attempt to include it ended with: {cause}", true)
-            : manual is { HasKms: false } && !(last?.ToUnixTimeSeconds() > manual.Made?.ToUnixTimeSeconds()) ? new(BackupProblemKind.WithoutKms, text, false)
+            : manual is { HasKms: false } && !(last > manual.Made) ? new(BackupProblemKind.WithoutKms, text, false)
             : null;
     }
 

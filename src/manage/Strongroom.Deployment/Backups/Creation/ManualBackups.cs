@@ -62,6 +62,8 @@ public sealed class ManualBackups(Layout layout)
     /// <summary>Writes a backup to a file. The parameters are those of <see cref="ClusterBackup.WriteAsync"/>.</summary>
     private async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
     {
+        // The file states its time in whole seconds. Beginning in a new second makes that time later than those of all earlier backups.
+        await Task.Delay(1010 - TimeProvider.System.GetUtcNow().Millisecond, cancel);
         var made = await new ClusterBackup(layout, _clusters).WriteAsync(cluster, file, withKms, report, cancel);
         made.ToPosition().Record(layout, file);
         return made;

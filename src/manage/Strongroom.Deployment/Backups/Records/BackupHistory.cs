@@ -29,5 +29,5 @@ public static class BackupHistory
     private static bool IsOlder(ClusterEntry cluster, BackupEntry backup, BackupEntry other) =>
         IsSinceCreation(cluster, backup) != IsSinceCreation(cluster, other) ? IsSinceCreation(cluster, other)
         : backup.Position is { } one && other.Position is { } two && one != two ? BackupPosition.Order(one).CompareTo(BackupPosition.Order(two)) < 0
-        : backup.Created.ToUnixTimeSeconds() < other.Created.ToUnixTimeSeconds();
+        : backup.Created < other.Created;
 }

@@ -37,7 +37,7 @@ internal sealed class TrialHsm : IAsyncDisposable
     public string Folder => _layout.BackupTest.Root;
 
     // Shorter than the paths of the deployment's HSMs, so the path of the socket fits.
-    public string State => Path.Combine(Folder, "hsm");
+    public string State => StateIn(_layout);
 
     public string Socket => Path.Combine(State, "control.sock");
 
@@ -48,10 +48,17 @@ internal sealed class TrialHsm : IAsyncDisposable
         return turn is not null && Directory.Exists(layout.BackupTest.Root);
     }
 
+    /// <summary>Removes the folder, unless a test is running.</summary>
+    public static async Task RemoveLeftoversAsync(Layout layout, TimeProvider time)
+    {
+        await using var turn = Directory.Exists(layout.BackupTest.Root) ? TryTakeTurn(layout) : null;
+        await (turn is null ? Task.CompletedTask : RemoveAsync(layout, time));
+    }
+
     /// <summary>Creates the folder, after removing what a killed test has left.</summary>
     public async Task PrepareAsync()
     {
-        await RemoveAsync();
+        await RemoveAsync(_layout, _time);
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
     }
 
@@ -115,7 +122,7 @@ internal sealed class TrialHsm : IAsyncDisposable
         {
             _process?.Kill();
             await (_process?.WaitForExitAsync() ?? Task.CompletedTask);
-            await RemoveAsync();
+            await RemoveAsync(_layout, _time);
         }
         finally
         {
@@ -123,6 +130,8 @@ internal sealed class TrialHsm : IAsyncDisposable
             await _turn.DisposeAsync();
         }
     }
+
+    private static string StateIn(Layout layout) => Path.Combine(layout.BackupTest.Root, "hsm");
 
     private static FileStream? TryTakeTurn(Layout layout)
     {
@@ -184,19 +193,19 @@ internal sealed class TrialHsm : IAsyncDisposable
     }
 
     // This also ends a command of the HSM's program that still waits for the backup's passphrase.
-    private async Task RemoveAsync()
+    private static async Task RemoveAsync(Layout layout, TimeProvider time)
     {
-        while (ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--state", State]) is { } found)
+        while (ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--state", StateIn(layout)]) is { } found)
         {
             using var left = found;
             left.End();
-            await left.WaitAsync(_time, CancellationToken.None);
+            await left.WaitAsync(time, CancellationToken.None);
         }
 
-        if (Directory.Exists(Folder))
+        if (Directory.Exists(layout.BackupTest.Root))
         {
-            PrivateFile.Shred(Path.Combine(Folder, NewestBackup.RootKeyName));
-            Directory.Delete(Folder, recursive: true);
+            PrivateFile.Shred(Path.Combine(layout.BackupTest.Root, NewestBackup.RootKeyName));
+            Directory.Delete(layout.BackupTest.Root, recursive: true);
         }
     }
 }
