@@ -46,10 +46,11 @@
 #define SR_SHAPE_CLOUD_HSM_SP800108 17u
 #define SR_SHAPE_ENCRYPT_DATA 18u
 
-/* Which kind of user logs in, with the numbers of CK_USER_TYPE in PKCS#11. */
+/* Which kind of user logs in, with the numbers of CK_USER_TYPE in PKCS#11. UnattendedUser is only for Login: a crypto user, whose wrong password counts once, however many programs send it. HSMs before 0.8.0 refuse it. */
 #define SR_USER_TYPE_SO 0u
 #define SR_USER_TYPE_USER 1u
 #define SR_USER_TYPE_CONTEXT_SPECIFIC 2u
+#define SR_USER_TYPE_UNATTENDED_USER 3u
 
 /* The role of a user in the cluster. */
 #define SR_ROLE_ADMIN 1u

@@ -56,12 +56,13 @@ public enum Shape : ulong
     EncryptData = 18,
 }
 
-/// <summary>Which kind of user logs in, with the numbers of CK_USER_TYPE in PKCS#11.</summary>
+/// <summary>Which kind of user logs in, with the numbers of CK_USER_TYPE in PKCS#11. UnattendedUser is only for Login: a crypto user, whose wrong password counts once, however many programs send it. HSMs before 0.8.0 refuse it.</summary>
 public enum UserType : ulong
 {
     So = 0,
     User = 1,
     ContextSpecific = 2,
+    UnattendedUser = 3,
 }
 
 /// <summary>The role of a user in the cluster.</summary>
