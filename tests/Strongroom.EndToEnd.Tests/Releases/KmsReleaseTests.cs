@@ -22,6 +22,14 @@ public sealed class KmsReleaseTests
         new = kms.encrypt(KeyId="alias/released", Plaintext=message)["CiphertextBlob"]
         assert kms.decrypt(CiphertextBlob=new)["Plaintext"] == message
 
+        # From format 11: the default version of a managed policy lets this role decrypt because of its tag.
+        if Path("token").exists():
+            iam, sts = (boto3.client(api, endpoint_url=kms.meta.endpoint_url) for api in ("iam", "sts"))
+            role = iam.get_role(RoleName="job")["Role"]["Arn"]
+            keys = sts.assume_role_with_web_identity(RoleArn=role, RoleSessionName="job", WebIdentityToken=Path("token").read_text())["Credentials"]
+            job = boto3.Session(keys["AccessKeyId"], keys["SecretAccessKey"], keys["SessionToken"]).client("kms", endpoint_url=kms.meta.endpoint_url)
+            assert job.decrypt(CiphertextBlob=new)["Plaintext"] == message
+
         # One of its keys is to be deleted, on 2027-01-19: it is not enabled again, and gone after that day.
         states = [kms.describe_key(KeyId=key["KeyId"])["KeyMetadata"]["KeyState"] for key in kms.list_keys()["Keys"]]
         print(*[state for state in states if state != "PendingDeletion"])
@@ -37,6 +45,7 @@ public sealed class KmsReleaseTests
     [InlineData(8)]
     [InlineData(9)]
     [InlineData(10)]
+    [InlineData(11)]
     public void Keys_of_the_earlier_release_encrypt_decrypt_and_sign(int format)
     {
         using var deployment = ReleasedDeployment.Of(format);
