@@ -22,7 +22,7 @@ internal static class WebTrust
                 {
                     throw new PolicyException(
                         $"It would admit too many tokens of {issuer}. Add a condition StringEquals or StringLike on {issuer}:sub. "
-                            + "Its values must name somebody before their first wildcard or variable."
+                            + "Its values must have a complete name before their first wildcard or variable, as in repo:OWNER/*."
                     );
                 }
             }
@@ -65,8 +65,13 @@ internal static class WebTrust
             || (condition.Key.Equals($"{issuer}:job_workflow_ref", StringComparison.OrdinalIgnoreCase) && condition.NeedsValue)
         )
         && condition.RequiredPatterns is [_, ..] patterns
-        && patterns.All(pattern =>
-            pattern.IndexOfAny(['*', '?', '$']) is var at
-            && (at < 0 || !CommonBeginnings.Any(common => common.StartsWith(pattern[..at], StringComparison.Ordinal)))
+        && patterns.All(pattern => pattern.IndexOfAny(['*', '?', '$']) is var at && (at < 0 || NamesOwner(condition.Key, pattern[..at])));
+
+    // Anybody can register acme-2, which repo:acme* would admit. An owner's name ends with a slash, or with @ and its id.
+    private static bool NamesOwner(string key, string beginning) =>
+        beginning.AsSpan().ContainsAny('/', '@')
+        || (
+            key.EndsWith(":sub", StringComparison.OrdinalIgnoreCase)
+            && !CommonBeginnings.Any(common => common.StartsWith(beginning, StringComparison.Ordinal) || beginning.StartsWith(common, StringComparison.Ordinal))
         );
 }

@@ -27,6 +27,9 @@ internal static class IssuerClient
             : (_, _, chain, errors) =>
                 errors == SslPolicyErrors.None || (errors == SslPolicyErrors.RemoteCertificateChainErrors && IsPinned(chain!, provider.Thumbprints));
         using var http = new HttpClient(handler) { Timeout = AnswerWithin, MaxResponseContentBufferSize = IssuerFiles.MaxLength };
+
+        // Web application firewalls often refuse requests without this header.
+        http.DefaultRequestHeaders.UserAgent.ParseAdd("Strongroom");
         try
         {
             var found = new OpenIdConnectConfiguration(Encoding.UTF8.GetString(await http.GetByteArrayAsync(address)));

@@ -70,10 +70,20 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
     [InlineData("{'StringEquals':{'localhost:aud':'us'}}")]
     [InlineData("{'StringLike':{'localhost:sub':['pod','*']}}")]
     [InlineData("{'StringLike':{'localhost:sub':'repo:*'}}")]
+    [InlineData("{'StringLike':{'localhost:sub':'repo:acme*'}}")]
+    [InlineData("{'StringLike':{'localhost:sub':'project_path:acme*/shop:*'}}")]
+    [InlineData("{'StringLike':{'localhost:job_workflow_ref':'acme*'}}")]
     [InlineData("{'StringNotEquals':{'localhost:sub':'pod'}}")]
     [InlineData("{'StringEqualsIfExists':{'localhost:job_workflow_ref':'a'}}")]
     public void Trust_policy_must_test_the_subject(string condition) =>
         Assert.Contains("localhost:sub", Assert.Throws<IdentityException>(() => AddRole("wide", Trust(condition))).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Wildcard_can_follow_a_complete_name()
+    {
+        var assume = AddRole("owner", Trust("{'StringLike':{'localhost:sub':['repo:acme/*','repo:acme@*','system:serviceaccount:shop:*']}}"));
+        await world.ExpectAsync(assume + Token("{'sub':'repo:acme/shop:environment:prod'}"));
+    }
 
     [Fact]
     public async Task Upgrade_opens_no_stored_trust_policy()
@@ -123,7 +133,9 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
             _ => new(() => chain),
             http =>
                 http.Response.WriteAsync(
-                    http.Request.Path == "/keys" ? keys : $$"""{"issuer":"https://{{http.Request.Host}}","jwks_uri":"https://{{http.Request.Host}}/keys"}"""
+                    http.Request.Path == "/keys" && http.Request.Headers.UserAgent.Count > 0
+                        ? keys
+                        : $$"""{"issuer":"https://{{http.Request.Host}}","jwks_uri":"https://{{http.Request.Host}}/keys"}"""
                 )
         );
         var (cache, provider) = (new IssuerKeys(clock), new OidcProvider("", $"https://127.0.0.1:{server.Port}", "", default, [], [$"{1:D40}"]));
