@@ -73,6 +73,7 @@ library_files() {
     put 644 "$built/providers/cloudhsm.so" "$lib/providers"
     put 644 packaging/strongroom.module /usr/share/p11-kit/modules
     put 644 native/include/strongroom_vendor.h /usr/include
+    put 644 native/include/*.h /usr/include/strongroom
     link "$lib/engines/cloudhsm.so" "$1/engines-3/cloudhsm.so"
     link "$lib/providers/cloudhsm.so" "$1/ossl-modules/cloudhsm.so"
     java_files "$lib"

@@ -174,6 +174,26 @@ static void Templates_are_limited_in_depth_and_size(void) {
   sr_arena_free(&arena);
 }
 
+// This header hides names of the standard, so it comes after the other tests.
+#include "cloudhsm_pkcs11_vendor_defs.h"
+
+static void The_header_for_CloudHSM_programs_has_the_layouts_and_numbers_of_the_library(void) {
+  CK_SP800_108_COUNTER_FORMAT counter = {16};
+  CK_SP800_108_DKM_LENGTH_FORMAT length = {SP800_108_DKM_LENGTH_SUM_OF_KEYS, 64};
+  CK_PRF_DATA_PARAM parts[] = {{CK_SP800_108_BYTE_ARRAY, "label", 5},
+                               {CK_SP800_108_ITERATION_VARIABLE, &counter, sizeof counter},
+                               {CK_SP800_108_DKM_LENGTH, &length, sizeof length}};
+  CK_SP800_108_KDF_PARAMS kdf = {.prftype = CKM_AES_CMAC, .ulNumberOfDataParams = 3, .pDataParams = parts};
+  sr_arena arena = {0};
+  sr_mechanism out;
+  CHECK_EQUAL(read_shape(SR_SHAPE_CLOUD_HSM_SP800108, &kdf, sizeof kdf, &arena, &out), CKR_OK);
+  CHECK(out.parts.items[0].value.size == 5 && out.parts.items[1].width_in_bits == 16 &&
+        out.parts.items[2].width_in_bits == 64);
+  CHECK(CKM_CLOUDHSM_EDDSA == CKM_EDDSA && CKM_CLOUDHSM_ML_DSA == CKM_ML_DSA && CKK_CLOUDHSM_ML_DSA == CKK_ML_DSA &&
+        CKA_CLOUDHSM_PARAMETER_SET == CKA_PARAMETER_SET);
+  sr_arena_free(&arena);
+}
+
 int main(void) {
   sr_log_open(NULL, SR_LOG_OFF, SR_LOG_NEVER);  // refusals are expected
   RUN(Every_shape_checks_the_size_of_its_parameter);
@@ -182,5 +202,6 @@ int main(void) {
   RUN(Both_structures_of_PBKDF2_give_the_same_password);
   RUN(Parameters_are_read_into_the_fields_of_the_protocol);
   RUN(Templates_are_limited_in_depth_and_size);
+  RUN(The_header_for_CloudHSM_programs_has_the_layouts_and_numbers_of_the_library);
   return CHECK_END();
 }
