@@ -54,8 +54,11 @@ pod orders
 on a iam provider put --issuer $issuer --audience strongroom --ca ca.crt
 refused AccessDenied pod other
 on a iam provider put --issuer $issuer --audience strongroom --keys keys.json
+on b iam provider put --issuer $issuer --audience strongroom --audience other
 pod orders
 on b iam provider list | grep stored
+on b iam provider put --issuer $issuer --audience strongroom --system-cas
+if on a iam provider list | grep stored; then false; fi
 
 on a trail list --json --lines 999 >log
 jq -es 'any(.userIdentity.userName == "system:serviceaccount:default:other" and (.errorMessage | test("requires that 127.0.0.9:6443:sub is")))

@@ -32,13 +32,15 @@ internal static class ProviderCommands
         HelpName = "FILE",
     };
 
+    private static readonly Option<bool> SystemCas = new("--system-cas") { Description = "remove an existing provider's stored keys, CA and thumbprints" };
+
     public static Command Create() =>
         ExampleHelp.Add(
             new Command("provider", "Manage OpenID Connect providers, whose tokens let pods and CI jobs assume roles.")
             {
                 CommandLineOptions.Command(
                     "put",
-                    "Register an issuer, or replace its audiences and the source of its keys. Existing sessions continue.",
+                    "Register an issuer, or replace its audiences. The source of its keys changes only with an option. Existing sessions continue.",
                     "strongroom iam provider put --issuer https://gitlab.example.com --audience strongroom",
                     PutAsync,
                     CommandLineOptions.Directory,
@@ -46,7 +48,8 @@ internal static class ProviderCommands
                     Issuer,
                     Audiences,
                     Keys,
-                    Authorities
+                    Authorities,
+                    SystemCas
                 ),
                 CommandLineOptions.Command(
                     "list",
@@ -71,12 +74,18 @@ internal static class ProviderCommands
 
     private static async Task<int> PutAsync(ParseResult parsed, CancellationToken cancel)
     {
+        if (parsed.GetValue(SystemCas) && (parsed.GetValue(Keys) ?? parsed.GetValue(Authorities)) is not null)
+        {
+            throw new RefusalException("--system-cas can't be combined with --keys or --ca.", "Choose one source of the issuer's keys.");
+        }
+
         var provider = await IamCommand.RunAsync(
             parsed,
             "PutOpenIDConnectProvider",
             cancel,
             ("Url", parsed.GetValue(Issuer)),
             ("ClientIDList", Aws.Members.Array(parsed.GetValue(Audiences)!.Select(audience => (JsonNode)audience)).ToJsonString()),
+            ("TrustsSystem", parsed.GetValue(SystemCas) ? "true" : null),
             ("Keys", await ReadAsync(parsed.GetValue(Keys), IssuerFiles.CheckKeys, cancel)),
             ("Authorities", await ReadAsync(parsed.GetValue(Authorities), IssuerFiles.CheckAuthorities, cancel))
         );

@@ -108,6 +108,13 @@ public static class IdentityOperations
             Keys = call.Optional("Keys") is { } keys ? IssuerFiles.CheckKeys(keys) : null,
             Authorities = call.Optional("Authorities") is { } pem ? IssuerFiles.CheckAuthorities(pem) : null,
         };
+
+        // A forgotten option must not make the servers trust whoever answers at the issuer's address.
+        if (existing is not null && provider is { Keys: null, Authorities: null, Thumbprints: [] } && call.Optional("TrustsSystem") is null)
+        {
+            provider = existing with { Audiences = provider.Audiences };
+        }
+
         call.Output["Arn"] = provider.Arn;
         return call.Then(call.All.WithProvider(provider), made => made.Tag(provider));
     }

@@ -62,7 +62,8 @@ public static class IssuerFiles
         }
         catch (Exception malformed) when (malformed is ArgumentException or JsonException or FormatException or InvalidOperationException)
         {
-            throw IdentityException.Invalid("""The keys are not a JSON Web Key Set, which has the form {"keys": […]}.""");
+            var place = malformed.GetBaseException() is JsonException { LineNumber: { } line } ? $" Line {line + 1} is not valid JSON." : "";
+            throw IdentityException.Invalid("""The keys are not a JSON Web Key Set, which has the form {"keys": […]}.""" + place);
         }
     }
 
