@@ -141,7 +141,8 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
     {
         var own =
             IsForPss ? PssNote
-            : IsUnchecked ? $"the file has no public key that would show a damage, so check that your public key in DER has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(PublicKey))}"
+            : IsUnchecked
+                ? $"the file has no public key that would show a damage, so check that your public key in DER has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(PublicKey))}"
             : null;
         return new(Cko.PrivateKey, Type, [.. PrivateKey]) { PublicKey = PublicKey, Notes = own is null ? [.. notes] : [own, .. notes] };
     }

@@ -24,7 +24,10 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         var (text, publicKeysBefore) = (SavedText.ToUtf8(bytes), found.PublicKeys.Count);
         Guard(WholeFile, path, () => ReadAny(bytes, text));
         CryptographicOperations.ZeroMemory(text);
-        CheckKeysWith([.. found.PublicKeys[publicKeysBefore..], .. found.Certificates[_before.Certificates..].Select(one => one.PublicKey.ExportSubjectPublicKeyInfo())]);
+        CheckKeysWith([
+            .. found.PublicKeys[publicKeysBefore..],
+            .. found.Certificates[_before.Certificates..].Select(one => one.PublicKey.ExportSubjectPublicKeyInfo()),
+        ]);
         NumberEqualLabels();
         if (!_hasReported && _others.TrueForAll(other => other.Name == path) && _before == (found.Keys.Count, found.Certificates.Count))
         {
@@ -44,14 +47,22 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
     private void CheckKeysWith(byte[][] publicKeys)
     {
         var stated = publicKeys.Select(PublicKeyDer.CoordinateOf).OfType<string>().ToHashSet();
-        var withoutSecret = stated.Except(found.Keys[_before.Keys..].Select(key => PublicKeyDer.CoordinateOf(key.PublicKey))).Select(x => x!.Length).ToHashSet();
+        var withoutSecret = stated
+            .Except(found.Keys[_before.Keys..].Select(key => PublicKeyDer.CoordinateOf(key.PublicKey)))
+            .Select(x => x!.Length)
+            .ToHashSet();
         for (var index = _before.Keys; index < found.Keys.Count; index++)
         {
             if (found.Keys[index] is { IsUnchecked: true } key && PublicKeyDer.CoordinateOf(key.PublicKey) is { } own)
             {
                 found.Keys[index] =
                     stated.Contains(own) ? key with { IsUnchecked = false }
-                    : withoutSecret.Contains(own.Length) ? key with { Obstacle = "the private key does not match the file's certificate or public key, so it may be damaged. If they don't belong together, save it in its own file" }
+                    : withoutSecret.Contains(own.Length)
+                        ? key with
+                        {
+                            Obstacle =
+                                "the private key does not match the file's certificate or public key, so it may be damaged. If they don't belong together, save it in its own file",
+                        }
                     : key;
             }
         }

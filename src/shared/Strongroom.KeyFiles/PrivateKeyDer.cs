@@ -94,7 +94,10 @@ internal static class PrivateKeyDer
         });
         return Optional(0xA1) is { IsEmpty: false } point && point.Span.IndexOf(key.ExportParameters(includePrivateParameters: false).Q.X) < 0
             ? throw new CryptographicException(OtherPublicKey)
-            : FileKey.Of(label, key) with { IsUnchecked = Optional(0xA1).IsEmpty };
+            : FileKey.Of(label, key) with
+            {
+                IsUnchecked = Optional(0xA1).IsEmpty,
+            };
 
         ReadOnlyMemory<byte> Optional(byte tag) =>
             fields.Find(field => field.Span[0] == tag) is { IsEmpty: false } found ? Reader(found).PeekContentBytes() : default;

@@ -292,7 +292,16 @@ public sealed class ImportExportTests : IDisposable
     [InlineData("--public-attributes verify=true")]
     public void Refused_import_leaves_nothing(string options)
     {
-        _cli.Refused(["key", "import", "pkcs8", "--path", Generate("-algorithm ED25519"), "--label", _label, .. options.Replace("LABEL", _label, StringComparison.Ordinal).Split(' ')]);
+        _cli.Refused([
+            "key",
+            "import",
+            "pkcs8",
+            "--path",
+            Generate("-algorithm ED25519"),
+            "--label",
+            _label,
+            .. options.Replace("LABEL", _label, StringComparison.Ordinal).Split(' '),
+        ]);
         Assert.Equal(0, CountKeys());
     }
 
@@ -308,9 +317,11 @@ public sealed class ImportExportTests : IDisposable
         var program = Path.Combine(Path.GetDirectoryName(CommandLine.Executable)!, "strongroom");
         foreach (var migrates in (bool[])[migratesFirst, !migratesFirst, migratesFirst])
         {
-            (migrates
-                ? Programs.Run(program, ["migrate", "files", file, "--label", _label, "--not-extractable"], _deployment.Variables)
-                : Programs.Run(CommandLine.Executable, [.. import, "extractable=false"], _deployment.Variables)).MustSucceed();
+            (
+                migrates
+                    ? Programs.Run(program, ["migrate", "files", file, "--label", _label, "--not-extractable"], _deployment.Variables)
+                    : Programs.Run(CommandLine.Executable, [.. import, "extractable=false"], _deployment.Variables)
+            ).MustSucceed();
             Assert.Equal(2, CountKeys());
         }
 

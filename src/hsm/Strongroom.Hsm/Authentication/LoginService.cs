@@ -44,7 +44,14 @@ internal sealed partial class LoginService(
         {
             return type == LoginType.ContextSpecific
                 ? await AgainAsync(caller, pin, request, cancel)
-                : await FreshAsync(caller, type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser, pin, SecondFactor.NotShown, type == LoginType.UnattendedUser ? LoginAttempts.OfAnyInstance : request, cancel);
+                : await FreshAsync(
+                    caller,
+                    type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser,
+                    pin,
+                    SecondFactor.NotShown,
+                    type == LoginType.UnattendedUser ? LoginAttempts.OfAnyInstance : request,
+                    cancel
+                );
         }
         finally
         {

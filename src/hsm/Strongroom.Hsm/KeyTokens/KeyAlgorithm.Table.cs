@@ -35,7 +35,10 @@ internal sealed partial record KeyAlgorithm
 
     // For Vault's API. With the length -2, libcrypto reads the length of the salt from the signature.
     private static KeyAlgorithm VerifyPssBy(string name, DigestAlgorithm hash) =>
-        SignBy(name + "_ANY_SALT", hash, SignatureScheme.Pss(hash, hash, -2)) with { VerifiesFor = name };
+        SignBy(name + "_ANY_SALT", hash, SignatureScheme.Pss(hash, hash, -2)) with
+        {
+            VerifiesFor = name,
+        };
 
     private static KeyAlgorithm SignBy(string name, DigestAlgorithm hash, SignatureScheme scheme) =>
         new(name, (use, key, isDigest, data, signature, output) => Sign(hash, scheme, use, key, isDigest, data, signature, output));

@@ -37,7 +37,9 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     /// <summary>Returns the algorithm with this name, or null if the key can't be used for it.</summary>
     public static KeyAlgorithm? Find(string name, KeyToken token, Use use) =>
         Array.Find(All, algorithm => algorithm.Name == name) is { } known
-        && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(use == Use.Verify ? known.VerifiesFor ?? name : name) ? known : null;
+        && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(use == Use.Verify ? known.VerifiesFor ?? name : name)
+            ? known
+            : null;
 
     private static Outcome Mac(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, ReadOnlySpan<byte> mac, IBufferWriter<byte> output)
     {

@@ -26,7 +26,12 @@ public static class UserLogin
             var hasSecondFactor = (await client.ListUsersAsync(cancel)).Any(user =>
                 user.MultiFactor && user.Role == (ulong)role && string.Equals(user.Name, name, StringComparison.OrdinalIgnoreCase)
             );
-            await PasswordForms.TryAsync(client, passwords, hasSecondFactor ? WithSignatureAsync : password => client.LoginAsync(type, name, password, cancel), cancel);
+            await PasswordForms.TryAsync(
+                client,
+                passwords,
+                hasSecondFactor ? WithSignatureAsync : password => client.LoginAsync(type, name, password, cancel),
+                cancel
+            );
             return client;
         }
         catch

@@ -28,18 +28,26 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         foreach (var key in report.Track(contents.Keys))
         {
             var label = options.Prefix + (options.Label ?? key.Label);
-            report.Add($"{key.Kind} private key", label, key.Obstacle is { } obstacle ? MoveResult.Failed(obstacle) : await TryAsync(() => MoveAsync(label, key)));
+            report.Add(
+                $"{key.Kind} private key",
+                label,
+                key.Obstacle is { } obstacle ? MoveResult.Failed(obstacle) : await TryAsync(() => MoveAsync(label, key))
+            );
         }
 
         foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
         {
             var publicKey = FileKey.PublicKeyOf(certificate, contents.Keys);
             var (key, isMoved) = (keys[Convert.ToHexString(publicKey)].FirstOrDefault(), _names.TryGetValue(Convert.ToHexString(publicKey), out var names));
-            var (label, id) = isMoved ? names : (options.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false)), KeyImporter.IdOf(publicKey));
+            var (label, id) = isMoved
+                ? names
+                : (options.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false)), KeyImporter.IdOf(publicKey));
             report.Add(
                 "certificate",
                 label,
-                key is not null && !isMoved ? MoveResult.Stays("its private key was not moved") : await TryAsync(() => Task.FromResult(Move(label, id, certificate)))
+                key is not null && !isMoved
+                    ? MoveResult.Stays("its private key was not moved")
+                    : await TryAsync(() => Task.FromResult(Move(label, id, certificate)))
             );
         }
     }
@@ -57,15 +65,17 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
     }
 
     private static ObjectAttributes UsesOf(FileKey key) =>
-        ObjectAttributes.Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type).Allow(
-            key.Type switch
-            {
-                Ckk.Rsa when !key.IsForPss => [Sign, Decrypt],
-                Ckk.Ec => [Sign, Derive],
-                Ckk.EcMontgomery => [Derive],
-                _ => [Sign],
-            }
-        );
+        ObjectAttributes
+            .Of(Ck.Class.PrivateKey, (Ck.KeyType)key.Type)
+            .Allow(
+                key.Type switch
+                {
+                    Ckk.Rsa when !key.IsForPss => [Sign, Decrypt],
+                    Ckk.Ec => [Sign, Derive],
+                    Ckk.EcMontgomery => [Derive],
+                    _ => [Sign],
+                }
+            );
 
     private async Task<MoveResult> MoveAsync(string label, FileKey key)
     {
@@ -77,14 +87,20 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
         using var clear = key.ToClearKey();
         var importer = new KeyImporter(_target, clear);
-        var wanted = TokenTarget.TemplateOf(options.ForbidsExport ? new ObjectAttributes().Set(Extractable, false) : new(), UsesOf(key).Allow(Token).Set(Label, label));
+        var wanted = TokenTarget.TemplateOf(
+            options.ForbidsExport ? new ObjectAttributes().Set(Extractable, false) : new(),
+            UsesOf(key).Allow(Token).Set(Label, label)
+        );
         var found = await importer.FindAsync(wanted);
         if (found is null && (!_taken.Add(label) || token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not []))
         {
             return MoveResult.Failed("another private key has this label; migrate this file separately, with --label or --label-prefix");
         }
 
-        if ((report.IsDryRun ? found : (await importer.StoreAsync(wanted, TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key))))).Key) is not { } handle)
+        if (
+            (report.IsDryRun ? found : (await importer.StoreAsync(wanted, TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key))))).Key)
+            is not { } handle
+        )
         {
             _names[name] = (label, id);
             return new(MoveOutcome.Moved, string.Join("; ", clear.Notes));
@@ -100,7 +116,12 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         var stored = token.Read(handle, Id)[Id];
         _names[name] = (LabelOf(handle), stored is [] ? id : stored);
         var advice = stored is [] ? "it has no id; to pair it with its certificate, use `cloudhsm-cli key set-attribute` to set the " : "";
-        string[] details = [$"verified by {(signs ? "a signature" : "its public key")}{OtherLabel(handle, label)}", .. clear.Notes, $"{advice}id {Convert.ToHexStringLower(_names[name].Id)}"];
+        string[] details =
+        [
+            $"verified by {(signs ? "a signature" : "its public key")}{OtherLabel(handle, label)}",
+            .. clear.Notes,
+            $"{advice}id {Convert.ToHexStringLower(_names[name].Id)}",
+        ];
         return new(found is null ? MoveOutcome.Moved : MoveOutcome.Present, string.Join("; ", details));
     }
 

@@ -8,6 +8,7 @@ internal sealed class KeyPairs
 {
     // Tokens put different headers before a modulus or a point, so only the last bytes are compared.
     private const int ComparedLength = 28;
+
     // Each key is listed with its public value, and also with null.
     private readonly Dictionary<(Ck.Attribute, string, string?), List<PrivateKey>> _byName = [];
 
@@ -16,7 +17,11 @@ internal sealed class KeyPairs
     public void Add(ObjectAttributes key, ObjectAttributes? copy, string? obstacle)
     {
         var entry = new PrivateKey(key, PublicValueOf(key) ?? (copy is null ? null : PublicValueOf(copy)), obstacle);
-        var names = from type in new[] { Id, Label } where key[type] is not [] from value in new[] { null, entry.PublicValue }.Distinct() select (type, Convert.ToHexString(key[type]), value);
+        var names =
+            from type in new[] { Id, Label }
+            where key[type] is not []
+            from value in new[] { null, entry.PublicValue }.Distinct()
+            select (type, Convert.ToHexString(key[type]), value);
         foreach (var name in names)
         {
             _byName.TryAdd(name, []);
@@ -35,9 +40,10 @@ internal sealed class KeyPairs
 
         // The strongest evidence comes first. If it leaves a doubt, the object stays.
         var value = item.Class == Ck.Class.Certificate ? PublicValueOf(item[Value]) : PublicValueOf(item);
-        return _byName.GetValueOrDefault((name, Convert.ToHexString(item[name]), value), keys).MaxBy(key =>
-            (key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null)
-        )!.Obstacle;
+        return _byName
+            .GetValueOrDefault((name, Convert.ToHexString(item[name]), value), keys)
+            .MaxBy(key => (key.PublicValue is null, key.Attributes[Label].SequenceEqual(item[Label]), key.Obstacle is not null))!
+            .Obstacle;
     }
 
     private static string? EndOf(byte[] value) => value.Length < ComparedLength ? null : Convert.ToHexString(value.AsSpan(^ComparedLength));

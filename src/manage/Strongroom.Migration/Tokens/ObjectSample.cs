@@ -23,7 +23,8 @@ internal sealed record ObjectSample(string Method, string[] Results)
             return !item.IsSecret ? From("value", [.. key[Value], .. key[Modulus], .. key[EcPoint]])
                 : key[Modulus] is not [] ? From("modulus", key[Modulus])
                 : key.KeyType == Ck.KeyType.Ec && key[EcPoint] is not [] ? From(Point, AsnDecoder.ReadOctetString(key[EcPoint], AsnEncodingRules.DER, out _))
-                : key.KeyType == Ck.KeyType.Ec && signs ? OfSignature(key[EcParameters], challenge[^28..], token.Sign(Ck.Mechanism.Ecdsa, item.Handle, challenge[^28..]))
+                : key.KeyType == Ck.KeyType.Ec && signs
+                    ? OfSignature(key[EcParameters], challenge[^28..], token.Sign(Ck.Mechanism.Ecdsa, item.Handle, challenge[^28..]))
                 : key.KeyType == Ck.KeyType.Edwards && signs ? From("signature", token.Sign(Ck.Mechanism.Eddsa, item.Handle, challenge))
                 : key.KeyType == Ck.KeyType.Aes && key.Is(Encrypt) ? From("encryption", token.Encrypt(Ck.Mechanism.AesEcb, item.Handle, challenge))
                 : key.Class == Ck.Class.SecretKey && signs ? From("MAC", token.Sign(Ck.Mechanism.Sha256Hmac, item.Handle, challenge))
@@ -45,7 +46,9 @@ internal sealed record ObjectSample(string Method, string[] Results)
         }
 
         var inverse = new BigInteger(1, signature, 0, half).ModInverse(curve.N);
-        var ofNonce = curve.Curve.DecodePoint((byte[])[2, .. signature[..half]]).Multiply(new BigInteger(1, signature, half, half).Multiply(inverse).Mod(curve.N));
+        var ofNonce = curve
+            .Curve.DecodePoint((byte[])[2, .. signature[..half]])
+            .Multiply(new BigInteger(1, signature, half, half).Multiply(inverse).Mod(curve.N));
         var ofHash = curve.G.Multiply(new BigInteger(1, hash).Multiply(inverse).Mod(curve.N));
         return new(Point, [.. new[] { ofNonce, ofNonce.Negate() }.Select(one => Convert.ToHexString(one.Subtract(ofHash).GetEncoded(false)))]);
     }

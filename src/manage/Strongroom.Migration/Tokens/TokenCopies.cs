@@ -66,8 +66,14 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
 
         if (!_indexes.TryGetValue(all, out var index))
         {
-            var samples = from other in all let sample = ObjectSample.Of(other, _challenge) from result in sample.Results.DefaultIfEmpty() select (sample.Method, result, other);
-            _indexes[all] = index = samples.GroupBy(one => one.Method).ToDictionary(same => same.Key, same => same.ToLookup(one => (string?)one.result, one => one.other));
+            var samples =
+                from other in all
+                let sample = ObjectSample.Of(other, _challenge)
+                from result in sample.Results.DefaultIfEmpty()
+                select (sample.Method, result, other);
+            _indexes[all] = index = samples
+                .GroupBy(one => one.Method)
+                .ToDictionary(same => same.Key, same => same.ToLookup(one => (string?)one.result, one => one.other));
         }
 
         var alike = own.Results.SelectMany(result => index.GetValueOrDefault(own.Method)?[result] ?? []);

@@ -73,7 +73,8 @@ internal static class ZeroizeCommand
         var asking = Task.Run(() => new KmsKeyArrival(layout, TimeProvider.System).FindOthersLackingAsync(hsm, cancel), cancel);
         await Task.WhenAny(asking, Task.Delay(TimeSpan.FromSeconds(3), cancel));
         return !asking.IsCompletedSuccessfully ? " It is not known whether another HSM has the KMS's keys."
-            : await asking is [_, ..] lacking ? $" The KMS's epoch keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
+            : await asking is [_, ..] lacking
+                ? $" The KMS's epoch keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
             : "";
     }
 }

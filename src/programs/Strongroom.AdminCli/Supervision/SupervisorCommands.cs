@@ -172,7 +172,9 @@ internal static class SupervisorCommands
         using var copy = LogCopy.Begin(layout.SupervisorLog);
         using var factory = ProcessLog.Create();
         var service = new ServiceStart(layout, new Systemd(Environment.GetEnvironmentVariable), factory.CreateLogger("service"));
-        var supervisor = new Supervisor(layout, TimeProvider.System, factory.CreateLogger("supervisor"), stop => Task.WhenAll(service.RunAsync(stop), BackupTest.CleanUpAsync(layout, TimeProvider.System, stop)));
+        var supervisor = new Supervisor(layout, TimeProvider.System, factory.CreateLogger("supervisor"), stop =>
+            Task.WhenAll(service.RunAsync(stop), BackupTest.CleanUpAsync(layout, TimeProvider.System, stop))
+        );
 
         // If a command has started a supervisor, the service ends it and takes over the HSMs. The loop is for a command that starts one at the same time.
         var control = new SupervisorControl(layout);

@@ -25,8 +25,11 @@ internal static class PrivateKeyChoice
         var others = skipped
             .Select(entry => $"{entry.Kind} {entry.Name}: {ReasonOf(entry)}")
             .Concat(contents.Certificates.Select(certificate => $"the certificate {certificate.Subject}"));
-        return failure is null ? contents.Keys[0].ToClearKey(others.Select(other => $"not imported: {other}")) : throw new KeyFileException($"{path}: {failure}");
+        return failure is null
+            ? contents.Keys[0].ToClearKey(others.Select(other => $"not imported: {other}"))
+            : throw new KeyFileException($"{path}: {failure}");
     }
 
-    private static string ReasonOf(SkippedEntry entry) => string.Join(' ', [entry.Reason.Replace("passphrase", "password", StringComparison.Ordinal), .. entry.Remedy]);
+    private static string ReasonOf(SkippedEntry entry) =>
+        string.Join(' ', [entry.Reason.Replace("passphrase", "password", StringComparison.Ordinal), .. entry.Remedy]);
 }

@@ -37,13 +37,7 @@ internal static class SecureImport
             var (mine, wrapped) = Wrap(AttributeValue.WithoutOctetString((read[0].Value ?? default).Span), key.Bytes);
             var agreed = await session.DeriveKeyAsync(Mechanisms.EcdhX963Sha256(mine, SharedInfo), pair.PrivateHandle, AgreedKey().ToArray(), cancel);
             temporary.Add(agreed);
-            return await session.UnwrapKeyAsync(
-                Mechanisms.Plain(Mechanisms.AesKeyWrapKwp),
-                agreed,
-                wrapped,
-                template,
-                cancel
-            );
+            return await session.UnwrapKeyAsync(Mechanisms.Plain(Mechanisms.AesKeyWrapKwp), agreed, wrapped, template, cancel);
         }
         finally
         {

@@ -14,7 +14,8 @@ internal sealed class SessionTarget(HsmSession session, string user, Cancellatio
         return [.. found.Where((_, index) => infos[index].Owner.Equals(user, StringComparison.OrdinalIgnoreCase))];
     }
 
-    public async Task<byte[]> ReadAsync(ulong handle, ulong type) => (await session.GetAttributesAsync(handle, [type], cancel))[0].Value.GetValueOrDefault().ToArray();
+    public async Task<byte[]> ReadAsync(ulong handle, ulong type) =>
+        (await session.GetAttributesAsync(handle, [type], cancel))[0].Value.GetValueOrDefault().ToArray();
 
     public Task<ulong> ImportAsync(ClearKey key, WireAttribute[] attributes) => SecureImport.RunAsync(session, key, attributes, cancel);
 

@@ -38,8 +38,10 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
 
     public async Task LogInAsync(Credentials credentials, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature, CancellationToken cancel)
     {
-        await InOneFormAsync(credentials, password =>
-            _client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel), cancel
+        await InOneFormAsync(
+            credentials,
+            password => _client.LoginWithMfaAsync(credentials.Identity.UserType, credentials.Identity.Name, password, challenge, signature, cancel),
+            cancel
         );
         Login = credentials.Identity;
     }

@@ -88,7 +88,9 @@ internal static class Unicode17
     }
 
     private static int CompositeOf(int first, int second) =>
-        Array.Find(Composites, row => (row.First, row.Second) == (first, second)).Composite is not 0 and var recent ? recent : Unistring.CompositeOf(first, second);
+        Array.Find(Composites, row => (row.First, row.Second) == (first, second)).Composite is not 0 and var recent
+            ? recent
+            : Unistring.CompositeOf(first, second);
 
     private static int ClassOf(int letter) =>
         letter switch

@@ -174,7 +174,8 @@ public sealed class PrivateKeyFormsTests : IDisposable
     [InlineData("nWGy", false)]
     public void Ed25519_JWK_is_checked_with_its_public_key(string start, bool isIntact)
     {
-        var text = $$"""{"kty":"OKP","crv":"Ed25519","d":"{{start}}ne_9WmC6hEr0kuwsxERJxWl7MmkZcDusAxyuf2A","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}""";
+        var text =
+            $$"""{"kty":"OKP","crv":"Ed25519","d":"{{start}}ne_9WmC6hEr0kuwsxERJxWl7MmkZcDusAxyuf2A","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}""";
         Assert.Equal(isIntact ? null : typeof(KeyFileException), Record.Exception(() => Jwk.Read("", Encoding.UTF8.GetBytes(text), 0).Dispose())?.GetType());
     }
 

@@ -36,7 +36,14 @@ public sealed class BackupTest(
 
     /// <summary>For the supervisor: removes the secrets that a killed test or a power cut has left. `doctor` reports a folder that can't be removed.</summary>
     public static Task CleanUpAsync(Layout layout, TimeProvider time, CancellationToken stop) =>
-        Background.RepeatAsync(TimeSpan.FromSeconds(1), time, _ => TrialHsm.RemoveLeftoversAsync(layout, time), failed => failed is IOException or UnauthorizedAccessException, _ => { }, stop);
+        Background.RepeatAsync(
+            TimeSpan.FromSeconds(1),
+            time,
+            _ => TrialHsm.RemoveLeftoversAsync(layout, time),
+            failed => failed is IOException or UnauthorizedAccessException,
+            _ => { },
+            stop
+        );
 
     /// <summary>Refuses a test that can't pass. Call this before people are asked for their secrets.</summary>
     public async Task CheckAsync(CancellationToken cancel)
