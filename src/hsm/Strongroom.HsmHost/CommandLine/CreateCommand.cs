@@ -54,7 +54,7 @@ internal static class CreateCommand
                 await Console.Error.WriteLineAsync($"the root of trust of {hsm.Hsm} is {choice}");
             }
 
-            if (RootOfTrust.Of(choice.Kind, path, hsm.Hsm).Banner is { } banner)
+            if (RootOfTrust.Of(choice.Kind, path, hsm.Hsm).WarningWhenChosen is { } banner)
             {
                 await Console.Error.WriteLineAsync(banner);
             }

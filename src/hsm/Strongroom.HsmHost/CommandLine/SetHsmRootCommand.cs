@@ -71,7 +71,10 @@ internal static class SetHsmRootCommand
             {
                 await Console.Error.WriteLineAsync($"the root of trust is now {reply.Description}");
                 foreach (
-                    var warning in reply.Warning.Split('\n').Append(RootOfTrust.Of(choice.Kind, state, hsm.Hsm).Banner).Where(text => text is { Length: > 0 })
+                    var warning in reply
+                        .Warning.Split('\n')
+                        .Append(RootOfTrust.Of(choice.Kind, state, hsm.Hsm).WarningWhenChosen)
+                        .Where(text => text is { Length: > 0 })
                 )
                 {
                     await Console.Error.WriteLineAsync($"warning: {warning}");

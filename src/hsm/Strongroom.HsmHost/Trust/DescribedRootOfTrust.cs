@@ -18,13 +18,13 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             { Pcrs.Count: 0 } => "The root key is bound to no PCR, so any system that boots on this machine can get the TPM's part of it.",
             { EmptyPcrs: [_, ..] empty } =>
                 $"This machine measures nothing into PCR {string.Join(", ", empty)}, so any system that boots on it can have the same value there. Choose other PCRs with --pcrs.",
-            _ when MayDependOnDeployment =>
-                "If another Strongroom deployment has this HSM's external key, it must start without this one. Two deployments that unseal each other both stay sealed after a power cut, until people enter recovery shares.",
             _ => null,
         };
 
-    private bool MayDependOnDeployment =>
-        Kind == RootOfTrustKind.Kms || file.External?.Key.Name.Contains("libstrongroom_pkcs11", StringComparison.Ordinal) == true;
+    public override string? WarningWhenChosen =>
+        file.External?.Key.MayBeInDeployment() == true
+            ? "If another Strongroom deployment has this HSM's external key, it must start without this one. Two deployments that unseal each other both stay sealed after a power cut, until people enter recovery shares."
+            : Banner;
 
     /// <summary>
     /// Prepares a root of trust for a root key: it gives the TPM or external key a secret, and checks that it gets it back. Nothing uses the result until

@@ -15,6 +15,9 @@ internal abstract class RootOfTrust
     /// <summary>A warning to print at every start. Null if there is none.</summary>
     public virtual string? Banner => null;
 
+    /// <summary>The warning for the person who chooses this root of trust. It is not logged at each start.</summary>
+    public virtual string? WarningWhenChosen => Banner;
+
     /// <summary>The content of root.json. Null if this root of trust has no such file.</summary>
     public virtual RootFile? Described => null;
 

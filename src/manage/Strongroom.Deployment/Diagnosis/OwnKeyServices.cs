@@ -10,7 +10,7 @@ public static class OwnKeyServices
     /// <param name="serial">The serial number of a token of Strongroom's PKCS#11 library.</param>
     public static bool HasToken(Layout layout, string serial) => DeploymentFile.Read(layout).Clusters.Any(cluster => cluster.Cluster == $"cluster-{serial}");
 
-    /// <summary>The access key identifies the KMS also behind a load balancer. A machine that is joining has no access keys yet, so it compares addresses.</summary>
+    /// <summary>The access key identifies the KMS also behind a load balancer. A machine that is joining has no access keys yet, so it compares hosts.</summary>
     public static bool HasKms(Layout layout, Uri endpoint, string accessKeyId)
     {
         if (new EndpointFiles(layout) is { Exist: true } files)
@@ -23,6 +23,9 @@ public static class OwnKeyServices
             .Clusters.Select(cluster => MachineJoin.OfferFileOf(new MemberFiles(layout, cluster.Id)))
             .Where(File.Exists)
             .Select(file => SavedJson.Read(file, JoinJson.Default.JoinOffer)!)
-            .Any(offer => offer.Endpoint?.Port == endpoint.Port && offer.Machines.Any(machine => machine.Address == endpoint.IdnHost));
+            .Any(offer =>
+                offer.Endpoint?.AllNames.Contains(endpoint.IdnHost, StringComparer.OrdinalIgnoreCase) == true
+                || (offer.Endpoint?.Port == endpoint.Port && offer.Machines.Any(machine => machine.Address == endpoint.IdnHost))
+            );
     }
 }

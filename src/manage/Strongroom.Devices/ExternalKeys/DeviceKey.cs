@@ -83,7 +83,7 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
         }
 
         using var guard = new PinGuard(use.Layout);
-        using var token = new Pkcs11Token(_uri.Module);
+        using var token = new Pkcs11Token(use.RequireVisible(_uri.Module));
         var chosen = Choose(token.ListTokens());
         token.OpenSession(chosen);
         guard.Send(chosen, pin, _uri.PinFile, () => token.LogIn(Encoding.UTF8.GetBytes(pin)));

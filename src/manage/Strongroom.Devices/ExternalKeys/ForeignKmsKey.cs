@@ -55,7 +55,7 @@ internal sealed class ForeignKmsKey(KeyUse use) : IExternalKey
         }
 
         return Uri.TryCreate(Required(Endpoint), UriKind.Absolute, out var url) && url is { Scheme: "https", UserInfo: "" }
-            ? new(url, region, Required(KeyId), Required(Secret), null, variables.GetValueOrDefault(Authorities))
+            ? new(url, region, Required(KeyId), Required(Secret), null, variables.TryGetValue(Authorities, out var file) ? use.RequireVisible(file) : null)
             : throw new RefusalException($"{Endpoint} must have the form https://HOST, because the answers contain the HSM's secret.");
 
         string Required(string name) => variables.GetValueOrDefault(name) ?? throw new RefusalException($"{name} is missing.", Remedy);

@@ -32,14 +32,21 @@ internal sealed record KeyUse(Layout Layout, string Key, string VariablesFile, s
         return variables;
     }
 
-    /// <summary>Reads a file that can contain a secret.</summary>
-    public string ReadPrivate(string path)
+    /// <summary>Returns the path. A trial refuses a file that a command can read, but the service can't.</summary>
+    public string RequireVisible(string path)
     {
         if (IsTrial && ServiceUnit.Installed(Layout) is not null && ServiceUnit.FindHiddenFolder(path) is { } folder)
         {
             throw new RefusalException($"The service can't see {path}, because it is below {folder}.", "Move it, for example to /etc/strongroom.");
         }
 
+        return path;
+    }
+
+    /// <summary>Reads a file that can contain a secret.</summary>
+    public string ReadPrivate(string path)
+    {
+        RequireVisible(path);
         if (IsTrial && (File.GetUnixFileMode(path) & (UnixFileMode.OtherRead | UnixFileMode.OtherWrite)) != 0)
         {
             throw new RefusalException($"All users have access to {path}.", "Run chmod o-rw on it.");

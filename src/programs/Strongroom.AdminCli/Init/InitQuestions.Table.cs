@@ -78,7 +78,7 @@ internal static partial class InitQuestions
         },
         new(
             "root_of_trust",
-            "An HSM is sealed after each start. With a passphrase a person unseals it, with shares several people, with tpm2 the TPM of this machine, with pkcs11 a device, with kms another KMS. A copy of the disk is then useless. With a file it unseals itself, and anyone who copies the disk has the keys.",
+            "An HSM is sealed after each start. With a passphrase a person unseals it, with shares several people, with tpm2 the TPM of this machine, with pkcs11 a device, with kms another KMS. A copy of the disk is then useless, unless its thief can reach that device or KMS. With a file it unseals itself, and anyone who copies the disk has the keys.",
             "What unseals the HSMs",
             answers => answers.RootOfTrust,
             (answers, text) => answers with { RootOfTrust = text }

@@ -67,6 +67,17 @@ public sealed class ExternalRootFileTests : IDisposable
         Assert.Contains(cause, Assert.Throws<State.StateException>(() => Read(changed)).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("kms.eu-central-1.amazonaws.com/", false)]
+    [InlineData("vpce-1.kms.eu-central-1.vpce.amazonaws.com", false)]
+    [InlineData("keys.elb.eu-central-1.amazonaws.com", true)]
+    [InlineData("keys.example.com:2226", true)]
+    public void Key_at_aws_gets_no_warning_about_cycles(string host, bool warns)
+    {
+        File.WriteAllText(_folder.File("env"), $"AWS_ENDPOINT_URL=https://{host}\n");
+        Assert.Equal(warns, new External.ExternalKey("arn:aws:kms:eu-central-1:111122223333:key/1", _folder.File("env")).MayBeInDeployment());
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private RootFile Read(string text)

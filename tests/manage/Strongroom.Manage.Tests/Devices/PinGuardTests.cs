@@ -44,6 +44,15 @@ public sealed class PinGuardTests : IDisposable
     [InlineData(0x40000)]
     public void No_pin_is_sent_at_the_final_try_or_to_a_locked_token(ulong flags) => Assert.False(IsSent("pin", flags: flags));
 
+    [Fact]
+    public void Refusal_names_white_space_around_the_pin()
+    {
+        using var guard = new PinGuard(new Layout(_folder.Path));
+        var wrong = new Pkcs11Exception(Ck.Result.CKR_PIN_INCORRECT, "");
+        var refused = Assert.Throws<RefusalException>(() => guard.Send(new(0, "label", "maker", "model", "1", 0), "pin ", "/pin", () => throw wrong));
+        Assert.Contains("white space", refused.Remedy, StringComparison.Ordinal);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private bool IsSent(string pin, Exception? failure = null, ulong flags = 0)

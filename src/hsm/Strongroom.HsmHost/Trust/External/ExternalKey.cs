@@ -23,7 +23,18 @@ internal sealed record ExternalKey(string Name, string? VariablesFile)
             ? $"--external-key-env must be a path of 1 to {MaxPathLength} printable ASCII characters"
         : null;
 
+    /// <summary>Whether another deployment may have the key. ARNs look the same there and at AWS, so this reads the endpoint.</summary>
+    public bool MayBeInDeployment() =>
+        Name.StartsWith("arn:", StringComparison.Ordinal)
+            ? !(File.Exists(VariablesFile) && File.ReadLines(VariablesFile).Any(IsEndpointOfAws))
+            : Name.Contains("libstrongroom_pkcs11", StringComparison.Ordinal);
+
     public override string ToString() => VariablesFile is null ? Name : $"{Name} with the variables in {VariablesFile}";
+
+    private static bool IsEndpointOfAws(string line) =>
+        line.Trim().TrimEnd('/').Split('=', '/', '.')
+            is ["AWS_ENDPOINT_URL", ..]
+                and ([.., "kms" or "kms-fips", _, "amazonaws", "com"] or [.., "kms", _, "vpce", "amazonaws", "com"]);
 
     private static bool IsPlain(string text, int maxLength) => text.Length > 0 && text.Length <= maxLength && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 }
