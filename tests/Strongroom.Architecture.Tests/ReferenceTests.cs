@@ -31,7 +31,7 @@ public sealed class ReferenceTests
         ("services", "Xks", "Wire Client Aws"),
         ("manage", "Volumes", "Aws"),
         ("manage", "Deployment", "Audit Forwarding Metrics Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks"),
-        ("manage", "Devices", "Aws Deployment"),
+        ("manage", "Devices", "Store Aws Deployment"),
         ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kms Deployment Devices"),
         ("manage", "Evidence", "Trail Audit Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Processes;
+using Strongroom.Store.Trust;
 
 namespace Strongroom.Deployment.Hsms;
 
@@ -16,18 +17,14 @@ public static class RootsOfTrust
     public const string Shares = "shares";
     public const string Tpm = "tpm2";
     public const string TpmAndPassphrase = "tpm2+passphrase";
-    public const string Pkcs11 = "pkcs11";
-    public const string Kms = "kms";
 
     /// <summary>An HSM has this counter while it must still replace the cluster key after a change of its root of trust.</summary>
     internal const string UnfinishedChange = "strongroom_former_root_opens_store";
 
-    private static readonly string[] External = [Pkcs11, Kms];
-
-    public static IReadOnlyList<string> All { get; } = [InFile, Passphrase, Shares, Tpm, TpmAndPassphrase, .. External];
+    public static IReadOnlyList<string> All { get; } = [.. Enum.GetValues<RootOfTrustKind>().Select(RootOfTrustKinds.Name)];
 
     /// <summary>Whether a key in a device or in another KMS unseals the HSM.</summary>
-    public static bool IsExternal(string? name) => External.Contains(name);
+    public static bool IsExternal(string? name) => RootOfTrustKinds.Find(name)?.HasExternalKey() == true;
 
     public static bool HasPassphrase(string name) => name is Passphrase or TpmAndPassphrase;
 

@@ -2,9 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Devices.Pkcs11;
+using Strongroom.Store.Trust;
 
 namespace Strongroom.Devices.ExternalKeys;
 
@@ -19,8 +19,8 @@ public static class ExternalKeyCall
 
     private static readonly Dictionary<string, Func<KeyUse, IExternalKey>> Kinds = new()
     {
-        [RootsOfTrust.Pkcs11] = use => new DeviceKey(use),
-        [RootsOfTrust.Kms] = use => new ForeignKmsKey(use),
+        [RootOfTrustKind.Pkcs11.Name()] = use => new DeviceKey(use),
+        [RootOfTrustKind.Kms.Name()] = use => new ForeignKmsKey(use),
     };
 
     /// <param name="input">Contains the secret or the wrapped secret.</param>

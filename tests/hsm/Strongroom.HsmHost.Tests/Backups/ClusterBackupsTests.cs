@@ -4,6 +4,7 @@ using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Trust;
 using Strongroom.Store.Sealing;
+using Strongroom.Store.Trust;
 
 namespace Strongroom.HsmHost.Backups;
 

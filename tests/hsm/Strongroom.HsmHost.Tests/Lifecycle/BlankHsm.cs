@@ -4,6 +4,7 @@ using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.Trust;
+using Strongroom.Store.Trust;
 
 namespace Strongroom.HsmHost.Lifecycle;
 

@@ -1,5 +1,6 @@
 using Strongroom.Crypto;
 using Strongroom.HsmHost.Trust;
+using Strongroom.Store.Trust;
 
 namespace Strongroom.HsmHost.State;
 

@@ -3,6 +3,7 @@ using Strongroom.HsmHost.State;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Heads;
+using Strongroom.Store.Trust;
 
 namespace Strongroom.HsmHost.Trust;
 

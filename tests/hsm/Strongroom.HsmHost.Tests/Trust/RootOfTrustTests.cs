@@ -1,4 +1,5 @@
 using Strongroom.HsmHost.State;
+using Strongroom.Store.Trust;
 
 namespace Strongroom.HsmHost.Trust;
 

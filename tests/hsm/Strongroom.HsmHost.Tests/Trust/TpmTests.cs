@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Audit;
 using Strongroom.Faults;
+using Strongroom.Store.Trust;
 using Strongroom.Wire;
 using static Strongroom.HsmHost.Trust.TrustedHsm;
 

@@ -1,8 +1,9 @@
 using System.Text.Json.Serialization;
 
-namespace Strongroom.HsmHost.Trust;
+namespace Strongroom.Store.Trust;
 
-/// <summary>The types of roots of trust, which unseal an HSM when it starts.</summary>
+/// <summary>The types of roots of trust, which unseal an HSM when it starts. The HSM and all commands use this list.</summary>
+/// <remarks>The types from <see cref="Pkcs11"/> on are external keys. To add one, append it, and give it a class in Strongroom.Devices.</remarks>
 public enum RootOfTrustKind
 {
     /// <summary>
