@@ -52,7 +52,7 @@ public sealed class RootOfTrustTests : IDisposable
         IsRestoredWithShares(ana + cem);
 
         _deployment.Strongroom("hsm", "zeroize", "--hsm", first).MustFail("--yes");
-        _deployment.Strongroom("hsm", "zeroize", "--hsm", first, "--yes").MustSucceed();
+        Assert.Matches("(?s)This destroys the keys.*is zeroized", _deployment.Strongroom("hsm", "zeroize", "--hsm", first, "--yes").MustSucceed().Errors);
         Assert.Equal(2, _tpm.Entries);
         Assert.Contains("was zeroized", _deployment.Strongroom("unseal").MustSucceed().Errors, StringComparison.Ordinal);
         _deployment.Strongroom("hsm", "remove", "--hsm", first, "--as-password-file", password).MustSucceed();
