@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using Strongroom.Files;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client;
@@ -9,8 +8,15 @@ namespace Strongroom.Client;
 public static class PasswordForms
 {
     /// <summary>Calls <paramref name="login"/> as few times as possible, because each refusal counts towards the lockout.</summary>
-    /// <param name="forms">The result of <see cref="TypedText.FormsOf"/>. Other encodings can follow.</param>
-    public static async Task TryAsync(HsmClient client, byte[][] forms, Func<byte[], Task> login, CancellationToken cancel = default)
+    /// <param name="forms">The forms of the password, the most likely one first.</param>
+    /// <param name="formsOf">Returns the forms that an HSM tries for a password. It needs a native library, which this package must not load.</param>
+    public static async Task TryAsync(
+        HsmClient client,
+        byte[][] forms,
+        Func<ReadOnlySpan<byte>, byte[][]> formsOf,
+        Func<byte[], Task> login,
+        CancellationToken cancel = default
+    )
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(forms);
@@ -18,8 +24,8 @@ public static class PasswordForms
         if (forms.Length > 1 && await TriesAllFormsAsync(client, cancel).InContext())
         {
             // Send the form from which the HSM can compute most of the others.
-            var typed = forms.MaxBy(form => forms.Count(other => Yields(form, other)))!;
-            forms = [typed, .. forms.Where(other => !Yields(typed, other))];
+            var typed = forms.MaxBy(form => forms.Count(other => Contains(formsOf(form), other)))!;
+            forms = [typed, .. forms.Where(other => !Contains(formsOf(typed), other))];
         }
 
         for (var index = 0; ; index++)
@@ -37,11 +43,11 @@ public static class PasswordForms
         Version.TryParse((await client.CallAsync<GetClusterInfoRequest, GetClusterInfoReply>(new(), cancel).InContext()).Version, out var version)
         && version >= new Version(0, 8);
 
-    private static bool Yields(byte[] typed, byte[] wanted)
+    // Clears the forms.
+    private static bool Contains(byte[][] forms, byte[] wanted)
     {
-        var forms = TypedText.FormsOf(typed);
-        var yields = Array.Exists(forms, form => CryptographicOperations.FixedTimeEquals(form, wanted));
+        var contains = Array.Exists(forms, form => CryptographicOperations.FixedTimeEquals(form, wanted));
         Array.ForEach(forms, form => CryptographicOperations.ZeroMemory(form));
-        return yields;
+        return contains;
     }
 }

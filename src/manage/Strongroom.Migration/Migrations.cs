@@ -62,7 +62,7 @@ public static class Migrations
         using var alone = MigrationLock.Take($"{access.Endpoint} {access.Region}");
 
         // These test keys are stored in the clear, so the fastest wrapping is enough.
-        using var kms = new MigrationKms(access, time, cancel) { WrappingKeySpec = "RSA_2048" };
+        using var kms = new MigrationKms(access, time, cancel) { WrappingSpec = "RSA_2048" };
         try
         {
             var seed = YamlTree.Parse(await SavedText.ReadFileAsync(path, cancel)) as JsonObject ?? [];

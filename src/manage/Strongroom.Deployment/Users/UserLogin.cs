@@ -29,6 +29,7 @@ public static class UserLogin
             await PasswordForms.TryAsync(
                 client,
                 passwords,
+                TypedText.FormsOf,
                 hasSecondFactor ? WithSignatureAsync : password => client.LoginAsync(type, name, password, cancel),
                 cancel
             );

@@ -9,7 +9,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
     private readonly KmsConnection _connection = new(access, time, KmsRetries.Throttled);
 
     /// <summary>The KMS generates such a key for each import, which takes most of the time.</summary>
-    public string WrappingKeySpec { get; init; } = "RSA_3072";
+    public string WrappingSpec { get; init; } = "RSA_3072";
 
     public Task<JsonObject> CallAsync(string operation, JsonObject input) => _connection.CallJsonAsync(operation, input, cancel);
 
@@ -58,7 +58,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         var wanted = new JsonObject
         {
             ["WrappingAlgorithm"] = isSecretKey ? "RSAES_OAEP_SHA_256" : "RSA_AES_KEY_WRAP_SHA_256",
-            ["WrappingKeySpec"] = WrappingKeySpec,
+            ["WrappingKeySpec"] = WrappingSpec,
         };
         var parameters = await CallAsync("GetParametersForImport", key, wanted);
         using var recipient = RSA.Create();

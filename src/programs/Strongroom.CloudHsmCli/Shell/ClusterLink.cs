@@ -61,7 +61,7 @@ internal sealed class ClusterLink(ClusterConfiguration configuration) : IAsyncDi
         var forms = TypedText.FormsOf(credentials.Password.Span);
         try
         {
-            await PasswordForms.TryAsync(_client, forms, login, cancel);
+            await PasswordForms.TryAsync(_client, forms, TypedText.FormsOf, login, cancel);
         }
         finally
         {
