@@ -32,7 +32,7 @@ public sealed class ReferenceTests
         ("manage", "Volumes", "Aws"),
         ("manage", "Deployment", "Audit Forwarding Metrics Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks"),
         ("manage", "Devices", "Aws Deployment"),
-        ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kms Deployment Devices"),
+        ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kmip Kms Deployment Devices"),
         ("manage", "Evidence", "Trail Audit Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),
         ("services", "WebConsole", "Audit Crypto Metrics Wire Client AuditClient Aws Deployment"),

@@ -8,6 +8,7 @@ use-kms-key 0
 create-kmip-client 0
 register-object 0
 register-object 0 PowerLoss 30
+register-object 1
 destroy-object 0
 
 # A deleted access key must stay deleted, whichever folder goes back.

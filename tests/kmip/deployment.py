@@ -33,11 +33,11 @@ class Deployment:
         """Policies and the clients' files go into the folder `work`."""
         self.programs, self.folder, self.work = Path(programs), Path(folder), Path(work)
 
-    def run(self, words, *arguments):
+    def run(self, words, *arguments, status=0):
         command = [str(part) for part in (self.programs / "strongroom", *words.split(), *arguments, "--dir", self.folder)]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
-        assert done.returncode == 0, f"{shlex.join(command)}\n{done.stdout}{done.stderr}"
-        return done.stdout
+        assert done.returncode == status, f"{shlex.join(command)}\n{done.stdout}{done.stderr}"
+        return done.stdout + (done.stderr if status else "")
 
     def serve(self):
         self.run("kmip serve --port", free_port())

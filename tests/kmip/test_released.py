@@ -1,8 +1,9 @@
-"""The current programs open the clients and objects of tests/released/kmip-1.tar.gz."""
+"""The current programs open the clients and objects of each format in tests/released."""
 import json
 import subprocess
 from pathlib import Path
 
+import pytest
 from kmip.core.enums import Operation
 
 from client import Client, aes, name
@@ -11,9 +12,11 @@ from deployment import Deployment, eventually
 ROOT = Path(__file__).parents[2]
 
 
-def test_released_objects_have_the_same_content_and_attributes(deployment):
-    old = Deployment(deployment.programs, deployment.work / "deployment", deployment.work)
-    subprocess.run(["tar", "-C", old.work, "-xzf", ROOT / "tests/released/kmip-1.tar.gz"], check=True)
+@pytest.mark.parametrize("archive", ["kmip-1", "kmip-2"])
+def test_released_objects_have_the_same_content_and_attributes(deployment, archive):
+    old = Deployment(deployment.programs, deployment.work / archive / "deployment", deployment.work / archive)
+    old.work.mkdir()
+    subprocess.run(["tar", "-C", old.work, "-xzf", ROOT / f"tests/released/{archive}.tar.gz"], check=True)
     for file in (old.folder / "env", *old.folder.glob("hsms/*/hsm.json"), *old.folder.glob("client/*.json")):
         file.write_text(file.read_text().replace("@DIR@", str(old.folder)).replace("@PROGRAMS@", str(ROOT)))
     made = json.loads((old.folder / "made/objects.json").read_text())

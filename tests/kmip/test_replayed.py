@@ -161,7 +161,8 @@ def test_openbao_seals_with_aes_gcm(deployment, client, minor):
     assert client.call(Operation.DISCOVER_VERSIONS, protocol(client.version)).value == protocol(client.version)
     deployment.run("kmip create-key --name seal --client", client.folder.name)
     (key,) = client.locate(name("seal"))
-    expected = SYMMETRIC + attribute("Cryptographic Algorithm", CryptographicAlgorithm.AES) + usage(ENCRYPT | DECRYPT)
+    wrap_and_unwrap = 0x30  # OpenBao checks only the bits that it needs
+    expected = SYMMETRIC + attribute("Cryptographic Algorithm", CryptographicAlgorithm.AES) + usage(ENCRYPT | DECRYPT | wrap_and_unwrap)
     assert client.attributes(key, "Object Type", "Cryptographic Algorithm", "Cryptographic Usage Mask", "Link") == expected
 
     # OpenBao gives the IV's length in bytes, not in bits.

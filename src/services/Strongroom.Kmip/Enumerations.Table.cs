@@ -39,14 +39,17 @@ public enum Operation
     DiscoverVersions = 0x1E,
     Encrypt = 0x1F,
     Decrypt = 0x20,
+    Import = 0x2A,
     SetAttribute = 0x31,
 }
 
 public enum ObjectType
 {
+    Certificate = 0x01,
     SymmetricKey = 0x02,
     PublicKey = 0x03,
     PrivateKey = 0x04,
+    SplitKey = 0x05,
     Template = 0x06,
     SecretData = 0x07,
     OpaqueObject = 0x08,
@@ -140,6 +143,12 @@ public enum Revocation
     PrivilegeWithdrawn = 0x07,
 }
 
+public enum WrapType
+{
+    NotWrapped = 0x01,
+    AsRegistered = 0x02,
+}
+
 public enum Continuation
 {
     Continue = 0x01,
@@ -162,12 +171,11 @@ public enum Reason
     KeyFormatTypeNotSupported = 0x10,
     Sensitive = 0x16,
     NotExtractable = 0x17,
-    UsageLimitExceeded = 0x1A,
+    ObjectAlreadyExists = 0x18,
     AttributeNotFound = 0x21,
     AttributeReadOnly = 0x22,
     AttributeSingleValued = 0x23,
     IncompatibleCryptographicUsageMask = 0x29,
-    MissingInitializationVector = 0x34,
     NonUniqueNameAttribute = 0x35,
     ObjectDestroyed = 0x36,
     ServerLimitExceeded = 0x3A,

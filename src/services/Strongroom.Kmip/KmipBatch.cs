@@ -50,6 +50,7 @@ public sealed class KmipBatch : IDisposable
             is Operation.Create
                 or Operation.CreateKeyPair
                 or Operation.Register
+                or Operation.Import
                 or Operation.ReKey
                 or Operation.Locate
                 or Operation.Check

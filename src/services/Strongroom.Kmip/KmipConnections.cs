@@ -9,7 +9,14 @@ using Strongroom.Tls;
 namespace Strongroom.Kmip;
 
 /// <summary>Serves connections. The handshake fails for a certificate that no client has, so strangers never reach the parser.</summary>
-internal sealed class KmipConnections(ServedCertificate certificate, IKmipService service, KmipMessages messages, CallCounters calls, ILogger log)
+internal sealed class KmipConnections(
+    ServedCertificate certificate,
+    ServedCertificate rsa,
+    IKmipService service,
+    KmipMessages messages,
+    CallCounters calls,
+    ILogger log
+)
 {
     /// <summary>Leaves room for connections that were replaced, but have not ended yet.</summary>
     public const int MaxSockets = MaxConnections + MaxHandshakes + 256;
@@ -26,7 +33,8 @@ internal sealed class KmipConnections(ServedCertificate certificate, IKmipServic
     private readonly ListenerLoad _load = calls.Watch(new("kmip", MaxConnections, MaxFromOneAddress) { Handshakes = new(MaxHandshakes, MaxFromOneAddress) });
     private readonly ServedContext _context = new(
         () => certificate.Current,
-        new() { AllowsTls12 = true, RefuseClient = sent => service.RefuseCertificate(KmipPeer.FingerprintOf(sent[0])) }
+        new() { AllowsTls12 = true, RefuseClient = sent => service.RefuseCertificate(KmipPeer.FingerprintOf(sent[0])) },
+        rsa.Find
     );
     private readonly LogThrottle _refusals = new();
 

@@ -7,6 +7,7 @@ namespace Strongroom.Kmip;
 public sealed class KmipMessages(IKmipService service, UserCalls users, CallCounters calls, TimeProvider time)
 {
     private const int MaxBatch = 100,
+        Undo = 3,
         MaxResponseSize = 16 * 1024 * 1024,
         MaxEchoLength = 256;
 
@@ -73,7 +74,10 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
                 : header with
                 {
                     MaxSize = fields.Count(MaximumResponseSize) is > 0 and < MaxResponseSize and var size ? size : MaxResponseSize,
-                    Continues = items.Length > 1 && fields.Choice<Continuation>(BatchErrorContinuationOption) == Continuation.Continue,
+                    Continues =
+                        items.Length > 1
+                        && !(fields.Find(BatchErrorContinuationOption, ItemType.Enumeration)?.Number == Undo && Array.TrueForAll(items, IsReadOnly))
+                        && fields.Choice<Continuation>(BatchErrorContinuationOption) == Continuation.Continue,
                 };
         }
         catch (AwsException fault)
@@ -81,6 +85,8 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
             return header with { Fault = fault };
         }
     }
+
+    private static bool IsReadOnly(Ttlv item) => Operations.IsReadOnly(item.Require(KmipTag.Operation, null).Choice<Operation>());
 
     private static KmipRequest ReadItem(Ttlv item, KmipRequest request)
     {

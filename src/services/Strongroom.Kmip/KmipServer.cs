@@ -13,10 +13,16 @@ namespace Strongroom.Kmip;
 /// <param name="address">Returns where to listen; null while the server is off.</param>
 public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> address, IKmipService kms, CallCounters calls, ILogger log, TimeProvider time)
 {
+    /// <summary>The file with a second certificate and its key, for appliances that accept only RSA.</summary>
+    public const string RsaFile = "server-rsa.pem";
+
     /// <inheritdoc cref="KmipConnections.Calls"/>
     public Aws.Logging.CallLog? Calls { get; init; }
 
     public ServingState State { get; } = new();
+
+    /// <summary>Null until the server has started.</summary>
+    public UserCalls? Users { get; private set; }
 
     /// <returns>Null if the server and the KMS work.</returns>
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel) =>
@@ -36,7 +42,9 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
         var (identities, endpoint) = (new IdentityStore(records), records.Folder);
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), log);
         _ = certificate.Current;
-        var connections = new KmipConnections(certificate, kms, new KmipMessages(kms, new UserCalls(identities, kms, time), calls, time), calls, log)
+        var rsa = Path.Combine(endpoint, RsaFile);
+        Users = new UserCalls(identities, kms, time);
+        var connections = new KmipConnections(certificate, new(rsa, rsa, log), kms, new KmipMessages(kms, Users, calls, time), calls, log)
         {
             Calls = Calls,
             Proxies = new(identities.Records, log),

@@ -5,28 +5,38 @@ namespace Strongroom.Kmip;
 /// <summary>The table of all operations.</summary>
 public static class Operations
 {
+    /// <summary>The Protection Storage Mask of all objects, because the server decrypts them.</summary>
+    internal const int InSoftware = 1;
+
     private const bool Changes = true,
         Reads = false;
+
+    internal static readonly KmipTag[] Contents = [Certificate, SymmetricKey, PublicKey, PrivateKey, SplitKey, Template, SecretData, OpaqueObject];
+    private static readonly KmipTag[] MasksOfPair = [CommonProtectionStorageMasks, PrivateProtectionStorageMasks, PublicProtectionStorageMasks];
 
     // The first version that has the operation, and the fields that its request can have.
     private static readonly Dictionary<Operation, (int Since, bool Changes, KmipTag[] Fields)> Table = new()
     {
         [Operation.Unknown] = (int.MaxValue, Reads, []),
-        [Operation.Create] = (10, Changes, [KmipTag.ObjectType, TemplateAttribute, Attributes]),
+        [Operation.Create] = (10, Changes, [KmipTag.ObjectType, TemplateAttribute, Attributes, ProtectionStorageMasks]),
         [Operation.CreateKeyPair] = (
             10,
             Changes,
-            [CommonTemplateAttribute, PrivateKeyTemplateAttribute, PublicKeyTemplateAttribute, CommonAttributes, PrivateKeyAttributes, PublicKeyAttributes]
+            [
+                CommonTemplateAttribute,
+                PrivateKeyTemplateAttribute,
+                PublicKeyTemplateAttribute,
+                CommonAttributes,
+                PrivateKeyAttributes,
+                PublicKeyAttributes,
+                .. MasksOfPair,
+            ]
         ),
-        [Operation.Register] = (
-            10,
-            Changes,
-            [KmipTag.ObjectType, TemplateAttribute, Attributes, SymmetricKey, PublicKey, PrivateKey, Template, SecretData, OpaqueObject]
-        ),
-        [Operation.ReKey] = (10, Changes, [UniqueIdentifier, Offset, TemplateAttribute, Attributes]),
+        [Operation.Register] = (10, Changes, [KmipTag.ObjectType, TemplateAttribute, Attributes, ProtectionStorageMasks, .. Contents]),
+        [Operation.ReKey] = (10, Changes, [UniqueIdentifier, Offset, TemplateAttribute, Attributes, ProtectionStorageMasks]),
         [Operation.Locate] = (10, Reads, [MaximumItems, OffsetItems, StorageStatusMask, ObjectGroupMember, KmipTag.Attribute, TemplateAttribute, Attributes]),
         [Operation.Check] = (10, Reads, [UniqueIdentifier, UsageLimitsCount, CryptographicUsageMask, LeaseTime]),
-        [Operation.Get] = (10, Reads, [UniqueIdentifier, KeyFormatType, KeyWrapType]),
+        [Operation.Get] = (10, Reads, [UniqueIdentifier, KeyFormatType, KeyWrapType, KeyWrappingSpecification]),
         [Operation.GetAttributes] = (10, Reads, [UniqueIdentifier, AttributeName, AttributeReference]),
         [Operation.GetAttributeList] = (10, Reads, [UniqueIdentifier]),
         [Operation.AddAttribute] = (10, Changes, [UniqueIdentifier, KmipTag.Attribute, NewAttribute]),
@@ -66,6 +76,7 @@ public static class Operations
                 AuthenticatedEncryptionTag,
             ]
         ),
+        [Operation.Import] = (14, Changes, [UniqueIdentifier, KmipTag.ObjectType, ReplaceExisting, KeyWrapType, KmipTag.Attribute, Attributes, .. Contents]),
         [Operation.SetAttribute] = (20, Changes, [UniqueIdentifier, NewAttribute]),
     };
 
@@ -87,6 +98,16 @@ public static class Operations
             throw Refusals.Of(Reason.OperationNotSupported, $"In KMIP {Versions.Show(version)}, this server has only {string.Join(", ", In(version))}.");
         }
 
-        payload.Only(Table[operation].Fields);
+        foreach (var field in payload.Only(Table[operation].Fields).Items)
+        {
+            if (
+                (field.Tag == ProtectionStorageMasks || MasksOfPair.Contains(field.Tag))
+                && field.Only(ProtectionStorageMask).Items is [_, ..] masks
+                && !Array.Exists(masks, mask => (mask.Expect(ItemType.Integer).Number & InSoftware) != 0)
+            )
+            {
+                throw Refusals.Of(Reason.FeatureNotSupported, "The only Protection Storage Mask is Software, because objects are decrypted outside the HSMs.");
+            }
+        }
     }
 }

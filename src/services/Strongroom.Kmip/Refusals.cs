@@ -30,11 +30,9 @@ public static class Refusals
         (Enum.TryParse<Reason>(refusal.Code, out var own) ? own : OfKms(refusal.Code), version) switch
         {
             (Reason.Sensitive or Reason.NotExtractable, < 14) => Reason.PermissionDenied,
-            (Reason.UsageLimitExceeded or Reason.AttributeReadOnly or Reason.IncompatibleCryptographicUsageMask or Reason.WrongKeyLifecycleState, < 20) =>
-                Reason.PermissionDenied,
+            (Reason.AttributeReadOnly or Reason.IncompatibleCryptographicUsageMask or Reason.WrongKeyLifecycleState, < 20) => Reason.PermissionDenied,
             (Reason.AttributeNotFound or Reason.ObjectDestroyed, < 20) => Reason.ItemNotFound,
             (Reason.AttributeSingleValued, < 20) => Reason.IllegalOperation,
-            (Reason.MissingInitializationVector, < 20) => Reason.InvalidMessage,
             (Reason.NonUniqueNameAttribute or Reason.ServerLimitExceeded, < 20) => Reason.InvalidField,
             var (reason, _) => reason,
         };

@@ -23,7 +23,8 @@ internal static class KmsOperations
         KeyStoreConnections connections,
         KeyStoreConnector connector,
         LastUses uses,
-        KmipOperations kmip,
+        ObjectManagement objects,
+        ScopeManagement scopes,
         PassedTime passed,
         TimeProvider time,
         bool isDevelopment
@@ -52,10 +53,7 @@ internal static class KmsOperations
             new KeyStoreSetup(records, state, connections, time),
             new KeyStoreOperations(records, state, connections, connector, passed)
         );
-        var (clients, objects) = (
-            new ClientManagement(records, access, new Machines.RightsApproval(fleet, records), time),
-            new ObjectManagement(state.Kmip, kmip, new ObjectWrites(records, passed), time)
-        );
+        var clients = new ClientManagement(records, access, new Machines.RightsApproval(fleet, records), time);
         return new(StringComparer.Ordinal)
         {
             ["CreateKey"] = creation.CreateAsync,
@@ -130,6 +128,10 @@ internal static class KmsOperations
             ["ListKmipObjects"] = objects.ListAsync,
             ["DestroyKmipObject"] = objects.DestroyAsync,
             ["RestoreKmipObject"] = objects.RestoreAsync,
+            ["RenameKmipObject"] = objects.RenameAsync,
+            ["RevokeKmipObject"] = objects.RevokeAsync,
+            ["ListKmipScopes"] = scopes.ListAsync,
+            ["MoveKmipScope"] = scopes.MoveAsync,
         };
     }
 }

@@ -175,7 +175,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public string? RefuseCertificate(string fingerprint) => Running is { Api: var api } ? api.Kmip.Refuse(fingerprint) : $"the KMS does not serve: {_trouble}";
 
     /// <summary>Null if the keys of all KMIP clients can be used. Not for load balancers, because the other clients still work.</summary>
-    public Trouble? FindTroubleOfClients() => Running is { Api: var api } ? api.Kmip.FindTrouble() : null;
+    public Trouble? FindTroubleOfClients(UserCalls? users) => Running is { Api: var api } ? api.Kmip.Health.FindTrouble(users) : null;
 
     public async Task<Ttlv> AnswerAsync(KmipRequest request, UserCalls users, CancellationToken cancel)
     {

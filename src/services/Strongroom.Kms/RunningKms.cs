@@ -52,11 +52,15 @@ internal sealed class RunningKms : IAsyncDisposable
         var renewal = new KeyTokenRenewal(records, state, fleet, _rotation, check, _setAside, passed, time, log);
 
         var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
-        var kmip = new KmipOperations(state.Kmip, encryption, new ObjectWrites(records, passed), new KmipFips(fleet));
+        var missing = new MissingObjects(state, _setAside);
+        var (writes, rights) = (new ObjectWrites(records, missing, passed), new Machines.RightsApproval(fleet, records));
+        var kmip = new KmipOperations(state.Kmip, encryption, writes, missing, new KmipFips(fleet));
+        var objects = new ObjectManagement(state.Kmip, kmip, writes, rights, time);
+        var scopes = new ScopeManagement(records, access, encryption, writes, missing, rights);
         Work = new KmsWork(records, state, changes, rotating, _connections, uses, ends, renewal, check, events, passed, time, log);
         Health = new KmsHealth(records, state, fleet, _connections, trail.Folder);
         Api = new KmsApi(
-            KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, kmip, passed, time, setup.IsDevelopment),
+            KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, objects, scopes, passed, time, setup.IsDevelopment),
             records,
             time,
             new CallQuotas(setup.Quotas, time),
@@ -65,7 +69,7 @@ internal sealed class RunningKms : IAsyncDisposable
         )
         {
             Forecast = new KmsForecast(state, access),
-            Kmip = new KmipApi(records, kmip, time),
+            Kmip = new KmipApi(records, kmip, missing, time) { Health = new KmipHealth(state, access, missing) },
         };
         List<(string, Func<CancellationToken, Task>)> loops =
         [

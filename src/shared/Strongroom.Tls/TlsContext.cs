@@ -6,7 +6,7 @@ using static Strongroom.Tls.LibSsl;
 
 namespace Strongroom.Tls;
 
-/// <summary>An SSL_CTX with one server certificate. Its sessions clear decrypted data in libssl's buffer once it is read.</summary>
+/// <summary>An SSL_CTX with a server's certificate. Its sessions clear decrypted data in libssl's buffer once it is read.</summary>
 public sealed unsafe class TlsContext : SafeHandle
 {
     private const int SetReadAhead = 41,
@@ -79,6 +79,13 @@ public sealed unsafe class TlsContext : SafeHandle
     public override bool IsInvalid => handle == 0;
 
     internal TlsOptions Options => _options.Target;
+
+    /// <summary>Adds a certificate with another type of key, before the first session. libssl chooses one that the client supports.</summary>
+    public void AddCertificate(X509Certificate2 certificate)
+    {
+        UseCertificates(certificate, []);
+        UseKey(certificate);
+    }
 
     /// <summary>Returns why <see cref="TlsOptions.RefuseClient"/> has just refused a client on this thread, or null.</summary>
     internal static string? TakeRefusal() => Interlocked.Exchange(ref _refusal, null);

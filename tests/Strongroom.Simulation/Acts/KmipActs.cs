@@ -20,7 +20,9 @@ internal static class KmipActs
             WithClient("revoke-kmip-client", 1, (site, _) =>
                 new("revoke the KMIP client", _ => site.Aws.CallAsync("RevokeKmipClient", new { ClientName })) { Change = (Client, Facts.Absent) }
             ),
-            WithClient("register-object", 30, (site, _) => HasKey(site) && site.Model.Facts.In(Objects).Length < MaxObjects ? Register(site) : null),
+            WithClient("register-object", 30, (site, number) =>
+                HasKey(site) && site.Model.Facts.In(Objects).Length < MaxObjects ? Register(site, isImported: number % 2 == 1) : null
+            ),
             WithClient("destroy-object", 8, (site, number) => Act.On(In(site, Stored), number, subject => Destroy(site, subject))),
             new("restore-object", 8, 30, (site, number) => Act.On(In(site, Destroyed), number, subject => Restore(site, subject))),
         ];
@@ -38,7 +40,8 @@ internal static class KmipActs
         model.SeeAll(Objects, listed.ToDictionary(one => one.Key, one => (string)one.Value["State"]!));
         foreach (var (name, one) in listed)
         {
-            model.Set($"{Objects}/{name}/id", (string)one["ObjectId"]!);
+            model.Set($"{Objects}/{name}/id", (string)one["UniqueIdentifier"]!);
+            model.Set($"{Objects}/{name}/record", (string)one["ObjectId"]!);
             await (model.Is(Client, Model.Present) ? FetchAsync(site, $"{Objects}/{name}") : Task.CompletedTask);
         }
     }
@@ -63,6 +66,10 @@ internal static class KmipActs
         {
             BrokenRuleException.ThrowIf(refusal is not null, "Get returns an object that is destroyed or whose key is disabled", subject);
             BrokenRuleException.ThrowIf(!answer.Require(KmipTag.SecretData, null).IsSameAs(ContentOf(subject)), "an object has changed", subject);
+            Ttlv[] other = [Ttlv.Of(KmipTag.ObjectType, Kmip.ObjectType.SecretData), ContentOf("other")];
+            var taken = await site.Kmip.CallAsync(Operation.Import, [IdOf(site, subject), .. other], Reason.ObjectAlreadyExists)
+                ?? await site.Kmip.CallAsync(Operation.Register, [NameOf(subject), .. other], Reason.NonUniqueNameAttribute);
+            BrokenRuleException.ThrowIf(taken is not null, "other bytes have got an object's name or identifier", subject);
         }
     }
 
@@ -82,11 +89,17 @@ internal static class KmipActs
         return new("create the KMIP client", _ => site.Aws.CallAsync("CreateKmipClient", input)) { Change = (Client, Model.Present) };
     }
 
-    private static Plan Register(Site site)
+    private static Plan Register(Site site, bool isImported)
     {
         var subject = $"{Objects}/{site.Model.NewName("object")}";
         Ttlv[] payload = [Ttlv.Of(KmipTag.ObjectType, Kmip.ObjectType.SecretData), NameOf(subject), ContentOf(subject)];
-        return new($"register {subject}", _ => site.Kmip.CallAsync(Operation.Register, payload)) { Change = (subject, Stored) };
+
+        // No record can have this identifier as its id.
+        Ttlv[] imported = [Ttlv.Of(KmipTag.UniqueIdentifier, subject), .. payload];
+        return new($"register {subject}", _ => isImported ? site.Kmip.CallAsync(Operation.Import, imported) : site.Kmip.CallAsync(Operation.Register, payload))
+        {
+            Change = (subject, Stored),
+        };
     }
 
     private static Plan Destroy(Site site, string subject)
@@ -96,7 +109,10 @@ internal static class KmipActs
     }
 
     private static Plan Restore(Site site, string subject) =>
-        new($"restore {subject}", _ => site.Aws.CallAsync("RestoreKmipObject", new { ObjectId = IdOf(site, subject).Text })) { Change = (subject, Stored) };
+        new($"restore {subject}", _ => site.Aws.CallAsync("RestoreKmipObject", new { ObjectId = site.Model.Facts[$"{subject}/record"].Single() }))
+        {
+            Change = (subject, Stored),
+        };
 
     private static IEnumerable<string> In(Site site, string state) => site.Model.Facts.In(Objects).Where(subject => site.Model.Is(subject, state));
 

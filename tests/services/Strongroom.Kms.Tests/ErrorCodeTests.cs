@@ -7,7 +7,7 @@ namespace Strongroom.Kms.Tests;
 public sealed class ErrorCodeTests(KmsWorld world)
 {
     // The API reference accepts an alias only in these operations, and in the cryptographic ones.
-    private static readonly string[] TakeAlias = ["CreateKmipClient", "DescribeKey", "GetPublicKey"];
+    private static readonly string[] TakeAlias = ["CreateKmipClient", "MoveKmipScope", "DescribeKey", "GetPublicKey"];
 
     [Fact]
     public async Task Operations_that_manage_a_key_refuse_an_alias()

@@ -92,10 +92,10 @@ public sealed class PagingTests(KmsWorld world)
                 ),
                 "DescribeCustomKeyStores" => ("CreateCustomKeyStore", Store(number)),
                 "ListKmipObjects" when number > 0 => ("CreateKmipKey", new JsonObject { ["ClientName"] = $"{operation}0", ["Name"] = $"{number}" }),
-                "ListKmipClients" or "ListKmipObjects" => ("CreateKmipClient", KmipUser.NewClient($"{operation}{number}", "stranger", key)),
+                "ListKmipClients" or "ListKmipObjects" or "ListKmipScopes" => ("CreateKmipClient", KmipUser.NewClient($"{operation}{number}", "stranger", key)),
                 _ => ("DescribeKey", new JsonObject()),
             };
-            input["KeyId"] = key;
+            (input["KeyId"], input["Scope"]) = (key, $"{operation}{number}");
             Assert.Equal("OK", (await CallAsync(maker, input)).Result);
         }
 

@@ -50,6 +50,9 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
         ["CreateKmipKey"] = """{"ClientName":"late","Name":"late"}""",
         ["DestroyKmipObject"] = """{"ObjectId":"late"}""",
         ["RestoreKmipObject"] = """{"ObjectId":"late"}""",
+        ["RenameKmipObject"] = """{"ObjectId":"late","Names":[]}""",
+        ["RevokeKmipObject"] = """{"ObjectId":"late"}""",
+        ["MoveKmipScope"] = """{"Scope":"late","KeyId":"KEY"}""",
         ["RestoreRecords"] = """{"Records":[{"Path":"keys/a/b","Content":"aGk="}]}""",
     };
 

@@ -38,7 +38,7 @@ public sealed class KmipCertificateDates(Layout layout)
             stop
         );
 
-    /// <summary>Updates the copy. A certificate with a successor is listed until it expires, because the client may still use it.</summary>
+    /// <summary>Updates the copy. A certificate with a successor is listed until it has expired and the client has used a valid one.</summary>
     public void Write(IReadOnlyList<KmipClient> clients, DateTimeOffset now)
     {
         Row[] rows =
@@ -46,7 +46,10 @@ public sealed class KmipCertificateDates(Layout layout)
             .. from client in clients
             from one in client.Certificates
             let isReplaced = one != client.Certificates[^1]
-            where !isReplaced || one.NotAfter >= now
+            where
+                !isReplaced
+                || one.NotAfter >= now
+                || !client.Certificates.Any(other => other.NotAfter >= now && other.LastUsed > one.LastUsed.GetValueOrDefault())
             select new Row(client.Name, one.Fingerprint, one.NotAfter, isReplaced),
         ];
         if (File.Exists(_file) ? _written?.SequenceEqual(rows) != true : rows.Length > 0)

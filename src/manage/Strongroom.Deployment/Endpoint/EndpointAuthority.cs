@@ -71,13 +71,71 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
 
     /// <summary>Issues the endpoint's certificate (RFC 5280, RFC 9525), and gives clients the CA's certificate. </summary>
     /// <param name="names">Other DNS names and IP addresses with which clients connect to the endpoint.</param>
-    public void Issue(IPAddress address, IEnumerable<string> names, DateTimeOffset now)
+    public void Issue(IPAddress address, IReadOnlyList<string> names, DateTimeOffset now)
     {
         // A restored endpoint needs a certificate before its KMS has read the CA. No client trusts this one, and its key is not kept.
         var text = Text ?? New(AuthorityGeneration.FirstName, now);
-        using var authority = X509Certificate2.CreateFromPem(text, text);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={address}", key, HashAlgorithmName.SHA256);
+        var certificate = Sign(text, key, address, names, now);
+        PrivateFile.Write(files.Authority, text[..StartOfKey(text)], PrivateFile.Everyone);
+        PrivateFile.Write(files.Key, key.ExportPkcs8PrivateKeyPem() + "\n");
+        PrivateFile.Write(files.Certificate, certificate, PrivateFile.Everyone);
+        File.Delete(files.InstalledAuthority);
+        if (File.Exists(files.RsaCertificate) || ServiceSettings.Find(files.Records, ServiceSettings.Kmip) is not null)
+        {
+            IssueRsa(text, address, names, now);
+        }
+    }
+
+    /// <summary>Issues KMIP's second certificate, if KMIP is on and lacks it.</summary>
+    public void AddRsa(EndpointRecord endpoint, DateTimeOffset now)
+    {
+        if (
+            !File.Exists(files.RsaCertificate)
+            && !File.Exists(files.InstalledAuthority)
+            && files.AddressOf(ServiceSettings.Kmip) is not null
+            && File.Exists(files.Authority)
+            && IsInUse
+        )
+        {
+            using var authority = X509Certificate2.CreateFromPem(Text);
+            if (authority.NotBefore <= now && now < authority.NotAfter)
+            {
+                IssueRsa(Text!, endpoint.Listens.Address, endpoint.AllNames, now);
+            }
+        }
+    }
+
+    /// <summary>Whether an operator has installed a certificate for this address.</summary>
+    public bool HasInstalled(string address)
+    {
+        using var present = File.Exists(files.InstalledAuthority) ? X509Certificate2.CreateFromPem(File.ReadAllText(files.Certificate)) : null;
+        return present?.MatchesHostname(address) == true;
+    }
+
+    /// <summary>Replaces the endpoint's certificate with one from another CA.</summary>
+    public void Install(OwnCertificate own)
+    {
+        // Clients keep trusting this CA too, because other machines may still have its certificates.
+        PrivateFile.Write(files.InstalledAuthority, own.Authority, PrivateFile.Everyone);
+        PrivateFile.Write(files.Authority, own.Authority + (Text is { } text ? text[..StartOfKey(text)] : ""), PrivateFile.Everyone);
+        File.Delete(files.RsaCertificate);
+        PrivateFile.Write(files.Key, own.Key);
+        PrivateFile.Write(files.Certificate, own.Chain, PrivateFile.Everyone);
+    }
+
+    private void IssueRsa(string text, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
+    {
+        using var key = RSA.Create(2048);
+        PrivateFile.Write(files.RsaCertificate, Sign(text, key, address, names, now) + key.ExportPkcs8PrivateKeyPem() + "\n");
+    }
+
+    private static string Sign(string text, AsymmetricAlgorithm key, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
+    {
+        using var authority = X509Certificate2.CreateFromPem(text, text);
+        using var ec = authority.GetECDsaPrivateKey();
+        using var rsa = authority.GetRSAPrivateKey();
+        var request = new CertificateRequest(new X500DistinguishedName($"CN={address}"), new PublicKey(key), HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(AlternativeNames(names.Prepend(address.ToString())));
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
@@ -87,14 +145,13 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
         );
         var ends = now.AddYears(Years) < authority.NotAfter ? now.AddYears(Years) : authority.NotAfter;
         using var certificate = request.Create(
-            authority,
+            authority.SubjectName,
+            ec is null ? X509SignatureGenerator.CreateForRSA(rsa!, RSASignaturePadding.Pkcs1) : X509SignatureGenerator.CreateForECDsa(ec),
             now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore,
             ends,
             CertificateSerial.Draw()
         );
-        PrivateFile.Write(files.Authority, text[..StartOfKey(text)], PrivateFile.Everyone);
-        PrivateFile.Write(files.Key, key.ExportPkcs8PrivateKeyPem() + "\n");
-        PrivateFile.Write(files.Certificate, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
+        return certificate.ExportCertificatePem() + "\n";
     }
 
     // Issue needs both extensions. So no client can depend on a CA without them, and it can be replaced.

@@ -36,6 +36,12 @@ public sealed class EndpointFiles(Layout layout)
 
     public string Key => Path.Combine(Folder, "server.key");
 
+    /// <inheritdoc cref="Kmip.KmipServer.RsaFile"/>
+    internal string RsaCertificate => Path.Combine(Folder, Kmip.KmipServer.RsaFile);
+
+    /// <summary>The CA of a certificate that an operator has installed. The file exists only while the endpoint has such a certificate.</summary>
+    internal string InstalledAuthority => Path.Combine(Folder, "installed-ca.crt");
+
     /// <summary>A file that DIR/env sources in addition to its own lines. It must not be in a folder where the servers' user can write.</summary>
     internal string Environment => layout.HasServersUser ? Path.Combine(layout.Root, "endpoint-env") : Path.Combine(Folder, "env");
 

@@ -48,6 +48,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             ["UserName"] = user,
             ["Scope"] = scope,
             ["KeyId"] = key ?? old?.Text("KeyId") ?? new KmipSetup(layout, time).Read().Key,
+            ["PreferKeyOfScope"] = key is null && old is null,
         };
         return await RegisterAsync(Members.Compact(request), folder, isRenewal: false, cancel);
     }

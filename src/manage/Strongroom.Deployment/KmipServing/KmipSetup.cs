@@ -20,7 +20,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
 
     private readonly EndpointFiles _endpoint = new(layout);
 
-    /// <summary>Returns this machine's address for clients, and the KMS key for new clients.</summary>
+    /// <summary>Returns this machine's address for clients, and the KMS key for new scopes.</summary>
     public (IPEndPoint Listens, string Key) Read() =>
         Find() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip serve"));
 
@@ -59,9 +59,17 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
                 .Append(own)
                 .Aggregate(all, (changed, one) => changed.With(ServiceSettings.Kind, one with { Key = key }))
         );
+        using (_endpoint.TakeTurn())
+        {
+            new EndpointAuthority(layout, _endpoint).AddRsa(endpoint, time.GetUtcNow());
+        }
+
         await WaitAsync(ChildReport.KmipName, listens.ToString(), cancel);
         return (listens, key);
     }
+
+    /// <summary>Turns the server off on all machines.</summary>
+    public void Disable() => _endpoint.Records.Change(all => all.Without(ServiceSettings.Kind, one => one.Service == ServiceSettings.Kmip));
 
     private (IPEndPoint Listens, string Key)? Find() =>
         _endpoint.AddressOf(ServiceSettings.Kmip) is { } listens ? (listens, ServiceSettings.Find(_endpoint.Records, ServiceSettings.Kmip)!.Key!) : null;

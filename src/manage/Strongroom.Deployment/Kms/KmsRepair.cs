@@ -23,6 +23,9 @@ public sealed class KmsRepair(
     private readonly KmsFiles _files = new(layout);
     private readonly KmsMaintenance _kms = new(layout, time);
 
+    /// <summary>Whether a KMIP object is restored even if other objects have taken its names.</summary>
+    public bool WithoutTakenNames { get; init; }
+
     /// <summary>Lets the KMS continue without its damaged records.</summary>
     /// <param name="again">The command that repeats this, for messages.</param>
     public async Task SetAsideAsync(string again, CancellationToken cancel)
@@ -73,6 +76,13 @@ public sealed class KmsRepair(
         }
 
         progress.Done("the KMS serves without them");
+        if (report.SetAside.Any(path => path.StartsWith("kmip-objects/", StringComparison.Ordinal)))
+        {
+            progress.Warning(
+                "Until the KMIP objects are restored or given up, clients can't search for keys or use new names. Known names and identifiers work."
+            );
+        }
+
         progress.Line("To restore them, first restore a backup into a folder of its own, for example /srv/rescue:");
         progress.Command(OwnCommand.In(layout, "kms restore-records", "--from", "/srv/rescue"));
     }
@@ -109,8 +119,28 @@ public sealed class KmsRepair(
             throw new RefusalException($"{folder} has none of the records that were set aside.", "Restore an older backup, and try again.");
         }
 
+        await PutBackAsync(made, found, cancel);
+        progress.Done($"restored {found.Count} of {wanted.Length} records");
+    }
+
+    /// <summary>Copies one KMIP object that no longer exists from a folder into which a backup was restored.</summary>
+    public async Task RestoreObjectAsync(string folder, string id, CancellationToken cancel)
+    {
+        var found = await ReadAsync(new Layout(Path.GetFullPath(folder)), [$"kmip-objects/{id}"], cancel);
+        if (found is [])
+        {
+            throw new RefusalException($"{folder} has no KMIP object {id}.", "Restore another backup, and try again.");
+        }
+
+        await PutBackAsync(_files.Require(), found, cancel);
+        progress.Done($"the KMS has the object {id}");
+    }
+
+    private async Task PutBackAsync(KmsRecord made, List<StoredRecord> found, CancellationToken cancel)
+    {
         var request = new JsonObject
         {
+            [nameof(WithoutTakenNames)] = WithoutTakenNames,
             ["Records"] = new JsonArray([
                 .. found.Select(record => new JsonObject { ["Path"] = record.Path, ["Content"] = Convert.ToBase64String(record.Value.Span) }),
             ]),
@@ -119,9 +149,12 @@ public sealed class KmsRepair(
         progress.Line($"To approve: {statement.GetValue<string>()}.");
         var approval = await approve(made, statement.GetValue<string>());
         request["Approval"] = Convert.ToBase64String(approval.Span);
-        await callKms("RestoreRecords", request, cancel);
+        foreach (var warning in (await callKms("RestoreRecords", request, cancel))["Warnings"]?.AsArray() ?? [])
+        {
+            progress.Warning(Printable.Text($"{warning}"));
+        }
+
         await _kms.AskAsync(new() { Forget = [.. found.Select(record => record.Path)] }, cancel);
-        progress.Done($"restored {found.Count} of {wanted.Length} records");
     }
 
     /// <summary>Removes a record from the list of those that were set aside. The HSMs can then destroy the epoch keys that it needs.</summary>

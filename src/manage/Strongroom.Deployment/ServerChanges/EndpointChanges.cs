@@ -44,6 +44,29 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         await EndpointStart.WaitAsync(layout, progress, time, cancel);
     }
 
+    /// <summary>Gives this machine's endpoint a certificate from another CA. The arguments are files in PEM.</summary>
+    public void Install(string certificate, string key, string authority)
+    {
+        var files = new EndpointFiles(layout);
+        var own = new OwnCertificate(certificate, key, authority, files.Read() ?? throw EndpointFiles.Missing(layout), time.GetUtcNow());
+        using var turn = files.TakeTurn();
+        new EndpointAuthority(layout, files).Install(own);
+        progress.Done("this machine's endpoint, console, Vault API and KMIP use the certificate for new connections");
+        progress.Line($"Clients verify it with {files.Authority}.");
+    }
+
+    /// <summary>Keeps a routine renewal from replacing an installed certificate with one that clients may not trust.</summary>
+    public void RequireBuiltIn()
+    {
+        if (File.Exists(new EndpointFiles(layout).InstalledAuthority))
+        {
+            throw new RefusalException(
+                "The endpoint has a certificate from your own CA.",
+                "Renew it with `strongroom endpoint install-certificate`. To return to the deployment's CA, add --built-in."
+            );
+        }
+    }
+
     /// <summary>Issues a new certificate. Without names, the certificate keeps its present ones.</summary>
     /// <param name="replacesAuthority">Whether a new CA, with a new key, signs it.</param>
     public async Task CertifyAsync(string[] names, bool replacesAuthority, CancellationToken cancel)

@@ -75,7 +75,13 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             var isDue = record.AwaitsCertificate
                 ? local.Revision > 0 || (local.Home != RecordHome.File && Setting.Read(local.Committed, Setting.CommonIdentities) is not null)
                 : named != record && Authority.IsInUse;
-            return WithOrigins(isDue ? Issue(named with { AwaitsCertificate = false }) : record);
+            if (isDue)
+            {
+                record = Authority.HasInstalled(record.Address) ? record with { AwaitsCertificate = false } : Issue(named with { AwaitsCertificate = false });
+            }
+
+            Authority.AddRsa(record, time.GetUtcNow());
+            return WithOrigins(record);
         });
     }
 

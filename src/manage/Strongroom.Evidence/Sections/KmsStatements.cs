@@ -37,6 +37,7 @@ internal static class KmsStatements
         "DeleteKey",
         "DeleteExpiredKeyMaterial",
         .. "CreateKmipClient RenewKmipClient RevokeKmipClient CreateKmipKey DestroyKmipObject RestoreKmipObject DeleteKmipObject".Split(' '),
+        .. "RenameKmipObject RevokeKmipObject MoveKmipScope KmipImport".Split(' '),
         .. "KmipCreate KmipCreateKeyPair KmipRegister KmipReKey KmipActivate KmipRevoke KmipDestroy".Split(' '),
     ];
 

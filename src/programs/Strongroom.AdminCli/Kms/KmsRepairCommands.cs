@@ -24,6 +24,15 @@ internal static class KmsRepairCommands
         Required = true,
     };
 
+    private static readonly Option<string?> KmipObject = new("--kmip-object")
+    {
+        Description = "restore only this KMIP object, even if it was deleted and not set aside",
+        HelpName = "ID",
+    };
+    private static readonly Option<bool> WithoutTakenNames = new("--without-taken-names")
+    {
+        Description = "restore a KMIP object even if it loses names that other objects have now",
+    };
     private static readonly Option<string?> GiveUp = new("--give-up")
     {
         Description = "instead, give up a record that was set aside, such as keys/REGION/ID. The HSMs then no longer keep old epoch keys for it",
@@ -51,7 +60,7 @@ internal static class KmsRepairCommands
                 "Restore the records that were set aside from a backup. Needs the cluster's quorum of admins.",
                 "strongroom kms restore-records --from /srv/rescue --as admin",
                 RestoreAsync,
-                [CommandLineOptions.Directory, From, .. AdminCredentialsInput.Options]
+                [CommandLineOptions.Directory, From, KmipObject, WithoutTakenNames, .. AdminCredentialsInput.Options]
             ),
         ];
 
@@ -73,7 +82,8 @@ internal static class KmsRepairCommands
 
     private static async Task<int> RestoreAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await Repair(parsed, "to restore them", cancel).RestoreAsync(parsed.GetValue(From)!, cancel);
+        var (repair, folder) = (Repair(parsed, "to restore them", cancel), parsed.GetValue(From)!);
+        await (parsed.GetValue(KmipObject) is { } id ? repair.RestoreObjectAsync(folder, id, cancel) : repair.RestoreAsync(folder, cancel));
         return 0;
     }
 
@@ -99,5 +109,8 @@ internal static class KmsRepairCommands
             KmsPartnerCommands.AskAsync,
             Screen.Progress,
             TimeProvider.System
-        );
+        )
+        {
+            WithoutTakenNames = parsed.GetValue(WithoutTakenNames),
+        };
 }

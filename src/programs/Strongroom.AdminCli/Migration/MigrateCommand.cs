@@ -21,6 +21,7 @@ internal static class MigrateCommand
                 MigrateKmsCommand.Create(),
                 MigrateLocalKmsCommand.Create(),
                 MigrateTransitCommand.Create(),
+                MigrateKmipCommand.Create(),
             },
             "strongroom migrate pkcs11 --module /usr/lib/softhsm/libsofthsm2.so --dry-run"
         );

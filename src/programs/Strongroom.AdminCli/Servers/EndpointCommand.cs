@@ -35,6 +35,28 @@ internal static class EndpointCommand
     {
         Description = "first replace the CA and its key, for example after a theft. Clients refuse the endpoint until they have the new CA file",
     };
+    private static readonly Option<bool> BuiltIn = new("--built-in")
+    {
+        Description = "replace a certificate that `endpoint install-certificate` has installed",
+    };
+    private static readonly Option<string> Certificate = new("--certificate")
+    {
+        Description = "the certificate, followed by any intermediate CAs, in PEM",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<string> Key = new("--key")
+    {
+        Description = "its RSA or EC key, in PEM without a passphrase",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<string> Authority = new("--ca")
+    {
+        Description = "the root CA, in PEM",
+        HelpName = "FILE",
+        Required = true,
+    };
     private static readonly Option<bool> PlainHttp = new("--plain-http") { Description = "serve without TLS. Allowed only on loopback addresses" };
 
     public static Command Create() =>
@@ -60,7 +82,18 @@ internal static class EndpointCommand
                     CertifyAsync,
                     CommandLineOptions.Directory,
                     Names,
-                    NewCa
+                    NewCa,
+                    BuiltIn
+                ),
+                CommandLineOptions.Command(
+                    "install-certificate",
+                    "Use a certificate from your own CA for this machine's endpoint, console, Vault API and KMIP.",
+                    "strongroom endpoint install-certificate --certificate server.crt --key server.key --ca root.crt",
+                    InstallAsync,
+                    CommandLineOptions.Directory,
+                    Certificate,
+                    Key,
+                    Authority
                 ),
                 OriginsCommand.Create(),
                 ProxiesCommand.Create(),
@@ -88,8 +121,19 @@ internal static class EndpointCommand
 
     private static async Task<int> CertifyAsync(ParseResult parsed, CancellationToken cancel)
     {
+        if (!parsed.GetValue(BuiltIn))
+        {
+            Changes(parsed).RequireBuiltIn();
+        }
+
         await Changes(parsed).CertifyAsync(parsed.GetValue(Names) ?? [], parsed.GetValue(NewCa), cancel);
         return 0;
+    }
+
+    private static Task<int> InstallAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        Changes(parsed).Install(parsed.GetValue(Certificate)!, parsed.GetValue(Key)!, parsed.GetValue(Authority)!);
+        return Task.FromResult(0);
     }
 
     private static EndpointChanges Changes(ParseResult parsed) => new(parsed.Layout(), Screen.Progress, TimeProvider.System);

@@ -33,7 +33,7 @@ internal static class KmipClientCommands
     };
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = "the KMS key that encrypts its objects (default: the key of `kmip serve`)",
+        Description = "the KMS key of a new scope (default: the key of `kmip serve`)",
         HelpName = "KEY",
     };
     private static readonly Option<int?> Days = new("--days")
@@ -111,8 +111,9 @@ internal static class KmipClientCommands
                 KmipCommand.Time(one["NotAfter"]),
                 $"{one["Fingerprint"]}",
                 client.Text("KeyId").Split('/')[^1],
+                KmipCommand.Time(one["LastUsedDate"]),
             };
-        Results.Print(parsed, ["name", "user", "scope", "expires", "fingerprint", "KMS key"], [.. rows]);
+        Results.Print(parsed, ["name", "user", "scope", "expires", "fingerprint", "KMS key", "last used"], [.. rows]);
     }
 
     private static KmipEnrolment Enrolment(ParseResult parsed, KmsConnection kms, string name) =>

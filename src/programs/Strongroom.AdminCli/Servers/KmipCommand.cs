@@ -9,7 +9,7 @@ namespace Strongroom.AdminCli.Servers;
 /// <summary><c>strongroom kmip</c> serves KMIP and manages its objects. docs/use/kmip.md has instructions.</summary>
 internal static class KmipCommand
 {
-    private static readonly string[] Headings = ["id", "scope", "names", "type", "algorithm", "state", "created", "deletion"];
+    private static readonly string[] Headings = ["id", "scope", "names", "type", "algorithm", "state", "created", "deletion", "imported as"];
     private static readonly Option<int?> Port = new("--port")
     {
         Description = $"TCP port, on the endpoint's address (default: the present one, or {KmipSetup.DefaultPort})",
@@ -17,7 +17,7 @@ internal static class KmipCommand
     };
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = $"the KMS key for new clients (default: the present one, or {KmipSetup.DefaultKey}, which is created)",
+        Description = $"the KMS key for new scopes (default: the present one, or {KmipSetup.DefaultKey}, which is created)",
         HelpName = "KEY",
     };
     private static readonly Option<string> Client = new("--client")
@@ -36,9 +36,25 @@ internal static class KmipCommand
     private static readonly Option<bool> Destroyed = new("--destroyed") { Description = "only destroyed objects, which can still be restored" };
     private static readonly Option<string> Id = new("--id")
     {
-        Description = "the object's unique identifier",
+        Description = "the object's id, as `kmip list-objects` shows it",
         HelpName = "ID",
         Required = true,
+    };
+    private static readonly Option<string[]> NewNames = new("--name")
+    {
+        Description = "a name by which clients find the object. Repeat the option for several names",
+        HelpName = "NAME",
+        Required = true,
+    };
+    private static readonly Option<bool> Compromised = new("--compromised") { Description = "mark the key as compromised" };
+    private static readonly Option<bool> Force = new("--force") { Description = "destroy it although its scope has clients" };
+    private static readonly Option<bool> AllowGet = new("--allow-get")
+    {
+        Description = "also undo the attributes Sensitive and Extractable, so that clients can fetch it",
+    };
+    private static readonly Option<bool> WithoutTakenNames = new("--without-taken-names")
+    {
+        Description = "restore a KMIP object even if it loses names that other objects have now",
     };
     private static readonly Option<bool> Activate = new("--activate") { Description = "also undo a revocation, so that the object is active" };
 
@@ -48,7 +64,9 @@ internal static class KmipCommand
         Command[] commands =
         [
             Of("serve", "Serve KMIP, with the endpoint's certificate.", "", ServeAsync, Port, Key),
+            Of("disable", "Stop serving KMIP on all machines. Clients and objects are kept.", "", DisableAsync),
             .. KmipClientCommands.Create(),
+            .. KmipScopeCommands.Create(),
             Of(
                 "create-key",
                 "Create an AES-256 key for a client that only fetches keys, such as Ceph.",
@@ -59,8 +77,10 @@ internal static class KmipCommand
                 CommandLineOptions.Json
             ),
             Of("list-objects", "List the keys and secrets of KMIP clients.", "--scope mysql", ListAsync, Scope, Destroyed, CommandLineOptions.Json),
-            Of("destroy", "Destroy an object whose scope has no client. It can be restored for 30 days.", "--id ID", DestroyAsync, Id),
-            Of("restore", "Undo the destruction of an object.", "--id ID --activate", RestoreAsync, Id, Activate),
+            Of("rename", "Replace the names of an object.", "--id ID --name master", RenameAsync, Id, NewNames),
+            Of("revoke", "Deactivate an object. Clients can still fetch it to read their data.", "--id ID --compromised", RevokeAsync, Id, Compromised),
+            Of("destroy", "Destroy an object. It can be restored for 30 days.", "--id ID", DestroyAsync, Id, Force),
+            Of("restore", "Undo the destruction of an object.", "--id ID --activate", RestoreAsync, Id, Activate, AllowGet, WithoutTakenNames),
         ];
         Array.ForEach(commands, group.Add);
         return ExampleHelp.Add(group, "strongroom kmip serve");
@@ -96,7 +116,7 @@ internal static class KmipCommand
     private static async Task ServeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
         var settings = await new KmipSetup(parsed.Layout(), TimeProvider.System).ServeAsync(kms, parsed.GetValue(Port), parsed.GetValue(Key), cancel);
-        Screen.Done($"KMIP is served at {settings.Listens}; the objects of new clients are encrypted under {settings.Key}");
+        Screen.Done($"KMIP is served at {settings.Listens}; the objects of new scopes are encrypted under {settings.Key}");
         Screen.Line("Next:");
         Screen.Command(OwnCommand.In(parsed.Layout(), "iam user create", "--user", "database"));
         Screen.Command(OwnCommand.In(parsed.Layout(), "kmip create-client", "--user", "database"));
@@ -124,6 +144,7 @@ internal static class KmipCommand
             one.Text("State"),
             Time(one["CreationDate"]),
             Time(one["DeletionDate"]),
+            one.OptionalText("UniqueIdentifier") is { } own && own != one.Text("ObjectId") ? own : "",
         ];
 
     // Clients choose the names, so they can contain control characters.
@@ -133,10 +154,34 @@ internal static class KmipCommand
         return names with { Text = Printable.Text(names.Text) };
     }
 
+    private static Task DisableAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
+    {
+        new KmipSetup(parsed.Layout(), TimeProvider.System).Disable();
+        Screen.Done("all machines stop serving KMIP within seconds; clients and objects are kept");
+        return Task.CompletedTask;
+    }
+
+    private static async Task RenameAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
+    {
+        var names = Members.Array(parsed.GetValue(NewNames)!.Select(name => (JsonNode)name));
+        var renamed = await kms.CallJsonAsync("RenameKmipObject", new() { ["ObjectId"] = parsed.GetValue(Id), ["Names"] = names }, cancel);
+        Screen.Done($"{renamed["ObjectId"]} of the scope {renamed["Scope"]} has these names: {Names(renamed, "Names").Text}");
+    }
+
+    private static async Task RevokeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
+    {
+        var revoked = await kms.CallJsonAsync(
+            "RevokeKmipObject",
+            new() { ["ObjectId"] = parsed.GetValue(Id), ["Compromised"] = parsed.GetValue(Compromised) },
+            cancel
+        );
+        Screen.Done($"{revoked["ObjectId"]} of the scope {revoked["Scope"]} is {revoked["State"]}. Clients can still fetch it, so let them rotate their key");
+    }
+
     private static async Task DestroyAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
-        var destroyed = await kms.CallJsonAsync("DestroyKmipObject", new() { ["ObjectId"] = parsed.GetValue(Id) }, cancel);
-        Screen.Done($"{destroyed["ObjectId"]} is destroyed. You can undo this until {Time(destroyed["DeletionDate"]).Text}:");
+        var destroyed = await kms.CallJsonAsync("DestroyKmipObject", new() { ["ObjectId"] = parsed.GetValue(Id), ["Force"] = parsed.GetValue(Force) }, cancel);
+        Screen.Done($"{destroyed["ObjectId"]} of the scope {destroyed["Scope"]} is destroyed. You can undo this until {Time(destroyed["DeletionDate"]).Text}:");
         Screen.Command(OwnCommand.In(parsed.Layout(), "kmip restore", "--id", destroyed.Text("ObjectId")));
     }
 
@@ -144,10 +189,32 @@ internal static class KmipCommand
     {
         var restored = await kms.CallJsonAsync(
             "RestoreKmipObject",
-            new() { ["ObjectId"] = parsed.GetValue(Id), ["Activate"] = parsed.GetValue(Activate) },
+            new()
+            {
+                ["ObjectId"] = parsed.GetValue(Id),
+                ["Activate"] = parsed.GetValue(Activate),
+                ["AllowGet"] = parsed.GetValue(AllowGet),
+                ["KeepNames"] = !parsed.GetValue(WithoutTakenNames),
+            },
             cancel
         );
-        Screen.Done($"{restored["ObjectId"]} is available in the scope {restored["Scope"]}, with the state {restored["State"]}");
+        if (!restored.Flag("ForbidsGet"))
+        {
+            Screen.Done($"{restored["ObjectId"]} is available in the scope {restored["Scope"]}, with the state {restored["State"]}");
+        }
+        else if (parsed.GetValue(AllowGet))
+        {
+            throw new RefusalException(
+                $"{restored["ObjectId"]} was generated as sensitive or not extractable, and stays so. Its state is {restored["State"]}."
+            );
+        }
+        else
+        {
+            Screen.Warning(
+                $"{restored["ObjectId"]} is {restored["State"]}, but clients can't fetch it: it is sensitive or not extractable. To undo that, add --allow-get."
+            );
+        }
+
         if (restored.Texts("LostNames") is not [])
         {
             Screen.Warning($"It has lost these names, because other objects have them now: {Names(restored, "LostNames").Text}");

@@ -12,6 +12,7 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
 {
     private const string Key = "key/",
         KeyOrAlias = "key/ alias/",
+        Scope = "scope/",
         None = "*",
         Any = "",
         Context = "kms:EncryptionContextKeys kms:EncryptionContext:",
@@ -51,10 +52,11 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
         ("kms", "TagResource", $"{Key} {None}", ""),
         ("kms", "ListKeys ListAliases ListRetirableGrants RestoreRecords", None, ""),
         ("kms", "CreateCustomKeyStore UpdateCustomKeyStore DescribeCustomKeyStores ConnectCustomKeyStore DisconnectCustomKeyStore", None, ""),
-        ("kms", "DeleteCustomKeyStore CreateKmipClient RenewKmipClient RevokeKmipClient ListKmipClients", None, ""),
-        ("kms", "CreateKmipKey ListKmipObjects DestroyKmipObject RestoreKmipObject", None, ""),
+        ("kms", "DeleteCustomKeyStore ListKmipClients ListKmipScopes", None, ""),
+        ("kms", "CreateKmipClient RenewKmipClient RevokeKmipClient MoveKmipScope CreateKmipKey ListKmipObjects", $"{Scope} {None}", ""),
+        ("kms", "RenameKmipObject RevokeKmipObject DestroyKmipObject RestoreKmipObject UnlockKmipObject", $"{Scope} {None}", ""),
         ("kmip", "Create CreateKeyPair Register ReKey Locate Check Get GetAttributes GetAttributeList Encrypt Decrypt", Any, ""),
-        ("kmip", "AddAttribute ModifyAttribute DeleteAttribute SetAttribute Activate Revoke Destroy", Any, ""),
+        ("kmip", "AddAttribute ModifyAttribute DeleteAttribute SetAttribute Activate Revoke Destroy Import GetSensitive", Any, ""),
         ("sts", "AssumeRoleWithWebIdentity", "role/", "sts:RoleSessionName"),
         ("sts", "AssumeRole TagSession", "role/", "sts:ExternalId sts:RoleSessionName"),
         ("cloudhsm", "CreateCluster", $"backup/ {None}", ""),
@@ -88,7 +90,10 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
     private static readonly FrozenSet<string> Listed = All.Values.SelectMany(action => action.Keys).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The service in the ARNs of its resources.</summary>
-    internal string OwnerOfResources => Name.Split(':')[0] is var service and not "sts" ? service : "iam";
+    internal string OwnerOfResources =>
+        Resources[0] == Scope ? "kmip"
+        : Name.Split(':')[0] is var service and not "sts" ? service
+        : "iam";
 
     /// <summary>Whether the table has every action that AWS has for the service of this action or pattern.</summary>
     internal static bool IsComplete(string action) =>

@@ -13,7 +13,7 @@ public sealed record ServiceSettings(string Service, string Machine, int Port)
     /// <summary>For Vault's API: the region whose keys it uses.</summary>
     public string? Region { get; init; }
 
-    /// <summary>For KMIP: the KMS key for new clients.</summary>
+    /// <summary>For KMIP: the KMS key for new scopes.</summary>
     public string? Key { get; init; }
 
     /// <summary>Returns this machine's own settings, or else those of another machine. Returns null if the service is off.</summary>

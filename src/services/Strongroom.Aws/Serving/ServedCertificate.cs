@@ -51,6 +51,24 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
         }
     }
 
+    /// <summary>Returns a certificate without which the server works too. Null if it is missing or unusable.</summary>
+    public SslStreamCertificateContext? Find()
+    {
+        try
+        {
+            return File.Exists(certificate) ? Current : null;
+        }
+        catch (CryptographicException unusable)
+        {
+            if (Interlocked.Exchange(ref _loggedCause, unusable.Message) != unusable.Message)
+            {
+                log.RenewalRefused(unusable.Message);
+            }
+
+            return null;
+        }
+    }
+
     /// <exception cref="CryptographicException">A server could not use the files.</exception>
     public static void Check(string certificate, string key) => _ = new ServedCertificate(certificate, key, NullLogger.Instance).Current;
 

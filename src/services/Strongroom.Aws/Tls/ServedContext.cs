@@ -6,11 +6,12 @@ namespace Strongroom.Aws.Tls;
 
 /// <summary>The context of libssl that the connections of one listener share. It is replaced when the certificate is renewed.</summary>
 /// <param name="certificate">Called for each connection. Returns the same object until the certificate is renewed.</param>
+/// <param name="second">The same for an optional certificate with another type of key.</param>
 /// <exception cref="System.Security.Cryptography.CryptographicException">The certificate or its key can't be used.</exception>
-public sealed class ServedContext(Func<SslStreamCertificateContext> certificate, TlsOptions options)
+public sealed class ServedContext(Func<SslStreamCertificateContext> certificate, TlsOptions options, Func<SslStreamCertificateContext?>? second = null)
 {
     // Replaced as a whole. The garbage collector frees the old context after its last connection has ended.
-    private volatile Served _served = Load(certificate(), options);
+    private volatile Served _served = Load(certificate(), second?.Invoke(), options);
 
     /// <summary>A context's ticket key can decrypt recorded sessions of TLS 1.2, so a context is replaced at this age.</summary>
     internal TimeSpan Lifetime { get; set; } = TimeSpan.FromHours(1);
@@ -19,18 +20,31 @@ public sealed class ServedContext(Func<SslStreamCertificateContext> certificate,
     {
         get
         {
-            var (current, served) = (certificate(), _served);
-            if (served.Certificate != current || Stopwatch.GetElapsedTime(served.LoadedAt) > Lifetime)
+            var (current, other, served) = (certificate(), second?.Invoke(), _served);
+            if (served.Certificate != current || served.Second != other || Stopwatch.GetElapsedTime(served.LoadedAt) > Lifetime)
             {
-                _served = served = Load(current, options);
+                _served = served = Load(current, other, options);
             }
 
             return served.Context;
         }
     }
 
-    private static Served Load(SslStreamCertificateContext certificate, TlsOptions options) =>
-        new(certificate, new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, options), Stopwatch.GetTimestamp());
+    private static Served Load(SslStreamCertificateContext certificate, SslStreamCertificateContext? second, TlsOptions options)
+    {
+        var served = new Served(
+            certificate,
+            second,
+            new TlsContext(certificate.TargetCertificate, certificate.IntermediateCertificates, options),
+            Stopwatch.GetTimestamp()
+        );
+        if (second is not null)
+        {
+            served.Context.AddCertificate(second.TargetCertificate);
+        }
 
-    private sealed record Served(SslStreamCertificateContext Certificate, TlsContext Context, long LoadedAt);
+        return served;
+    }
+
+    private sealed record Served(SslStreamCertificateContext Certificate, SslStreamCertificateContext? Second, TlsContext Context, long LoadedAt);
 }

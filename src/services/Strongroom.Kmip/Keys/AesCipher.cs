@@ -87,7 +87,7 @@ internal static class AesCipher
             ?? (
                 size == 0 || (encrypts && random != 0)
                     ? System.Security.Cryptography.RandomNumberGenerator.GetBytes(size)
-                    : throw Refusals.Of(Reason.MissingInitializationVector, "This mode needs IvCounterNonce.")
+                    : throw Refusals.Of(Reason.InvalidMessage, "This mode needs IvCounterNonce.")
             );
     }
 }

@@ -21,11 +21,8 @@ public static class KmipCipher
         parameters.Only(AttributeRule.CipherFields);
         return (attributes.Type, attributes[CryptographicAlgorithm]?.Choice<Algorithm>(), request.Operation) switch
         {
-            (ObjectType.SymmetricKey, Algorithm.Aes, _) when ObjectContent.MaterialOf(content).Material is { Length: 16 or 24 or 32 } key => AesCipher.Run(
-                request,
-                parameters,
-                key.Span
-            ),
+            (ObjectType.SymmetricKey, Algorithm.Aes, _) when ObjectContent.MaterialOf(content) is (KeyFormat.Raw, { Length: 16 or 24 or 32 } key) =>
+                AesCipher.Run(request, parameters, key.Span),
             (ObjectType.PublicKey, Algorithm.Rsa, Operation.Encrypt) or (ObjectType.PrivateKey, Algorithm.Rsa, Operation.Decrypt) =>
             [
                 Ttlv.Of(Data, RunRsa(request, parameters, attributes, content)),

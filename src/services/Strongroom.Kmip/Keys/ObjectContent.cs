@@ -8,11 +8,16 @@ public static class ObjectContent
     private const int MaxSize = 64 * 1024,
         Password = 1;
 
-    /// <summary>Reads the object of Register, and adds the attributes that follow from it.</summary>
-    public static Ttlv Read(Ttlv request, AttributeSet attributes)
+    /// <summary>Returns the object in a payload.</summary>
+    public static Ttlv In(Ttlv payload, ObjectType type) =>
+        Array.Exists(payload.Items, field => Operations.Contents.Contains(field.Tag) && field.Tag != TagOf(type))
+            ? throw Refusals.Invalid($"The object is not a {type}.")
+            : payload.Require(TagOf(type), ItemType.Structure);
+
+    /// <summary>Reads the object of Register or Import, and adds the attributes that follow from it.</summary>
+    public static Ttlv Read(Ttlv given, AttributeSet attributes)
     {
         var type = attributes.Type;
-        var given = request.Only(KmipTag.ObjectType, TemplateAttribute, Attributes, TagOf(type)).Require(TagOf(type), ItemType.Structure);
         if (TtlvCodec.SizeOf(given) > MaxSize)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"An object can have at most {MaxSize} bytes.");
@@ -23,6 +28,12 @@ public static class ObjectContent
             case ObjectType.Template:
                 new AttributeSet().Include(given.Only(KmipTag.Attribute).Items.Select(KmipAttribute.Read));
                 attributes.Include(given.Items.Select(KmipAttribute.Read).Where(one => one.Value.Tag == Name));
+                return given;
+            case ObjectType.Certificate:
+                given.Only(CertificateType, CertificateValue);
+                return Ttlv.Of(given.Tag, given.Require(CertificateType, ItemType.Enumeration), given.Require(CertificateValue, ItemType.ByteString));
+            case ObjectType.SplitKey:
+                ReadBlock(given, attributes);
                 return given;
             case ObjectType.OpaqueObject:
                 given.Only(OpaqueDataType, OpaqueDataValue);
@@ -56,30 +67,43 @@ public static class ObjectContent
     /// <summary>Returns the content in the format that Get asks for.</summary>
     public static Ttlv Export(Ttlv content, AttributeSet attributes, KmipRequest request)
     {
-        // Objects are registered unwrapped, so both values mean the same.
-        request.Payload.Choice<Wrapping>(KeyWrapType);
-        if (request.Payload.Choice<KeyFormat>(KeyFormatType) is not { } wanted || (content.Tag, wanted) == (OpaqueObject, KeyFormat.Opaque))
+        var block = content.Find(KeyBlock, null);
+        if (request.Payload.Choice<WrapType>(KeyWrapType) == WrapType.NotWrapped && IsWrapped(content))
+        {
+            throw Wrapped;
+        }
+
+        if (
+            request.Payload.Find(KeyFormatType, ItemType.Enumeration)?.Number == block?.Require(KeyFormatType, null).Number
+            || request.Payload.Choice<KeyFormat>(KeyFormatType) is not { } wanted
+            || (content.Tag, wanted) is (OpaqueObject, KeyFormat.Opaque) or (Certificate, KeyFormat.Raw or KeyFormat.X509)
+        )
         {
             return content;
         }
 
-        var (format, material) = content.All(KeyBlock) is [] ? throw Unsupported(wanted) : MaterialOf(content);
+        var (format, material) = block is null || content.Tag == SplitKey ? throw Unsupported(wanted) : MaterialOf(content);
         var converted = (attributes.Type, wanted) switch
         {
             _ when wanted == format => material,
-            (ObjectType.SymmetricKey, KeyFormat.TransparentSymmetricKey or KeyFormat.Opaque) or (ObjectType.SecretData, KeyFormat.Raw or KeyFormat.Opaque) =>
-                material,
+            (ObjectType.SymmetricKey, KeyFormat.Raw or KeyFormat.TransparentSymmetricKey or KeyFormat.Opaque)
+            or (ObjectType.SecretData, KeyFormat.Raw or KeyFormat.Opaque) => material,
             (ObjectType.PublicKey or ObjectType.PrivateKey, _) => AsymmetricKeys.Convert(attributes, format, material.Span, wanted, request.Batch),
             _ => throw Unsupported(wanted),
         };
         return Ttlv.Of(content.Tag, content.Find(SecretDataType, null), Block(wanted, converted, attributes));
     }
 
+    public static bool IsWrapped(Ttlv content) => content.Find(KeyBlock, null)?.Find(KeyWrappingData, ItemType.Structure) is not null;
+
+    internal static AwsException Wrapped =>
+        Refusals.Of(Reason.FeatureNotSupported, "The object was stored wrapped, so the server can only return it as it came.");
+
     internal static (KeyFormat Format, ReadOnlyMemory<byte> Material) MaterialOf(Ttlv content)
     {
-        var block = content.Require(KeyBlock, ItemType.Structure);
+        var block = IsWrapped(content) ? throw Wrapped : content.Require(KeyBlock, ItemType.Structure);
         var format = block.Require(KeyFormatType, null).Choice<KeyFormat>();
-        var material = block.Require(KeyValue, null).Only(KeyMaterial).Require(KeyMaterial, null);
+        var material = block.Require(KeyValue, null).Only(KeyMaterial, KmipTag.Attribute, Attributes).Require(KeyMaterial, null);
         return format == KeyFormat.TransparentSymmetricKey
             ? (KeyFormat.Raw, material.Only(Key).Require(Key, ItemType.ByteString).Bytes)
             : (format, material.Expect(ItemType.ByteString).Bytes);
@@ -93,22 +117,34 @@ public static class ObjectContent
     private static Ttlv ReadBlock(Ttlv given, AttributeSet attributes)
     {
         // pg_tde sends a KeyCompressionType with AES keys. It only describes the points of EC keys, which are stored as they come.
-        var block = given.Require(KeyBlock, null).Only(KeyFormatType, KeyCompressionType, KeyValue, CryptographicAlgorithm, CryptographicLength);
+        var block = given
+            .Require(KeyBlock, null)
+            .Only(KeyFormatType, KeyCompressionType, KeyValue, CryptographicAlgorithm, CryptographicLength, KeyWrappingData);
         foreach (var field in block.Items.Where(field => field.Tag is CryptographicAlgorithm or CryptographicLength))
         {
             attributes.Fix(field);
         }
 
+        // The server does not need to understand a key in order to return it.
+        var value = block.Require(KeyValue, null);
+        if (block.Require(KeyFormatType, ItemType.Enumeration).Number > (int)KeyFormat.TransparentSymmetricKey || IsWrapped(given))
+        {
+            return Ttlv.Of(given.Tag, block);
+        }
+
+        // The length says nothing about opaque bytes: Rook stores 128 of them with the length 256.
         var (format, material) = MaterialOf(given);
         if (
             attributes.Type == ObjectType.SymmetricKey
+            && format != KeyFormat.Opaque
             && (format != KeyFormat.Raw ? throw Unsupported(format) : SymmetricKeys.SizeOf(attributes) != material.Length)
         )
         {
             throw Refusals.Invalid($"The key has {material.Length} bytes, which does not fit its Cryptographic Length.");
         }
 
-        return OfKey(format, material, attributes);
+        var plain = OfKey(format, material, attributes);
+        return value.Items.Length > 1 ? Ttlv.Of(given.Tag, block) : plain;
     }
 
     private static Ttlv Block(KeyFormat format, ReadOnlyMemory<byte> material, AttributeSet attributes) =>
@@ -119,10 +155,4 @@ public static class ObjectContent
             attributes.Type == ObjectType.SecretData ? attributes[CryptographicAlgorithm] : attributes.Require(CryptographicAlgorithm),
             attributes.Type == ObjectType.SecretData ? attributes[CryptographicLength] : attributes.Require(CryptographicLength)
         );
-
-    private enum Wrapping
-    {
-        NotWrapped = 1,
-        AsRegistered = 2,
-    }
 }

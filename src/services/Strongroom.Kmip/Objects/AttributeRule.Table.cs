@@ -35,6 +35,7 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
         RandomIv,
         IvLength,
         TagLength,
+        SaltLength,
         MaskGenerator,
         MaskGeneratorHashingAlgorithm,
         PSource,
@@ -64,6 +65,7 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
         new(Extractable, ItemType.Boolean, Stricter),
         new(Fresh, ItemType.Boolean, AtCreation),
         new(InitialDate, ItemType.DateTime, Never),
+        new(KeyFormatType, ItemType.Enumeration, AtCreation),
         new(LastChangeDate, ItemType.DateTime, Never),
         new(LeaseTime, ItemType.Interval, Never),
         new(Link, ItemType.Structure, Always, Several, KmipTag.LinkType, LinkedObjectIdentifier),
@@ -74,9 +76,11 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
         new(OriginalCreationDate, ItemType.DateTime, AtCreation),
         new(ProcessStartDate, ItemType.DateTime, BeforeDate),
         new(ProtectStopDate, ItemType.DateTime, BeforeDate),
+        new(ProtectionStorageMask, ItemType.Integer, Never),
         new(RandomNumberGenerator, ItemType.Structure, Never, One, RngAlgorithm),
         new(RevocationReason, ItemType.Structure, Never, One, RevocationReasonCode, RevocationMessage),
         new(Sensitive, ItemType.Boolean, Stricter),
+        new(ShortUniqueIdentifier, ItemType.ByteString, Never),
         new(State, ItemType.Enumeration, Never),
         new(UsageLimits, ItemType.Structure, AtCreation, One, UsageLimitsTotal, UsageLimitsCount, UsageLimitsUnit),
     ];
@@ -106,7 +110,7 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
         field switch
         {
             AlternativeNameValue or ApplicationNamespace or ApplicationData or LinkedObjectIdentifier or NameValue or RevocationMessage => ItemType.TextString,
-            Qlength or IvLength or TagLength => ItemType.Integer,
+            Qlength or IvLength or TagLength or SaltLength => ItemType.Integer,
             UsageLimitsTotal or UsageLimitsCount => ItemType.LongInteger,
             DigestValue or PSource => ItemType.ByteString,
             RandomIv => ItemType.Boolean,

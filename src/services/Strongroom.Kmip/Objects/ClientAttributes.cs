@@ -57,7 +57,11 @@ public static class ClientAttributes
         var isAdded = request.Operation == Operation.AddAttribute;
         var changed = Find(set, given.Name, isAdded || request.Version >= 20 ? null : given.Index, current) switch
         {
-            _ when !IsSettable(set, given, now) => throw ReadOnly(given),
+            _ when !IsSettable(set, given, now) => throw (
+                given.Rule?.Settable == Settable.BeforeDate
+                    ? Refusals.Of(Reason.WrongKeyLifecycleState, $"The object's state no longer allows a change of {given.Name}.")
+                    : ReadOnly(given)
+            ),
             [_, ..] when isAdded && given.Rule is { IsMultiple: false } => throw Refusals.Of(
                 Reason.AttributeSingleValued,
                 $"The object already has the attribute {given.Name}."

@@ -13,6 +13,9 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
     /// <summary>Null for a custom attribute.</summary>
     internal AttributeRule? Rule => AttributeRule.ByTag.GetValueOrDefault(Value.Tag);
 
+    /// <summary>Whether only servers set this attribute.</summary>
+    public bool IsOfServer => Rule?.Settable == Settable.Never;
+
     /// <summary>Reads an attribute in the form of any version.</summary>
     public static KmipAttribute Read(Ttlv item)
     {
@@ -34,7 +37,7 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             _ => NamePart(item),
         };
 
-    public bool IsIn(int version) => Versions.Has(version, Value.Tag) && (version >= 20 || !Name.Contains('\n'));
+    public bool IsIn(int version) => Versions.Has(version, Value.Tag) && (version >= 20 || (!Name.Contains('\n') && Value.Tag != KeyFormatType));
 
     public Ttlv Write(int version)
     {

@@ -20,6 +20,18 @@ public static class Lifecycle
     /// <param name="isGenerated">False if a client has registered the object.</param>
     public static void Begin(this AttributeSet set, string id, bool isGenerated, DateTimeOffset now)
     {
+        // The digest has the format, so it is not stored twice.
+        if (
+            set[KeyFormatType] is { } wanted
+            && set[Digest]?.Find(KeyFormatType, null) is { } format
+            && wanted.Number != format.Number
+            && (wanted.Number, format.Number) != ((int)KeyFormat.TransparentSymmetricKey, (int)KeyFormat.Raw)
+        )
+        {
+            throw Refusals.Of(Reason.KeyFormatTypeNotSupported, "The object is stored in another format. Ask for this format in Get.");
+        }
+
+        set.Remove(KeyFormatType);
         set.Set(Ttlv.Of(UniqueIdentifier, id));
         set.Set(Ttlv.Of(State, ObjectState.PreActive));
         set.Set(Ttlv.Of(InitialDate, now));
@@ -32,6 +44,27 @@ public static class Lifecycle
         {
             set.Set(Ttlv.Of(OriginalCreationDate, now));
             set.Set(Ttlv.Of(RandomNumberGenerator, Ttlv.Of(RngAlgorithm, ItemType.Enumeration, 3))); // DRBG
+        }
+    }
+
+    /// <summary>Gives an imported object the state and history that it had on its former server.</summary>
+    public static void Continue(this AttributeSet set, IEnumerable<KmipAttribute> given)
+    {
+        foreach (var value in given.Select(one => one.Value))
+        {
+            switch (value.Tag)
+            {
+                case DestroyDate:
+                case State when value.Choice<ObjectState>() >= ObjectState.Destroyed:
+                    throw Refusals.Invalid("A destroyed object can't be imported.");
+                case UniqueIdentifier:
+                    set.Fix(value);
+                    break;
+                case State or InitialDate or CompromiseDate or CompromiseOccurrenceDate or RevocationReason:
+                case UsageLimits when value.All(UsageLimitsCount) is not []:
+                    set.Set(value);
+                    break;
+            }
         }
     }
 

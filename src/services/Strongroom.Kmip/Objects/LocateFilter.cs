@@ -46,6 +46,31 @@ public sealed class LocateFilter
 
     public string? Id { get; }
 
+    /// <summary>Texts that every match has, for the index.</summary>
+    public IEnumerable<string> Texts => _wanted.SelectMany(same => same).SelectMany(TextsIn);
+
+    /// <summary>The conditions, for the log. It gets only the values that identify an object, because clients can put secrets into others.</summary>
+    public string Summary =>
+        Refusals.Shorten(
+            string.Join(
+                ", ",
+                _wanted.Select(same =>
+                    same.Key switch
+                    {
+                        "Name" => $"Name={Name}",
+                        "Unique Identifier" or "Object Group" => $"{same.Key}={same.First().Text}",
+                        var other => other,
+                    }
+                )
+            )
+        );
+
+    /// <summary>Returns the texts in attributes, except for names and identifiers, which have their own indexes.</summary>
+    public static IEnumerable<string> TextsIn(Ttlv item) =>
+        item.Tag is AttributeName or VendorIdentification or NameValue or UniqueIdentifier ? []
+        : item.Type == ItemType.TextString ? [item.Text]
+        : item.Items.SelectMany(TextsIn);
+
     public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now) =>
         (_storage & (isDestroyed ? Destroyed : Online)) != 0
         && (

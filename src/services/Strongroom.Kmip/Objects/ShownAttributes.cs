@@ -16,6 +16,12 @@ public sealed class ShownAttributes
         _set.Set(Ttlv.Of(LeaseTime, ItemType.Interval, Usage.LeaseSeconds));
         _set.SetDefault(Ttlv.Of(Sensitive, false));
         _set.SetDefault(Ttlv.Of(Extractable, true));
+        _set.Set(Ttlv.Of(ProtectionStorageMask, Operations.InSoftware));
+        _set.Set(Ttlv.Of(ShortUniqueIdentifier, System.Security.Cryptography.SHA256.HashData(_set[UniqueIdentifier]!.Bytes.Span).AsMemory(0, 16)));
+        if (_set[Digest]?.Find(KeyFormatType, null) is { } format)
+        {
+            _set.Set(format);
+        }
     }
 
     internal IEnumerable<KmipAttribute> Named(string name) => _set.All.Where(one => one.Name == name);
@@ -24,7 +30,7 @@ public sealed class ShownAttributes
     public IEnumerable<Ttlv> Get(Ttlv request, int version)
     {
         string[] names = [.. request.Items.Where(item => item.Tag != UniqueIdentifier).Select(KmipAttribute.ReadName).Distinct()];
-        var chosen = names is [] ? _set.All.Where(IsSentUnasked).OrderBy(one => one.Rule?.Rank) : names.SelectMany(Named);
+        var chosen = names is [] ? _set.All.Where(one => version >= 21 || IsSentUnasked(one)).OrderBy(one => one.Rule?.Rank) : names.SelectMany(Named);
         var written = chosen.Where(one => one.IsIn(version)).Select(one => one.Write(version));
         return version < 20 ? written : [Ttlv.Of(Attributes, written)];
     }
@@ -39,7 +45,7 @@ public sealed class ShownAttributes
             .Select(one => one.WriteName(version));
 
     // PyKMIP fails on these attributes, and on nearly all others that are newer than KMIP 1.1. So they are sent without being named only if a
-    // client has used a newer attribute on this object.
+    // client has used a newer attribute on this object. PyKMIP does not speak 2.1.
     private bool IsSentUnasked(KmipAttribute one) =>
         one.Value.Tag switch
         {
@@ -47,6 +53,7 @@ public sealed class ShownAttributes
             Extractable => one.Value.Number == 0,
             AlwaysSensitive or NeverExtractable => _hasNewerOnes && one.Value.Number == 1,
             RevocationReason or OriginalCreationDate or RandomNumberGenerator => _hasNewerOnes,
+            KeyFormatType or ProtectionStorageMask or ShortUniqueIdentifier => false,
             _ => true,
         };
 }

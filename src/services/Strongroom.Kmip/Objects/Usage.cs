@@ -6,11 +6,13 @@ namespace Strongroom.Kmip.Objects;
 public static class Usage
 {
     public const int Encrypt = 0x4,
-        Decrypt = 0x8;
+        Decrypt = 0x8,
+        WrapKey = 0x10,
+        UnwrapKey = 0x20;
     internal const int LeaseSeconds = 3600;
 
     // Sign, Encrypt, Wrap Key, MAC Generate, Certificate Sign and CRL Sign.
-    private const int Protecting = 0x1 | Encrypt | 0x10 | 0x80 | 0x1000 | 0x2000;
+    private const int Protecting = 0x1 | Encrypt | WrapKey | 0x80 | 0x1000 | 0x2000;
 
     private enum Unit
     {
@@ -19,12 +21,24 @@ public static class Usage
     }
 
     /// <summary>Get needs neither a state nor a usage, because some databases never activate their keys.</summary>
-    public static void RequireExportable(this AttributeSet set)
+    public static void RequireExportable(this AttributeSet set, bool isWrapped)
     {
-        if (set[Extractable]?.Number == 0 || set[Sensitive]?.Number == 1)
+        if (set[Extractable]?.Number == 0 || (set[Sensitive]?.Number == 1 && !isWrapped))
         {
-            throw Refusals.Of(set[Extractable]?.Number == 0 ? Reason.NotExtractable : Reason.Sensitive, "The object is sensitive or not extractable.");
+            throw Refusals.Of(
+                set[Extractable]?.Number == 0 ? Reason.NotExtractable : Reason.Sensitive,
+                "The object is sensitive or not extractable. If that is a mistake, see: strongroom kmip restore --allow-get"
+            );
         }
+    }
+
+    public static bool ForbidsGet(this AttributeSet set) => set[Extractable]?.Number == 0 || set[Sensitive]?.Number == 1;
+
+    /// <summary>Removes Sensitive and Extractable. A key that was generated with one of them keeps it, because no client can depend on fetching it.</summary>
+    public static void AllowGet(this AttributeSet set)
+    {
+        var (staysSensitive, staysInside) = (set[AlwaysSensitive]?.Number == 1, set[NeverExtractable]?.Number == 1);
+        set.Remove(one => (one.Value.Tag == Sensitive && !staysSensitive) || (one.Value.Tag == Extractable && !staysInside));
     }
 
     /// <summary>Only an active key protects new data. A revoked key still decrypts.</summary>
@@ -56,7 +70,7 @@ public static class Usage
             || request.Find(LeaseTime, ItemType.Interval)?.Number > LeaseSeconds
         )
         {
-            throw Refusals.Of(Reason.UsageLimitExceeded, "The request exceeds the object's Usage Limits or Lease Time.");
+            throw Refusals.Of(Reason.PermissionDenied, "The request exceeds the object's Usage Limits or Lease Time.");
         }
     }
 
@@ -69,7 +83,7 @@ public static class Usage
             : request.All(CorrelationValue) is [] ? 1
             : 0;
         var left = limits.Require(UsageLimitsCount, null).Number;
-        SetCount(set, limits, left >= used ? left - used : throw Refusals.Of(Reason.UsageLimitExceeded, "The request exceeds the object's Usage Limits."));
+        SetCount(set, limits, left >= used ? left - used : throw Refusals.Of(Reason.PermissionDenied, "The request exceeds the object's Usage Limits."));
     }
 
     // Section 3.21: the server sets the count of a new object, whatever the client has sent.

@@ -55,16 +55,28 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return key;
     }
 
-    /// <summary>Returns the key for a new KMIP client. A client works like a grant without constraints, so policies must allow kms:CreateGrant.</summary>
-    public KnownKey RequireNewKmipClient(AwsCall call)
+    /// <summary>Returns a key of a KMIP scope. A client works like a grant without constraints, so policies must allow kms:CreateGrant.</summary>
+    public KnownKey RequireKmipGrant(AwsCall call, string name)
     {
-        var (key, alias) = Named(call, OperationRule.Of("CreateGrant") with { TakesAlias = true, OtherAccounts = false }, call.Input.Text("KeyId"));
+        var (key, alias) = Named(call, OperationRule.Of("CreateGrant") with { TakesAlias = true, OtherAccounts = false }, name);
         call.IsAbout(key.Arn);
         SetConditions(call, "CreateGrant", key.Record, null, alias);
         call.Rights.Context["kms:GrantOperations"] = ["Decrypt", "GenerateDataKey", "GenerateDataKeyPair"];
         if (Decide(call, "kms:CreateGrant", key) is var (own, byKey) && (own == Decision.Denied || byKey.IsDenied || !IsAllowed(call, key, own, byKey)))
         {
-            throw call.Rights.Denied("kms:CreateGrant", key.Arn, "which a new KMIP client needs");
+            throw call.Rights.Denied("kms:CreateGrant", key.Arn, "which encrypts the objects of the KMIP scope");
+        }
+
+        return key;
+    }
+
+    /// <summary>Returns the key for a scope's new objects. The caller also needs the permission for each key that the scope has now.</summary>
+    public KnownKey RequireForKmipScope(AwsCall call, Kmip.KmipScope scope, string name)
+    {
+        var key = RequireKmipGrant(call, name);
+        foreach (var other in state.Kmip.KeysOf(scope).Except([key.Record.Id]))
+        {
+            RequireKmipGrant(call, other);
         }
 
         KeyStates.Require(key.Record, KeyNeed.Usable, state.IsAvailable(key.Record));

@@ -8,7 +8,7 @@ internal sealed class KeyPermissions
 {
     private const string ByPolicies = "Policies",
         ByGrant = "A grant";
-    private const Known Facts = Known.Arn | Known.Resource | Known.Alias;
+    public const Known Facts = Known.Arn | Known.Resource | Known.Alias;
     private readonly AwsCall _asking;
     private readonly KeyAccess _access;
     private readonly GrantSummary _grants;

@@ -39,7 +39,7 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
             KeyNeed.NotEnding,
             old =>
                 kmsState.Kmip.NeedOf(old.Name) is { } needy
-                    ? throw KmsErrors.State(old.Arn, $"needed by {needy}. Disable the key, or revoke its clients and destroy its objects first")
+                    ? throw KmsErrors.State(old.Arn, $"needed by {needy}. Disable the key, or first run `strongroom kmip move-scope`")
                     : old with
                     {
                         Decisions = old.Decisions + 1,

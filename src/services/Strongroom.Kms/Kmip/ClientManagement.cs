@@ -11,25 +11,21 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 {
     private const int MaxClientsOfAccount = 10_000,
         MaxCertificates = 4;
-    private const string Turn = "kmip-clients";
+    public const string Turn = "kmip-clients";
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
-        call.Rights.Require("kms:CreateKmipClient", "*");
         var (account, name) = (call.Caller.AccountId, call.Input.Text("UserName"));
-        var key = access.RequireNewKmipClient(call).Record;
-        var user = call.Rights.FindUser(account, name) ?? throw KmsErrors.NotFound($"The account {account} has no user {name}.");
+        var found = call.Rights.FindUser(account, name);
+        var scope = KmipScope.Of(call, call.Input.OptionalText("Scope") ?? found?.Name ?? name);
+        KmipAccess.RequireOperator(call, scope);
+        await records.LookAsync();
+        var keyName = ChooseKey(call, scope);
+        var key = access.RequireForKmipScope(call, scope, keyName).Record;
+        var user = found ?? throw KmsErrors.NotFound($"The account {account} has no user {name}.");
         RequireCredential(call, user.Arn);
-        var wanted = new KmipClient(
-            account,
-            call.Region,
-            call.Input.Text("ClientName"),
-            user.Id,
-            user.Arn,
-            call.Input.OptionalText("Scope") ?? user.Name,
-            key.Id,
-            []
-        );
+        var wanted = new KmipClient(account, call.Region, call.Input.Text("ClientName"), user.Id, user.Arn, scope.Name, key.Id, []);
+        RequireKeyOf(scope, key.Id);
         var certificate = ReadCertificate(call);
         await rights.RequireAsync($"create the KMIP client {wanted.Name} for {user.Arn}, with the scope {wanted.Scope} in {call.Region}", cancel);
         return Show(
@@ -39,6 +35,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                 set =>
                 {
                     KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.NotEnding);
+                    access.RequireForKmipScope(call, scope, keyName);
+                    RequireKeyOf(scope, key.Id);
                     return set.KmipClient(wanted.Path) switch
                     {
                         null when set.State.Kmip.Clients.Count(other => other.Account == account) >= MaxClientsOfAccount => throw KmsErrors.Limit(
@@ -48,7 +46,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                             $"The scope {wanted.Scope} has objects that are older than this user. Name the scope to confirm that the user gets them."
                         ),
                         null => Add(set, wanted, certificate),
-                        var old when old == wanted with { Certificates = old.Certificates } && old.Certificates.Contains(certificate) => old,
+                        var old when old == wanted with { Certificates = old.Certificates } && old.Certificate(certificate.Fingerprint) is not null => old,
                         _ => throw new AwsException(
                             "AlreadyExistsException",
                             $"The KMIP client {wanted.Name} exists with another user, scope, key or certificate."
@@ -62,9 +60,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
     public async Task<JsonObject> RenewAsync(AwsCall call, CancellationToken cancel)
     {
-        call.Rights.Require("kms:RenewKmipClient", "*");
+        var present = Find(call, records.State.Kmip.Client);
         var certificate = ReadCertificate(call);
-        var present = Find(call, path => records.State.Kmip.Clients.FirstOrDefault(client => client.Path == path));
         RequireCredential(call, present.UserArn);
         await rights.RequireAsync($"create another certificate for the KMIP client {present.Name} of {present.UserArn} in {call.Region}", cancel);
         return Show(
@@ -77,8 +74,10 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                     RequireCredential(call, old.UserArn);
                     return !old.HasUser(call)
                             ? throw KmsErrors.NotFound($"The user {old.UserName} was deleted. Create a client for another user, with the scope {old.Scope}.")
-                        : old.Certificates.Contains(certificate) ? old
+                        : old.Certificate(certificate.Fingerprint) is not null ? old
                         : old.Certificates.Length < MaxCertificates ? Add(set, old, certificate)
+                        : Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow()) is { } expired
+                            ? Add(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate)
                         : throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
                 },
                 cancel
@@ -88,7 +87,6 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
     public Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
     {
-        call.Rights.Require("kms:RevokeKmipClient", "*");
         var fingerprint = call.Input.OptionalText("Fingerprint");
         return records.ChangeInTurnAsync(
             Turn,
@@ -120,16 +118,20 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        call.Rights.Require("kms:ListKmipClients", "*");
+        KmipAccess.RequireOperator(call, null);
         var own = records.State.Kmip.Clients.Where(client => (client.Account, client.Region) == (call.Caller.AccountId, call.Region));
         return Task.FromResult(
             Paging.Of(call, "Clients", 100, own.OrderBy(client => client.Name, StringComparer.Ordinal), client => client.Name, client => Show(call, client))
         );
     }
 
-    public static KmipClient Find(AwsCall call, Func<string, KmipClient?> byPath) =>
-        byPath(KmipClient.PathOf(call.Caller.AccountId, call.Region, call.Input.Text("ClientName")))
-        ?? throw KmsErrors.NotFound($"There is no KMIP client {call.Input.Text("ClientName")} in {call.Region}.");
+    /// <summary>Returns the request's client, if the caller has the operation's permission for its scope.</summary>
+    public static KmipClient Find(AwsCall call, Func<string, KmipClient?> byPath)
+    {
+        var client = byPath(KmipClient.PathOf(call.Caller.AccountId, call.Region, call.Input.Text("ClientName")));
+        KmipAccess.RequireOperator(call, client?.Place);
+        return client ?? throw KmsErrors.NotFound($"There is no KMIP client {call.Input.Text("ClientName")} in {call.Region}.");
+    }
 
     // A certificate acts as the user, like an access key. Otherwise kms:* would be enough to read all objects.
     private static void RequireCredential(AwsCall call, string user) => call.Rights.ForOtherResource().Require("iam:CreateAccessKey", user);
@@ -154,9 +156,34 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             ["Scope"] = client.Scope,
             ["KeyId"] = KeyRecord.ArnOf(client.Region, client.Account, client.Key),
             ["Certificates"] = Members.Array(
-                client.Certificates.Select(one => new JsonObject { ["Fingerprint"] = one.Fingerprint, ["NotAfter"] = Members.Seconds(one.NotAfter) })
+                client.Certificates.Select(one =>
+                    Members.Compact(
+                        new()
+                        {
+                            ["Fingerprint"] = one.Fingerprint,
+                            ["NotAfter"] = Members.Seconds(one.NotAfter),
+                            ["LastUsedDate"] = one.LastUsed is { } used ? Members.Seconds(used) : null,
+                        }
+                    )
+                )
             ),
         };
+
+    private string ChooseKey(AwsCall call, KmipScope scope)
+    {
+        var named = call.Input.Text("KeyId");
+        return call.Input.Flag("PreferKeyOfScope") && records.State.Kmip.KeysOf(scope) is [var own, ..] && access.Find(call, named)?.Record.Id != own
+            ? own
+            : named;
+    }
+
+    private void RequireKeyOf(KmipScope scope, string key)
+    {
+        if (records.State.Kmip.KeysOf(scope) is [var own, ..] all && !all.Contains(key))
+        {
+            throw KmsErrors.Invalid($"The scope {scope.Name} has the KMS key {own}. Use that key, or first run `strongroom kmip move-scope`.");
+        }
+    }
 
     private KmipCertificate ReadCertificate(AwsCall call)
     {

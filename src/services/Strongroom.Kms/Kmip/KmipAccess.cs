@@ -15,7 +15,7 @@ internal static class KmipAccess
         : certificate.NotAfter < now ? $"the certificate of the client {client.Name} has expired. Run: strongroom kmip renew-client"
         : null;
 
-    public static KmipCall Authorise(AwsCall call, KmipRequest request, KmipClient? client, KmipIndex index, DateTimeOffset now)
+    public static KmipCall Authorise(AwsCall call, KmipRequest request, KmipClient? client, KmipIndex index, MissingObjects missing, DateTimeOffset now)
     {
         if ((Refuse(client, request.Peer.Fingerprint, now) ?? (client!.HasUser(call) ? null : $"the user {client.UserName} was deleted")) is { } cause)
         {
@@ -31,12 +31,36 @@ internal static class KmipAccess
             case Operation.Create or Operation.CreateKeyPair or Operation.Register or Operation.Locate:
                 call.Rights.Require($"kmip:{request.Operation}", client!.Place.ArnOf("*"));
                 return authorised;
+            case Operation.Import:
+                var identifier = Refusals.Shorten(request.Payload.Require(KmipTag.UniqueIdentifier, ItemType.TextString).Text);
+                call.Input["uniqueIdentifier"] = identifier;
+                call.Rights.Require("kmip:Import", client!.Place.ArnOf(identifier));
+                return authorised;
             default:
                 var id = Refusals.Shorten(request.Id);
                 call.Input["uniqueIdentifier"] = id;
-                return authorised with { Target = Require(authorised, request.Operation, id, index.Object(id)) };
+                var found = index.Object(client!.Place, id);
+                if (found is null)
+                {
+                    missing.RequireNot(client.Place, id);
+                }
+
+                authorised = authorised with { Target = Require(authorised, request.Operation, id, found) };
+
+                // A client can choose a wrapping key that it knows.
+                if (request.Payload.All(KmipTag.KeyWrappingSpecification) is not [] && authorised.ReadAttributes()[KmipTag.Sensitive]?.Number == 1)
+                {
+                    call.Rights.Require("kmip:GetSensitive", client.Place.ArnOf(id));
+                }
+
+                return authorised;
         }
     }
+
+    /// <summary>Authorises an operator's call.</summary>
+    /// <param name="scope">Null if the call is about all scopes, or about something that does not exist.</param>
+    public static void RequireOperator(AwsCall call, KmipScope? scope, string? operation = null) =>
+        call.Rights.ForOtherResource().Require($"kms:{operation ?? call.Operation}", scope?.Arn ?? "*");
 
     /// <summary>Returns an object, if the caller may use it for an operation.</summary>
     public static KmipObject Require(KmipCall call, Operation operation, string id, KmipObject? found)
@@ -50,15 +74,15 @@ internal static class KmipAccess
         call.Call.Rights.Require($"kmip:{operation}", call.Client.Place.ArnOf(id));
         return found is null ? throw Refusals.Of(Reason.ItemNotFound, $"The scope {call.Client.Scope} has no object {id}.")
             : found.Deletion is null || operation is Operation.GetAttributes or Operation.GetAttributeList or Operation.Revoke ? found
-            : throw Refusals.Of(Reason.ObjectDestroyed, $"The object was destroyed. An operator can undo this: strongroom kmip restore --id {id}");
+            : throw Refusals.Of(Reason.ObjectDestroyed, $"The object was destroyed. An operator can undo this: strongroom kmip restore --id {found.Id}");
     }
 
     /// <summary>Checks again in a transaction. Returns the newest version of the request's object.</summary>
     public static KmipObject? Confirm(KmipCall call, ChangeSet set) =>
         set.KmipClient(call.Client.Path) is not { } client
-        || client with { Certificates = call.Client.Certificates } != call.Client
+        || client with { Certificates = call.Client.Certificates, Key = call.Client.Key } != call.Client
         || client.Certificate(call.Request.Peer.Fingerprint) is null
             ? throw Refusals.Of(Reason.AuthenticationNotSuccessful, "The client was revoked.")
-        : call.Target?.Id is { } id ? Require(call, call.Request.Operation, id, set.KmipObject(id))
+        : call.Target is { } target ? Require(call, call.Request.Operation, target.Identifier, set.KmipObject(target.Id))
         : null;
 }

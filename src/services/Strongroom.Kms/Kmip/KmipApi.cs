@@ -1,23 +1,17 @@
-using Strongroom.Aws.Serving;
 using Strongroom.Kmip;
 
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>Runs KMIP's requests as calls of the KMS, with its quotas and its log of calls.</summary>
-internal sealed class KmipApi(RecordStore records, KmipOperations operations, TimeProvider time)
+internal sealed class KmipApi(RecordStore records, KmipOperations operations, MissingObjects missing, TimeProvider time)
 {
     private const string NoAccount = "000000000000";
 
-    public string? Refuse(string fingerprint) => KmipAccess.Refuse(records.State.Kmip.ClientWith(fingerprint), fingerprint, time.GetUtcNow());
+    private readonly CertificateUses _uses = new(records);
 
-    public Trouble? FindTrouble() =>
-        (
-            from client in records.State.Kmip.Clients
-            let key = records.State.Key(new KeyName(client.Region, client.Key))?.Record
-            let state = key is null ? "missing" : KeyStates.Of(key, records.State.IsAvailable(key)).ToString()
-            where state != nameof(KeyState.Enabled)
-            select new Trouble("a KMIP client can't use its objects", $"the KMS key {client.Key} of {client.Name} is {state}")
-        ).FirstOrDefault();
+    public required KmipHealth Health { get; init; }
+
+    public string? Refuse(string fingerprint) => KmipAccess.Refuse(records.State.Kmip.ClientWith(fingerprint), fingerprint, time.GetUtcNow());
 
     public async Task<Ttlv> AnswerAsync(KmsApi kms, KmipRequest request, UserCalls users, CancellationToken cancel)
     {
@@ -44,7 +38,13 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Ti
                 // If Locate missed a key that another server has just stored, the client would create a second one.
                 await (records.IsShared ? records.LookAsync() : Task.CompletedTask);
                 var newest = index.ClientWith(peer.Fingerprint) is { } known && (known.Path, known.UserId) == (client?.Path, client?.UserId) ? known : null;
-                payload = await Refusals.GuardAsync(() => operations.RunAsync(KmipAccess.Authorise(call, request, newest, index, time.GetUtcNow()), cancel));
+                payload = await Refusals.GuardAsync(async () =>
+                {
+                    var authorised = KmipAccess.Authorise(call, request, newest, index, missing, time.GetUtcNow());
+                    var response = await operations.RunAsync(authorised, cancel);
+                    await _uses.NoteAsync(authorised);
+                    return response;
+                });
                 return [];
             },
             cancel

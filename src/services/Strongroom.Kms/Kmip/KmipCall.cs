@@ -9,7 +9,7 @@ internal sealed record KmipCall(AwsCall Call, KmipRequest Request, KmipClient Cl
 {
     public Ttlv Payload => Request.Payload;
 
-    public Ttlv Id => Ttlv.Of(KmipTag.UniqueIdentifier, Target!.Id);
+    public Ttlv Id => Ttlv.Of(KmipTag.UniqueIdentifier, Target!.Identifier);
 
     public AttributeSet ReadAttributes() => AttributeSet.Read(Target!.Attributes);
 }

@@ -3,7 +3,7 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>A program that connects with KMIP, as it is stored. Its certificates are credentials of an IAM user.</summary>
 /// <param name="UserId">AIDA…, so that a later user with the same name does not get the client.</param>
 /// <param name="Scope">The client sees only the objects of this scope.</param>
-/// <param name="Key">The id of the KMS key that encrypts the client's new objects.</param>
+/// <param name="Key">The id of the KMS key that encrypts new objects. All clients of a scope have the same one, unless they are older than 0.8.0.</param>
 public sealed record KmipClient(
     string Account,
     string Region,
@@ -31,4 +31,5 @@ public sealed record KmipClient(
 }
 
 /// <param name="Fingerprint">SHA-256 of the certificate, in hexadecimal digits.</param>
-public sealed record KmipCertificate(string Fingerprint, DateTimeOffset NotAfter);
+/// <param name="LastUsed">Up to an hour too early. Null if no use is known.</param>
+public sealed record KmipCertificate(string Fingerprint, DateTimeOffset NotAfter, DateTimeOffset? LastUsed = null);

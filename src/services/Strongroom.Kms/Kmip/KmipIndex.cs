@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
-using Strongroom.Kmip.Objects;
+using System.Collections.Immutable;
 
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>KMIP's clients and objects in memory. Only the thread that applies commits changes this object. All threads read it.</summary>
 internal sealed class KmipIndex
 {
-    private const int Page = 256;
+    private const int Page = 256,
+        MaxTexts = 64;
 
     // PyKMIP gives these names to all objects that have none.
     private static readonly string[] CommonNames = ["Symmetric Key", "Public Key", "Private Key", "Secret Data", "Opaque Object"];
@@ -15,7 +16,8 @@ internal sealed class KmipIndex
     private readonly ConcurrentDictionary<string, KmipClient> _certificates = new(); // by fingerprint
     private readonly ConcurrentDictionary<string, KmipObject> _objects = new();
     private readonly ConcurrentDictionary<(string Account, string Region), OrderedNames> _positions = new();
-    private readonly ConcurrentDictionary<KmipScope, int> _counts = new();
+    private readonly ConcurrentDictionary<KmipScope, ImmutableDictionary<(string Key, bool IsDestroyed), int>> _counts = new();
+    private readonly TextIndex _texts = new(); // guarded by Applying
     private readonly Dictionary<(KmipScope, string Name), string[]> _named = []; // guarded by Applying
 
     /// <summary>Held while a commit is applied. So a name that Re-key moves has exactly one key at every moment.</summary>
@@ -24,6 +26,10 @@ internal sealed class KmipIndex
     public ICollection<KmipClient> Clients => _clients.Values;
 
     public IEnumerable<KmipObject> Objects => _objects.Select(entry => entry.Value);
+
+    /// <summary>A scope exists while it has a client or an object.</summary>
+    public IEnumerable<KmipScope> Scopes =>
+        Clients.Select(client => client.Place).Union(_counts.Where(entry => !entry.Value.IsEmpty).Select(entry => entry.Key));
 
     /// <summary>Only such names are in the index.</summary>
     public static bool IsUnique(string name) => !CommonNames.Contains(name);
@@ -34,7 +40,33 @@ internal sealed class KmipIndex
 
     public KmipObject? Object(string id) => _objects.GetValueOrDefault(id);
 
-    public int CountIn(KmipScope scope) => _counts.GetValueOrDefault(scope);
+    /// <summary>Returns the object that the clients of a scope know by an identifier.</summary>
+    public KmipObject? Object(KmipScope scope, string identifier) =>
+        Object(identifier) is { } found && found.Scope == scope && !KmipScope.IsSubstitute(identifier) ? found : Object(scope.SubstituteFor(identifier));
+
+    /// <summary>Counts the objects of a scope under each KMS key. No count is 0.</summary>
+    public ImmutableDictionary<(string Key, bool IsDestroyed), int> CountsIn(KmipScope scope) => _counts.GetValueOrDefault(scope, []);
+
+    public IEnumerable<KmipClient> ClientsOf(KmipScope scope) =>
+        Clients.Where(client => client.Place == scope).OrderBy(client => client.Name, StringComparer.Ordinal);
+
+    /// <summary>Returns the KMS key of a scope. It has several during a move, or if an earlier release gave its clients different ones.</summary>
+    public string[] KeysOf(KmipScope scope) =>
+        [.. ClientsOf(scope).Select(client => client.Key).Union(CountsIn(scope).Keys.Select(one => one.Key).Order(StringComparer.Ordinal))];
+
+    /// <summary>Returns at least the objects of a scope that have all these texts, the newest first.</summary>
+    public IEnumerable<KmipObject> Candidates(KmipScope scope, IEnumerable<string> texts)
+    {
+        lock (Applying)
+        {
+            return _texts.Find(scope, texts.Take(MaxTexts)) is { } ids
+                ? Array.ConvertAll(ids, id => _objects[id]).Where(one => one.Scope == scope).OrderBy(one => one.Position, StringComparer.Ordinal)
+                : In(scope);
+        }
+    }
+
+    public IEnumerable<KmipObject> In(KmipScope scope, string? after = null) =>
+        After(scope.Account, scope.Region, after ?? scope.Name + "/").TakeWhile(one => one.Scope == scope);
 
     /// <summary>Returns the objects with a name, including destroyed ones.</summary>
     public KmipObject[] Named(KmipScope scope, string name)
@@ -45,12 +77,22 @@ internal sealed class KmipIndex
         }
     }
 
-    /// <summary>Returns the names of a returning object that others have now. The other half of its pair does not count.</summary>
-    public string[] TakenNames(KmipObject old)
+    /// <summary>Returns the other objects that keep an object from having a name.</summary>
+    public IEnumerable<KmipObject> RivalsOf(KmipObject one, string name) =>
+        Named(one.Scope, name).Where(other => other.Deletion is null && other.Id != one.Id && !one.IsOtherHalfOf(other));
+
+    /// <summary>Returns the names of a returning object that others have now.</summary>
+    /// <param name="mayLose">If false, such a name is refused, because clients would get another key for it.</param>
+    public string[] TakenNames(KmipObject old, bool mayLose)
     {
-        bool IsRival(KmipObject other) =>
-            other.Deletion is null && (other.Created != old.Created || AttributeSet.Read(other.Attributes).Type == AttributeSet.Read(old.Attributes).Type);
-        return Array.FindAll(old.Names, name => Array.Exists(Named(old.Scope, name), IsRival));
+        var taken = Array.FindAll(old.Names, name => RivalsOf(old, name).Any());
+        return mayLose || taken is []
+            ? taken
+            : throw new AwsException(
+                "AlreadyExistsException",
+                $"Nothing was restored: {old.Id} had the name {string.Concat(taken[0].Where(letter => !char.IsControl(letter)))}, which {RivalsOf(old, taken[0]).First().Id} has now. "
+                    + "Give that object another name with `strongroom kmip rename`, or restore with --without-taken-names."
+            );
     }
 
     /// <summary>Returns the objects that follow a <see cref="KmipObject.Position"/>.</summary>
@@ -77,7 +119,7 @@ internal sealed class KmipIndex
     public void Put(string path, KmipClient? client)
     {
         // Another client may have taken a certificate in the same commit.
-        foreach (var (fingerprint, _) in Client(path)?.Certificates ?? [])
+        foreach (var (fingerprint, _, _) in Client(path)?.Certificates ?? [])
         {
             if (client?.Certificate(fingerprint) is null && ClientWith(fingerprint)?.Path == path)
             {
@@ -92,7 +134,7 @@ internal sealed class KmipIndex
         }
 
         _clients[path] = client;
-        foreach (var (fingerprint, _) in client.Certificates)
+        foreach (var (fingerprint, _, _) in client.Certificates)
         {
             _certificates[fingerprint] = client;
         }
@@ -100,13 +142,14 @@ internal sealed class KmipIndex
 
     public void Put(KmipObject added)
     {
+        Count(added, 1);
         if (Object(added.Id) is { } old)
         {
             Forget(old);
         }
 
         _objects[added.Id] = added;
-        _counts[added.Scope] = CountIn(added.Scope) + 1;
+        _texts.Add(added);
         _positions.GetOrAdd((added.Scope.Account, added.Scope.Region), _ => new OrderedNames()).Add(added.Position);
         foreach (var name in added.Names.Where(IsUnique))
         {
@@ -123,9 +166,16 @@ internal sealed class KmipIndex
         }
     }
 
+    private void Count(KmipObject one, int change)
+    {
+        var (counts, kind) = (CountsIn(one.Scope), (one.Key, one.Deletion is not null));
+        _counts[one.Scope] = counts.GetValueOrDefault(kind) + change is > 0 and var count ? counts.SetItem(kind, count) : counts.Remove(kind);
+    }
+
     private void Forget(KmipObject old)
     {
-        _counts[old.Scope]--;
+        Count(old, -1);
+        _texts.Remove(old);
         foreach (var name in old.Names)
         {
             if (_named.Remove((old.Scope, name), out var ids) && ids.Length > 1)

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Serialization;
 using Strongroom.Kmip;
 using Strongroom.Kmip.Objects;
@@ -9,6 +11,9 @@ namespace Strongroom.Kms.Kmip;
 /// <param name="Content">Encrypted under the data key.</param>
 internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Created, string Key, byte[] DataKey, byte[] Content)
 {
+    /// <summary>The format of objects that releases before 0.8.0 would misread. All others keep format 1.</summary>
+    public const int NewerFormat = 2;
+
     /// <summary>How long an operator can undo Destroy.</summary>
     public static readonly TimeSpan WaitingPeriod = TimeSpan.FromDays(30);
 
@@ -25,12 +30,25 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
 
     internal string Path => PathOf(Id);
 
+    /// <summary>The identifier that clients use. See <see cref="KmipScope.SubstituteFor"/>.</summary>
+    internal string Identifier => KmipScope.IsSubstitute(Id) ? AttributeSet.Read(Attributes)[KmipTag.UniqueIdentifier]!.Text : Id;
+
     internal string Arn => Scope.ArnOf(Id);
 
     /// <summary>Sorts by scope, and then the newest object first.</summary>
     internal string Position => $"{Scope.Name}/{long.MaxValue - Created.UtcTicks:x16}/{Id}";
 
     public static string PathOf(string id) => $"kmip-objects/{id}";
+
+    /// <summary>The halves of a pair can share a name.</summary>
+    public bool IsOtherHalfOf(KmipObject other) =>
+        AttributeSet.Read(Attributes) is var own
+        && (own.Type, AttributeSet.Read(other.Attributes).Type)
+            is
+                (ObjectType.PublicKey, ObjectType.PrivateKey)
+                or
+                (ObjectType.PrivateKey, ObjectType.PublicKey)
+        && (Created == other.Created || own.Values(KmipTag.Link).Any(link => link.Find(KmipTag.LinkedObjectIdentifier, null)?.Text == other.Identifier));
 
     public KmipObject Without(string[] names)
     {
@@ -44,6 +62,12 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
         {
             Attributes = attributes.Write(),
             Names = attributes.Names,
+            Format =
+                KmipScope.IsSubstitute(Id)
+                || attributes.Type is ObjectType.Certificate or ObjectType.SplitKey
+                || attributes.Values(KmipTag.CryptographicParameters).Any(one => one.All(KmipTag.SaltLength) is not [])
+                    ? NewerFormat
+                    : RecordJson.Format,
             Deletion = attributes[KmipTag.DestroyDate] is null ? null : Deletion ?? now + WaitingPeriod,
         };
 }
@@ -55,5 +79,18 @@ internal sealed record KmipScope(
     [property: JsonConverter(typeof(RepeatedText))] string Name
 )
 {
+    private const string Imported = "imported-";
+
+    /// <summary>The resource of the operators' actions.</summary>
+    internal string Arn => $"arn:{Partitions.Of(Region)}:kmip:{Region}:{Account}:scope/{Name}";
+
+    public static KmipScope Of(AwsCall call, string name) => new(call.Caller.AccountId, call.Region, name);
+
+    public static bool IsSubstitute(string id) => id.StartsWith(Imported, StringComparison.Ordinal);
+
+    /// <summary>Returns the id of the record for an imported identifier that another scope has too, or that does not fit into a path.</summary>
+    public string SubstituteFor(string identifier) =>
+        Imported + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Account}/{Region}/{Name}/{identifier}")), 0, 16);
+
     public string ArnOf(string id) => $"arn:{Partitions.Of(Region)}:kmip:{Region}:{Account}:object/{Name}/{id}";
 }

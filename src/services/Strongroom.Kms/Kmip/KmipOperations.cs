@@ -6,9 +6,9 @@ using Strongroom.Kmip.Objects;
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>Runs authorised requests.</summary>
-internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes, KmipFips fips)
+internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes, MissingObjects missing, KmipFips fips)
 {
-    private const int SizeOfId = 48;
+    private const int MinSizeOfId = 16;
 
     private readonly ObjectCreation _creation = new(index, encryption, writes, fips);
 
@@ -22,6 +22,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
             Operation.DiscoverVersions => ServerFacts.DiscoverVersions(call.Payload),
             Operation.Create or Operation.Register => await _creation.CreateAsync(call, cancel),
             Operation.CreateKeyPair => await _creation.CreatePairAsync(call, cancel),
+            Operation.Import => await _creation.ImportAsync(call, cancel),
             Operation.ReKey => await _creation.ReKeyAsync(call, cancel),
             Operation.Locate => Locate(call, cancel),
             Operation.Check => Check(call),
@@ -54,27 +55,42 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         return [call.Id];
     }
 
-    private IEnumerable<Ttlv> Locate(KmipCall call, CancellationToken cancel)
+    private Ttlv[] Locate(KmipCall call, CancellationToken cancel)
     {
         var (filter, scope) = (new LocateFilter(call.Payload), call.Client.Place);
-        var candidates =
-            filter.Id is { } id ? new[] { index.Object(id) }.OfType<KmipObject>()
+        call.Call.Input["filter"] = filter.Summary;
+        var named =
+            filter.Id is { } id ? [.. new[] { index.Object(scope, id) }.OfType<KmipObject>()]
             : filter.Name is { } name && KmipIndex.IsUnique(name) ? index.Named(scope, name)
-            : index.After(scope.Account, scope.Region, scope.Name + "/");
-        return candidates
-            .TakeWhile(one => one.Scope == scope && call.Request.Batch.CountSearched(cancel))
-            .Where(one => filter.Matches(one.Attributes, one.Deletion is not null, call.Now))
+            : null;
+        var found = (named ?? index.Candidates(scope, filter.Texts))
+            .Where(one => call.Request.Batch.CountSearched(cancel) && filter.Matches(one.Attributes, one.Deletion is not null, call.Now))
             .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
             .Take(call.Payload.Count(KmipTag.MaximumItems) ?? int.MaxValue)
-            .Take((call.Request.Room / SizeOfId) + 1)
-            .Select(one => Ttlv.Of(KmipTag.UniqueIdentifier, one.Id));
+            .Take((call.Request.Room / MinSizeOfId) + 1)
+            .Select(one => Ttlv.Of(KmipTag.UniqueIdentifier, one.Identifier))
+            .ToArray();
+        if (named is null || found is [])
+        {
+            missing.RequireNone();
+        }
+
+        call.Call.Input["matches"] = $"{found.Length}";
+        return found;
     }
 
     private async Task<Ttlv[]> GetAsync(KmipCall call, CancellationToken cancel)
     {
         var attributes = call.ReadAttributes();
-        attributes.RequireExportable();
+        var wrapping = call.Payload.Find(KmipTag.KeyWrappingSpecification, null) is { } wanted ? new KeyWrapping(wanted) : null;
+        attributes.RequireExportable(isWrapped: wrapping is not null);
         var content = ObjectContent.Export(await encryption.OpenAsync(call, call.Target!, cancel), attributes, call.Request);
+        if (wrapping is not null)
+        {
+            var key = await encryption.OpenWrappingKeyAsync(call, index, wrapping.KeyId, cancel);
+            content = wrapping.Wrap(content, key.Attributes, key.Content, call.Request.Batch);
+        }
+
         var response = Respond(call, [attributes[KmipTag.ObjectType], call.Id, content]);
         if (attributes[KmipTag.Fresh]?.Number == 1)
         {

@@ -8,21 +8,55 @@ using Operation = Strongroom.Kmip.Operation;
 
 namespace Strongroom.Kms.Kmip;
 
-/// <summary>Create, Register, Create Key Pair and Re-key.</summary>
+/// <summary>Create, Register, Import, Create Key Pair and Re-key.</summary>
 internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes, KmipFips fips)
 {
-    private const int MaxTemplates = 8;
+    private const int MaxTemplates = 8,
+        MaxIdentifierLength = 256;
 
     public async Task<Ttlv?[]> CreateAsync(KmipCall call, CancellationToken cancel)
     {
         var (id, type) = (NewId(), call.Payload.Require(KmipTag.ObjectType, null).Choice<ObjectType>());
         var attributes = Merge(new(), type, await ReadAsync(call, [TemplateAttribute, Attributes], cancel));
         var isGenerated = call.Request.Operation == Operation.Create;
-        var content = isGenerated ? await GenerateAsync(call, id, attributes, cancel) : ObjectContent.Read(call.Payload, attributes);
+        var content = isGenerated ? await GenerateAsync(call, id, attributes, cancel) : ObjectContent.Read(ObjectContent.In(call.Payload, type), attributes);
         attributes.Begin(id, isGenerated, call.Now);
         var made = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
         await writes.WriteAsync(call, _ => [made], cancel);
         return [isGenerated ? Ttlv.Of(KmipTag.ObjectType, type) : null, Ttlv.Of(UniqueIdentifier, id)];
+    }
+
+    public async Task<Ttlv?[]> ImportAsync(KmipCall call, CancellationToken cancel)
+    {
+        var (payload, identifier) = (call.Payload, call.Request.Id);
+        if (identifier.Length is 0 or > MaxIdentifierLength || identifier.Any(char.IsControl))
+        {
+            throw Refusals.Invalid($"An identifier has 1 to {MaxIdentifierLength} characters, and no control characters.");
+        }
+
+        var given = Array.ConvertAll<Ttlv, KmipAttribute>(
+            [.. payload.All(KmipTag.ObjectType), .. payload.All(KmipTag.Attribute), .. payload.Find(Attributes, ItemType.Structure)?.Items ?? []],
+            KmipAttribute.Read
+        );
+        var attributes = new AttributeSet();
+        attributes.Include(given.Where(one => !one.IsOfServer));
+        var id = index.Object(identifier) is null && FitsIntoPath(identifier) ? identifier : call.Client.Place.SubstituteFor(identifier);
+        var content = ObjectContent.In(payload, attributes.Require(KmipTag.ObjectType).Choice<ObjectType>());
+        call.Call.IsAbout(call.Client.Place.ArnOf(id));
+        if (payload.Choice<WrapType>(KeyWrapType) != WrapType.AsRegistered && ObjectContent.IsWrapped(content))
+        {
+            payload.Require(KeyWrapType, null);
+            var wrapping = new KeyWrapping(content.Require(KeyBlock, null).Require(KeyWrappingData, null));
+            var key = await encryption.OpenWrappingKeyAsync(call, index, wrapping.KeyId, cancel);
+            content = wrapping.Unwrap(content, key.Attributes, key.Content, call.Request.Batch);
+        }
+
+        content = ObjectContent.Read(content, attributes);
+        attributes.Begin(identifier, isGenerated: false, call.Now);
+        attributes.Continue(given);
+        var made = (await encryption.SealAsync(call, id, content, cancel)).With(attributes, call.Now);
+        await writes.WriteAsync(call, _ => [made], cancel);
+        return [Ttlv.Of(UniqueIdentifier, identifier)];
     }
 
     public async Task<Ttlv?[]> CreatePairAsync(KmipCall call, CancellationToken cancel)
@@ -62,7 +96,7 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             {
                 var attributes = Inherit(AttributeSet.Read(old!.Attributes));
                 attributes.Set(planned[Digest]!);
-                attributes.LinkTo(LinkType.Replaced, old.Id);
+                attributes.LinkTo(LinkType.Replaced, old.Identifier);
                 attributes.Begin(id, isGenerated: true, call.Now);
                 return [made.With(attributes, call.Now), ObjectWrites.Change(old, Replace, call.Now)];
             },
@@ -81,6 +115,11 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             old.LinkTo(LinkType.Replacement, id);
         }
     }
+
+    private static bool FitsIntoPath(string identifier) =>
+        identifier is [not '-', ..] and { Length: <= 128 }
+        && identifier.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
+        && !KmipScope.IsSubstitute(identifier);
 
     private static string NewId() => Guid.NewGuid().ToString();
 
@@ -112,7 +151,11 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
             var found = Array.Find(index.Named(call.Client.Place, name), one =>
                 one.Deletion is null && AttributeSet.Read(one.Attributes).Type == ObjectType.Template
             );
-            var template = await encryption.OpenAsync(call, KmipAccess.Require(call, Operation.Get, found?.Id ?? Refusals.Shorten(name), found), cancel);
+            var template = await encryption.OpenAsync(
+                call,
+                KmipAccess.Require(call, Operation.Get, found?.Identifier ?? Refusals.Shorten(name), found),
+                cancel
+            );
             lists.Add([.. template.Items.Select(KmipAttribute.Read).Where(one => one.Value.Tag != Name)]);
         }
 

@@ -1,5 +1,6 @@
 using Strongroom.Crypto;
 using Strongroom.Kmip;
+using Strongroom.Kmip.Objects;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Stores;
@@ -16,7 +17,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
 
     public async Task<ReadOnlyMemory<byte>> GenerateAsync(KmipCall call, string id, int length, CancellationToken cancel)
     {
-        var (key, context) = Require(call, "GenerateDataKey", call.Client.Key, id);
+        var (key, context) = Require(call.Call, call.Client.Place, "GenerateDataKey", call.Client.Key, id);
         return call.Request.Batch.Own((await symmetric.DrawAsync(key, context, length, reveal: true, cancel)).Plaintext);
     }
 
@@ -28,7 +29,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         CancellationToken cancel
     )
     {
-        var (key, context) = Require(call, "GenerateDataKeyPair", call.Client.Key, id);
+        var (key, context) = Require(call.Call, call.Client.Place, "GenerateDataKeyPair", call.Client.Key, id);
         if (key.Key.Store is not null)
         {
             // Only the KMS's own HSMs generate pairs, and only under one of their keys. This key is used once and never stored.
@@ -40,36 +41,63 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     }
 
     /// <summary>Returns the record of a new object, without attributes.</summary>
-    public async Task<KmipObject> SealAsync(KmipCall call, string id, Ttlv content, CancellationToken cancel)
+    public Task<KmipObject> SealAsync(KmipCall call, string id, Ttlv content, CancellationToken cancel) =>
+        SealAsync(call.Call, new KmipObject(call.Client.Place, id, call.Now, call.Client.Key, [], []), content, call.Request.Batch, cancel);
+
+    public Task<Ttlv> OpenAsync(KmipCall call, KmipObject stored, CancellationToken cancel) => OpenAsync(call.Call, stored, call.Request.Batch, cancel);
+
+    /// <summary>Opens the key with which Get wraps an object, or with which Import unwraps one.</summary>
+    public async Task<(AttributeSet Attributes, Ttlv Content)> OpenWrappingKeyAsync(KmipCall call, KmipIndex index, string id, CancellationToken cancel)
     {
-        var (key, context) = Require(call, "GenerateDataKey", call.Client.Key, id);
-        var (encrypted, dataKey) = await symmetric.DrawAsync(key, context, Aead.KeySize, reveal: true, cancel);
-        var (secrets, output) = (call.Request.Batch, new byte[TtlvCodec.SizeOf(content) + Aead.TagSize]);
-        Aead.Seal(secrets.Own(dataKey).Span, Nonce, context, secrets.Own(TtlvCodec.WriteSecret(content)).Span, output);
-        return new KmipObject(call.Client.Place, id, call.Now, key.Key.Id, encrypted.ToArray(), output);
+        var (operation, usage) = call.Request.Operation == Operation.Get ? (Operation.Encrypt, Usage.WrapKey) : (Operation.Decrypt, Usage.UnwrapKey);
+        call.Call.Input["wrappingKey"] = id;
+        var key = KmipAccess.Require(call, operation, id, index.Object(call.Client.Place, id));
+        var attributes = AttributeSet.Read(key.Attributes);
+        attributes.RequireUse(usage, call.Now);
+        return (attributes, await OpenAsync(call, key, cancel));
     }
 
-    public async Task<Ttlv> OpenAsync(KmipCall call, KmipObject stored, CancellationToken cancel)
+    /// <summary>Returns the object with a new data key under another KMS key.</summary>
+    public async Task<KmipObject> MoveAsync(AwsCall call, KmipObject stored, string key, CancellationToken cancel)
     {
-        var (key, context) = Require(call, "Decrypt", stored.Key, stored.Id);
+        using var secrets = new KmipBatch();
+        var moved = await SealAsync(call, stored with { Key = key }, await OpenAsync(call, stored, secrets, cancel), secrets, cancel);
+
+        // The only readable copy is replaced, so this proves first that the new key's store decrypts too.
+        await OpenAsync(call, moved, secrets, cancel);
+        return moved;
+    }
+
+    private async Task<KmipObject> SealAsync(AwsCall call, KmipObject stored, Ttlv content, KmipBatch secrets, CancellationToken cancel)
+    {
+        var (key, context) = Require(call, stored.Scope, "GenerateDataKey", stored.Key, stored.Id);
+        var (encrypted, dataKey) = await symmetric.DrawAsync(key, context, Aead.KeySize, reveal: true, cancel);
+        var output = new byte[TtlvCodec.SizeOf(content) + Aead.TagSize];
+        Aead.Seal(secrets.Own(dataKey).Span, Nonce, context, secrets.Own(TtlvCodec.WriteSecret(content)).Span, output);
+        return stored with { DataKey = encrypted.ToArray(), Content = output };
+    }
+
+    private async Task<Ttlv> OpenAsync(AwsCall call, KmipObject stored, KmipBatch secrets, CancellationToken cancel)
+    {
+        var (key, context) = Require(call, stored.Scope, "Decrypt", stored.Key, stored.Id);
         var needed = CiphertextName.Read(stored.DataKey)?.Material;
         var material = Array.Find(key.Key.Materials, one => one.Id == needed) ?? throw KmsErrors.Internal($"{key.Key.Arn} lacks the key material {needed}");
-        var dataKey = call.Request.Batch.Own(await symmetric.DecryptAsync(key with { Material = material }, context, stored.DataKey, cancel));
-        var content = call.Request.Batch.NewSecret(stored.Content.Length - Aead.TagSize);
+        var dataKey = secrets.Own(await symmetric.DecryptAsync(key with { Material = material }, context, stored.DataKey, cancel));
+        var content = secrets.NewSecret(stored.Content.Length - Aead.TagSize);
         return Aead.TryOpen(dataKey.Span, Nonce, context, stored.Content, content)
             ? TtlvCodec.Read(content)
             : throw KmsErrors.Internal($"the object {stored.Id} is damaged");
     }
 
-    private (KeyFleet.Sealed Key, byte[] Context) Require(KmipCall call, string operation, string keyId, string id)
+    private (KeyFleet.Sealed Key, byte[] Context) Require(AwsCall call, KmipScope scope, string operation, string keyId, string id)
     {
         var context = EncryptionContext.Read(
             new JsonObject
             {
-                ["EncryptionContext"] = new JsonObject { ["kmip:scope"] = call.Client.Scope, ["kmip:object"] = id },
+                ["EncryptionContext"] = new JsonObject { ["kmip:scope"] = scope.Name, ["kmip:object"] = id },
             }
         );
-        var use = call.Call with { Operation = operation, Rights = call.Call.Rights.ForOtherResource() };
+        var use = call with { Operation = operation, Rights = call.Rights.ForOtherResource() };
         var key = access.RequireForKmip(use, keyId, context);
         uses.Note(use, key);
         return (UseRequest.Current(use, key), context.Canonical);

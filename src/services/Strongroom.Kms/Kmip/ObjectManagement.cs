@@ -1,15 +1,15 @@
 using Strongroom.Kmip;
 using Strongroom.Kmip.Objects;
+using Strongroom.Kms.Machines;
 
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>The operations of the KMS API with which operators manage KMIP's objects. None of them returns an object's content.</summary>
-internal sealed class ObjectManagement(KmipIndex index, KmipOperations operations, ObjectWrites writes, TimeProvider time)
+internal sealed class ObjectManagement(KmipIndex index, KmipOperations operations, ObjectWrites writes, RightsApproval rights, TimeProvider time)
 {
     /// <summary>For clients that only fetch keys, such as Ceph's gateway.</summary>
     public async Task<JsonObject> CreateKeyAsync(AwsCall call, CancellationToken cancel)
     {
-        call.Rights.Require("kms:CreateKmipKey", "*");
         var (client, name, now) = (ClientManagement.Find(call, index.Client), call.Input.Text("Name"), time.GetUtcNow());
         if (!KmipIndex.IsUnique(name))
         {
@@ -34,9 +34,9 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             KmipTag.Attributes,
             [
                 .. kind,
-                Ttlv.Of(KmipTag.CryptographicUsageMask, Usage.Encrypt | Usage.Decrypt),
+                Ttlv.Of(KmipTag.CryptographicUsageMask, Usage.Encrypt | Usage.Decrypt | Usage.WrapKey | Usage.UnwrapKey),
                 Ttlv.Of(KmipTag.ActivationDate, now),
-                Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, 1)),
+                NameOf(name),
             ]
         );
         using var batch = new KmipBatch();
@@ -65,8 +65,8 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        call.Rights.Require("kms:ListKmipObjects", "*");
         var (scope, onlyDestroyed) = (call.Input.OptionalText("Scope"), call.Input.Flag("OnlyDestroyed"));
+        KmipAccess.RequireOperator(call, scope is null ? null : KmipScope.Of(call, scope));
         string[] Next(string after, int count) =>
             [
                 .. index
@@ -79,18 +79,43 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         return Task.FromResult(Paging.Of(call, "Objects", 100, Next, position => index.At(position) is { } one ? Show(one) : null));
     }
 
-    /// <summary>For objects that their clients have left behind.</summary>
+    /// <summary>Replaces all names of an object.</summary>
+    public async Task<JsonObject> RenameAsync(AwsCall call, CancellationToken cancel) =>
+        Show(
+            await ChangeAsync(
+                call,
+                (_, attributes) =>
+                {
+                    var names = call.Input.Texts("Names");
+                    attributes.RemoveNames([.. attributes.Names.Except(names)]);
+                    attributes.Include([.. names.Except(attributes.Names).Select(NameOf).Select(KmipAttribute.Read)]);
+                },
+                cancel
+            )
+        );
+
+    public async Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
+    {
+        var code = Ttlv.Of(KmipTag.RevocationReasonCode, call.Input.Flag("Compromised") ? Revocation.KeyCompromise : Revocation.Unspecified);
+        var request = Ttlv.Of(KmipTag.RequestPayload, Ttlv.Of(KmipTag.RevocationReason, code));
+        return Show(await ChangeAsync(call, (_, attributes) => attributes.Revoke(request, time.GetUtcNow()), cancel));
+    }
+
     public async Task<JsonObject> DestroyAsync(AwsCall call, CancellationToken cancel) =>
         Show(
             await ChangeAsync(
                 call,
                 (old, attributes) =>
                 {
-                    if (old.Deletion is null && index.Clients.FirstOrDefault(client => client.Place == old.Scope) is { } user)
+                    if (call.Input.Flag("Force"))
+                    {
+                        KmipAccess.RequireOperator(call, old.Scope, "RevokeKmipObject");
+                    }
+                    else if (old.Deletion is null && index.ClientsOf(old.Scope).FirstOrDefault() is { } user)
                     {
                         throw new AwsException(
                             "KMSInvalidStateException",
-                            $"The KMIP client {user.Name} may need the object. Let the client destroy it, or revoke the client."
+                            $"The KMIP client {user.Name} may need the object. If no data needs it, add --force."
                         );
                     }
 
@@ -102,15 +127,29 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
 
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
+        var allowsGet = call.Input.Flag("AllowGet");
+        if (allowsGet)
+        {
+            var named = Find(call, index.Object);
+            KmipAccess.RequireOperator(call, named.Scope, "UnlockKmipObject");
+            await rights.RequireAsync($"let KMIP clients fetch {named.Arn}", cancel);
+        }
+
         string[] lost = [];
         var restored = Show(
             await ChangeAsync(
                 call,
                 (old, attributes) =>
                 {
-                    lost = old.Deletion is null ? [] : index.TakenNames(old);
+                    lost = old.Deletion is null ? [] : index.TakenNames(old, mayLose: !call.Input.Flag("KeepNames"));
                     attributes.RemoveNames(lost);
                     attributes.Remove(KmipTag.DestroyDate);
+                    if (allowsGet)
+                    {
+                        KmipAccess.RequireOperator(call, old.Scope, "UnlockKmipObject");
+                        attributes.AllowGet();
+                    }
+
                     if (call.Input.Flag("Activate"))
                     {
                         attributes.Reactivate(time.GetUtcNow());
@@ -125,26 +164,30 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
 
     private static JsonArray Texts(string[] texts) => Members.Array(texts.Select(text => (JsonNode)text));
 
+    private static Ttlv NameOf(string name) => Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, 1));
+
+    // Returns the request's object, if the caller has the operation's permission for its scope.
+    private static KmipObject Find(AwsCall call, Func<string, KmipObject?> byId)
+    {
+        var id = call.Input.Text("ObjectId");
+        var own = byId(id) is { } found && found.Scope == KmipScope.Of(call, found.Scope.Name) ? found : null;
+        KmipAccess.RequireOperator(call, own?.Scope);
+        return own ?? throw KmsErrors.NotFound($"There is no KMIP object {id} in {call.Region}.");
+    }
+
     private async Task<KmipObject> ChangeAsync(AwsCall call, Action<KmipObject, AttributeSet> change, CancellationToken cancel)
     {
-        call.Rights.Require($"kms:{call.Operation}", "*");
-        var id = call.Input.Text("ObjectId");
-        KmipObject Own(KmipObject? found) =>
-            found is not null && (found.Scope.Account, found.Scope.Region) == (call.Caller.AccountId, call.Region)
-                ? found
-                : throw KmsErrors.NotFound($"There is no KMIP object {id} in {call.Region}.");
-        var named = Own(index.Object(id));
+        var named = Find(call, index.Object);
         call.IsAbout(named.Arn);
-        var written = await writes.WriteAsync(
-            named.Scope,
-            set =>
-            {
-                var old = Own(set.KmipObject(id));
-                return [ObjectWrites.Change(old, attributes => change(old, attributes), time.GetUtcNow())];
-            },
-            cancel
-        );
-        return written[0];
+        KmipObject Change(KmipObject old) => ObjectWrites.Change(old, attributes => change(old, attributes), time.GetUtcNow());
+        try
+        {
+            return (await writes.WriteAsync(named.Scope, set => [Change(Find(call, set.KmipObject))], cancel))[0];
+        }
+        catch (AwsException refusal) when (Enum.TryParse<Reason>(refusal.Code, out var reason))
+        {
+            throw reason == Reason.NonUniqueNameAttribute ? new AwsException("AlreadyExistsException", refusal.Message) : KmsErrors.Invalid(refusal.Message);
+        }
     }
 
     private JsonObject Show(KmipObject one)
@@ -154,6 +197,8 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             new JsonObject
             {
                 ["ObjectId"] = one.Id,
+                ["UniqueIdentifier"] = one.Identifier,
+                ["ForbidsGet"] = attributes.ForbidsGet(),
                 ["Scope"] = one.Scope.Name,
                 ["Names"] = Texts(one.Names),
                 ["ObjectType"] = attributes.Type.ToString(),

@@ -5,7 +5,7 @@ using Strongroom.Kmip.Objects;
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>Writes objects. The writes of one scope run one after the other, because changes in the same commit would not see each other's names.</summary>
-internal sealed class ObjectWrites(RecordStore records, PassedTime passed)
+internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, PassedTime passed)
 {
     private const int MaxObjectsOfScope = 1_000_000;
 
@@ -16,7 +16,18 @@ internal sealed class ObjectWrites(RecordStore records, PassedTime passed)
     /// <param name="write">Gets the newest version of the request's object, and returns the records. It can run several times.</param>
     public async Task WriteAsync(KmipCall call, Func<KmipObject?, KmipObject[]> write, CancellationToken cancel)
     {
-        foreach (var written in await WriteAsync(call.Client.Place, set => write(KmipAccess.Confirm(call, set)), cancel))
+        KmipObject[] Write(ChangeSet set)
+        {
+            var all = write(KmipAccess.Confirm(call, set));
+            foreach (var made in all.Where(one => one.Id != call.Target?.Id))
+            {
+                RequireNew(set, made, set.KmipClient(call.Client.Path)!.Key);
+            }
+
+            return all;
+        }
+
+        foreach (var written in await WriteAsync(call.Client.Place, Write, cancel))
         {
             call.Call.IsAbout(written.Arn);
         }
@@ -27,7 +38,7 @@ internal sealed class ObjectWrites(RecordStore records, PassedTime passed)
         // A waiting period may begin.
         passed.Look();
         return await records.ChangeInTurnAsync(
-            scope.ArnOf(""),
+            scope.Arn,
             set =>
             {
                 var written = write(set);
@@ -51,11 +62,33 @@ internal sealed class ObjectWrites(RecordStore records, PassedTime passed)
         return old.With(attributes, now);
     }
 
+    private void RequireNew(ChangeSet set, KmipObject made, string keyOfScope)
+    {
+        missing.RequireNot(made.Scope, made.Identifier);
+        if ((set.KmipObject(made.Id) ?? set.State.Kmip.Object(made.Scope, made.Identifier)) is not null)
+        {
+            throw Refusals.Of(
+                Reason.ObjectAlreadyExists,
+                "An object has this identifier. It is never replaced, even if it is destroyed, because data may need it."
+            );
+        }
+
+        if (made.Key != keyOfScope)
+        {
+            throw Refusals.Of(Reason.GeneralFailure, "The scope has just moved to another KMS key. Repeat the request.");
+        }
+    }
+
     // Objects that are written together can share a name, like the halves of a pair.
-    private static void Check(ChangeSet set, KmipObject one, KmipObject[] written)
+    private void Check(ChangeSet set, KmipObject one, KmipObject[] written)
     {
         var (index, old) = (set.State.Kmip, set.KmipObject(one.Id));
-        if (old is null)
+        if (one.Format > (old?.Format ?? RecordJson.Format))
+        {
+            records.RequireUpgradedServers();
+        }
+
+        if (old?.Key != one.Key)
         {
             KeyStates.Require(
                 set.Key(new KeyName(one.Scope.Region, one.Key)) ?? throw KmsErrors.NotFound($"Key '{one.Key}' does not exist"),
@@ -63,17 +96,19 @@ internal sealed class ObjectWrites(RecordStore records, PassedTime passed)
             );
         }
 
-        if (old is null && index.CountIn(one.Scope) >= MaxObjectsOfScope)
+        if (old is null && index.CountsIn(one.Scope).Values.Sum() >= MaxObjectsOfScope)
         {
             throw Refusals.Of(Reason.ServerLimitExceeded, $"A scope can have at most {MaxObjectsOfScope} objects, including destroyed ones.");
         }
 
-        foreach (var name in one.Names.Except(old?.Names ?? []))
+        foreach (var name in one.Deletion is null ? one.Names.Except(old is { Deletion: null } ? old.Names : []).Where(KmipIndex.IsUnique) : [])
         {
-            if (Array.Find(index.Named(one.Scope, name), other => other.Deletion is null && !Array.Exists(written, own => own.Id == other.Id)) is { } owner)
+            if (index.RivalsOf(one, name).FirstOrDefault(other => !Array.Exists(written, own => own.Id == other.Id)) is { } owner)
             {
                 throw Refusals.Of(Reason.NonUniqueNameAttribute, $"The object {owner.Id} already has the name {name}.");
             }
+
+            missing.RequireNone();
         }
     }
 }

@@ -49,6 +49,7 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, R
     /// <summary>The first update, before the KMS answers a call.</summary>
     public async Task StartAsync(CancellationToken cancel)
     {
+        store.RequireUpgradedServers = () => ServerVersion.RequireUpgraded(store.State.Deployment.Records, _servers.Where(server => server != machine?.Server));
         await LookAtMachinesAsync(cancel);
         await PrepareImportAsync(cancel);
         await RunStepAsync(SyncAsync, cancel);

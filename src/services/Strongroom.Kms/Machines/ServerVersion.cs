@@ -13,11 +13,18 @@ public sealed record ServerVersion(string Server, string Version)
     /// <param name="others">The other enrolled servers.</param>
     internal static void RequireReadable(RecordSet records, RecordWrite[] writes, IEnumerable<string> others)
     {
+        if (records.Apply(writes).IdentityFormat() > records.IdentityFormat())
+        {
+            RequireUpgraded(records, others);
+        }
+    }
+
+    internal static void RequireUpgraded(RecordSet records, IEnumerable<string> others)
+    {
         var needed = new Version(0, 8, 0);
         if (
-            records.Apply(writes).IdentityFormat() > records.IdentityFormat()
-            && others.Where(server => !System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) || version < needed).ToArray()
-                is [_, ..] older
+            others.Where(server => !System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) || version < needed).ToArray()
+            is [_, ..] older
         )
         {
             throw new AwsException(

@@ -67,7 +67,9 @@ public sealed class SetAsideRecords(string folder, DeploymentRecords? records)
     }
 
     /// <param name="stored">Returns the deployment's records in the store. It is called after the file was read, so no entry is missed on its way.</param>
-    internal bool HasKey(Func<RecordSet> stored) => Pending.Concat(PathsIn(stored())).Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
+    internal IEnumerable<string> Read(Func<RecordSet> stored) => Pending.Concat(PathsIn(stored()));
+
+    internal bool HasKey(Func<RecordSet> stored) => Read(stored).Any(path => path.StartsWith("keys/", StringComparison.Ordinal));
 
     internal void Add(IReadOnlyList<string> paths)
     {

@@ -90,7 +90,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
 
     public bool Has(string path) => view.Version(path) is not null;
 
-    /// <summary>Writes a record of any kind except for the deployment's records.</summary>
+    /// <summary>Writes a record of any kind except for those of the deployment and of KMIP.</summary>
     public void Put(string path, object record)
     {
         switch (record)
@@ -109,9 +109,6 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
                 break;
             case KeyStoreRecord store:
                 Put(store);
-                break;
-            case KmipObject stored:
-                Put(stored.Deletion is null ? stored.Without(state.Kmip.TakenNames(stored)) : stored);
                 break;
             default:
                 throw KmsErrors.Invalid($"{path} can't be restored by itself.");

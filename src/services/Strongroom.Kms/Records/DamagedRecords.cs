@@ -54,6 +54,9 @@ public sealed class DamagedRecords(string folder)
             ? Acceptance.OfDamage(damaged)
             : null;
 
+    /// <summary>Lists records as set aside before they are removed from the store.</summary>
+    internal void Begin(IReadOnlyList<string> paths) => new SetAsideRecords(folder, null).Add(paths);
+
     /// <summary>Ends a repair: the damaged records were removed from the store, or no record is damaged.</summary>
     internal void End(IReadOnlyList<string> removed)
     {

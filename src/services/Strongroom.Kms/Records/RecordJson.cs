@@ -34,16 +34,16 @@ internal sealed partial class RecordJson : JsonSerializerContext
             "deployment-head/" => Read(path, content, Default.DeploymentHead, record => record.Format),
             Records.DeploymentHead.Prefix => content.ToArray(), // The head has the format of these records.
             "kmip-clients/" => Read(path, content, Default.KmipClient, record => record.Format),
-            "kmip-objects/" => Read(path, content, Default.KmipObject, record => record.Format),
+            "kmip-objects/" => Read(path, content, Default.KmipObject, record => record.Format, Kmip.KmipObject.NewerFormat),
             _ => throw new FormatException($"{path} is not a record that this version knows."),
         };
 
-    private static T Read<T>(string path, ReadOnlyMemory<byte> content, JsonTypeInfo<T> type, Func<T, int> format)
+    private static T Read<T>(string path, ReadOnlyMemory<byte> content, JsonTypeInfo<T> type, Func<T, int> format, int newest = Format)
         where T : class
     {
         try
         {
-            return JsonSerializer.Deserialize(content.Span, type) is { } record && format(record) == Format
+            return JsonSerializer.Deserialize(content.Span, type) is { } record && format(record) >= Format && format(record) <= newest
                 ? record
                 : throw new FormatException($"{path} has a format that this version does not know.");
         }

@@ -40,6 +40,8 @@ internal sealed class RecordOpening(
         var opened = await VerifyAsync(state, accepted, cancel);
         try
         {
+            // After a crash, the names of these objects must not count as free.
+            _damaged.Begin([.. opened.Damaged.Where(MissingObjects.Covers)]);
             if (accepted is not null && (!accepted.IsOfBackup || accepted.Head.Epoch < reachedEpoch) && opened.Newest == (accepted.Head, accepted.HeadHash))
             {
                 opened.SkipPast(accepted.IsOfBackup ? default : accepted.Anchor);

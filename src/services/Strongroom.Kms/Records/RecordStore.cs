@@ -56,6 +56,9 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <summary>Runs before every change, and throws if this server may not make changes. Set before the first change.</summary>
     public Func<CancellationToken, Task> RequirePermission { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Throws while an enrolled server is older than 0.8.0. Set before the first change.</summary>
+    public Action RequireUpgradedServers { get; set; } = () => { };
+
     /// <summary>Whether other servers change the records too.</summary>
     public bool IsShared { get; }
 

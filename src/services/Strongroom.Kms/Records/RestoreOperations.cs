@@ -49,7 +49,17 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ti
             );
         }
 
-        await kmsStore.ChangeAsync(set => Put(set, given, records), cancel);
+        var (objects, mayLoseNames) = (records.OfType<KmipObject>().ToArray(), call.Input.Flag("WithoutTakenNames"));
+        var warnings = await kmsStore.ChangeInTurnAsync(
+            objects.FirstOrDefault()?.Scope.Arn ?? "",
+            set =>
+            {
+                Put(set, given, records);
+                return Array.ConvertAll(objects, one => Put(set, one, records, mayLoseNames));
+            },
+            cancel
+        );
+        answer["Warnings"] = Members.Array(warnings.OfType<string>().Select(text => (JsonNode)text));
         return answer;
     }
 
@@ -91,18 +101,43 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ti
         };
     }
 
-    private static bool Put(ChangeSet set, (string Path, byte[] Sealed)[] given, List<object> records)
+    // Returns a warning, or null. An object that has already returned stays as it is, so an interrupted repair can be repeated.
+    private static string? Put(ChangeSet set, KmipObject one, List<object> records, bool mayLoseNames)
     {
-        if (given.Select(record => record.Path).FirstOrDefault(set.Has) is { } there)
+        var (present, key) = (set.KmipObject(one.Id) ?? set.State.Kmip.Object(one.Scope, one.Identifier), new KeyName(one.Scope.Region, one.Key));
+        string[] lost = [];
+        if (present is null)
+        {
+            KeyStates.Require(
+                set.Key(key)
+                    ?? records.OfType<KeyRecord>().FirstOrDefault(other => other.Name == key)
+                    ?? throw new AwsException("KMSInvalidStateException", $"{one.Id} needs the KMS key {one.Key}, which no longer exists."),
+                KeyNeed.NotEnding
+            );
+            lost = one.Deletion is null ? set.State.Kmip.TakenNames(one, mayLoseNames) : [];
+            set.Put(one.Without(lost));
+        }
+        else if ((present.Scope, present.Created) != (one.Scope, one.Created))
+        {
+            throw new AwsException("AlreadyExistsException", $"Another object has the identifier of {one.Id} now.");
+        }
+
+        return (present ?? one).Deletion is not null ? $"{one.Id} is destroyed. To undo that, run: strongroom kmip restore --id {one.Id}"
+            : lost is not [] ? $"{one.Id} has lost these names, because other objects have them now: {string.Join(", ", lost)}"
+            : present is not null ? $"{one.Id} was not missing, and is unchanged."
+            : null;
+    }
+
+    private static void Put(ChangeSet set, (string Path, byte[] Sealed)[] given, List<object> records)
+    {
+        if (given.Select(record => record.Path).FirstOrDefault(path => !MissingObjects.Covers(path) && set.Has(path)) is { } there)
         {
             throw new AwsException("AlreadyExistsException", $"The record {there} exists. Only missing records are restored.");
         }
 
-        foreach (var (place, record) in given.Zip(records))
+        foreach (var (place, record) in given.Zip(records).Where(pair => pair.Second is not KmipObject))
         {
             set.Put(place.Path, record);
         }
-
-        return true;
     }
 }

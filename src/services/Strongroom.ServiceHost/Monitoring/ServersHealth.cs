@@ -60,7 +60,7 @@ internal sealed class ServersHealth(
             },
             .. Report("external key stores", xks.State.Now, await ofXks),
             .. Report("Vault's clients", vault.State.Now, await ofVault ?? vault.FindTroubleOfSecrets()),
-            .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients()),
+            .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients(kmip.Users)),
             .. kms.TroubleOfImport is { } late ? [Report("import", (false, late))] : Array.Empty<ChildReport>(),
             .. loops.Trouble is { } failure ? [Report("background work", (false, failure))] : Array.Empty<ChildReport>(),
             .. (await ofStores).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),

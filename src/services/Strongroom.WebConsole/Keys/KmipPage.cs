@@ -52,9 +52,17 @@ internal static class KmipPage
 
     public static async Task<Reply> RestoreAsync(Visit visit)
     {
-        var restored = await visit.KmsAsync("RestoreKmipObject", new() { ["ObjectId"] = visit.Id, ["Activate"] = visit.IsSet("activate") });
-        var lost = restored.Texts("LostNames") is [_, ..] names ? $" Other objects now have its names: {string.Join(", ", names)}." : "";
-        return new Done(ObjectsOf(restored), "The object was restored." + lost);
+        var restored = await visit.KmsAsync(
+            "RestoreKmipObject",
+            new()
+            {
+                ["ObjectId"] = visit.Id,
+                ["Activate"] = visit.IsSet("activate"),
+                ["KeepNames"] = true,
+            }
+        );
+        var locked = restored.Flag("ForbidsGet") ? " Clients can't fetch it, because it is sensitive or not extractable." : "";
+        return new Done(ObjectsOf(restored), "The object was restored." + locked);
     }
 
     private static Page Show(string tab, Html body, params string[] commands) =>

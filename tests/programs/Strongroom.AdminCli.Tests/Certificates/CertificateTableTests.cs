@@ -150,9 +150,20 @@ public sealed class CertificateTableTests : IDisposable
         );
         XksSetup.FileOf(Layout).Change(_ => new XksRecord(1, foreign.Value, "127.0.0.1:1", any, key, "user", "password") { ClientAuthority = any });
 
-        // The first certificate is not listed, because it has expired and has a successor.
+        // The first certificate is not listed, because it has expired and its successor was used.
         new KmipCertificateDates(Layout).Write(
-            [new("account", "region", "db1", "id", "arn", "scope", "key", [new("a", End.AddYears(-2)), new("b", End), new("c", End.AddMilliseconds(1))])],
+            [
+                new(
+                    "account",
+                    "region",
+                    "db1",
+                    "id",
+                    "arn",
+                    "scope",
+                    "key",
+                    [new("a", End.AddYears(-2)), new("b", End, End.AddYears(-1)), new("c", End.AddMilliseconds(1))]
+                ),
+            ],
             End.AddYears(-1)
         );
         var anchors = new Dictionary<string, ulong>

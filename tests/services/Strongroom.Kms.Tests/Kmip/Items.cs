@@ -42,6 +42,10 @@ internal static class Items
 
     public static Ttlv Block(byte[] material) => Ttlv.Of(KeyBlock, Ttlv.Of(KeyFormatType, KeyFormat.Raw), Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, material)));
 
+    /// <summary>The fields of Import for an AES-256 key.</summary>
+    public static Ttlv[] Imported(string id, byte[] material, params Ttlv[] attributes) =>
+        [Ttlv.Of(UniqueIdentifier, id), NewKey()[0], .. NewKey(attributes)[1].Items, Ttlv.Of(SymmetricKey, Block(material))];
+
     public static Ttlv NewPair(Algorithm algorithm, int bits) =>
         Ttlv.Of(CommonAttributes, Ttlv.Of(CryptographicAlgorithm, algorithm), Ttlv.Of(CryptographicLength, bits));
 
@@ -60,6 +64,7 @@ internal static class Items
                 Operation.Create => NewKey(),
                 Operation.CreateKeyPair => [NewPair(Algorithm.Ec, 256)],
                 Operation.Register => [.. NewKey(Custom("x-a", "1")), Ttlv.Of(SymmetricKey, Block(Secret))],
+                Operation.Import => Imported($"{Guid.NewGuid()}", Secret),
                 Operation.Locate => [Ttlv.Of(MaximumItems, 5), Ttlv.Of(Attributes, id, Active)],
                 Operation.Query => [Ttlv.Of(QueryFunction, ItemType.Enumeration, 1)],
                 Operation.DiscoverVersions => [Versions.Write(12)],

@@ -21,7 +21,7 @@ public sealed class KmipAccessTests(KmsWorld world)
         var message = Message(21, null, Sample(operation, id));
         var foreign = await stranger.SendAsync(message);
         Assert.Equal(
-            operation is Operation.Create or Operation.CreateKeyPair or Operation.Register or Operation.Locate ? "OK" : "ItemNotFound",
+            operation is Operation.Create or Operation.CreateKeyPair or Operation.Register or Operation.Import or Operation.Locate ? "OK" : "ItemNotFound",
             foreign.Result()
         );
         Assert.DoesNotContain(foreign.Deep(UniqueIdentifier), found => found.Text == id.Text);
@@ -106,6 +106,13 @@ public sealed class KmipAccessTests(KmsWorld world)
     [InlineData("ListKmipObjects", "kms:ListKmipObjects")]
     [InlineData("DestroyKmipObject", "kms:DestroyKmipObject")]
     [InlineData("RestoreKmipObject", "kms:RestoreKmipObject")]
+    [InlineData("RestoreKmipObject", "kms:UnlockKmipObject")]
+    [InlineData("DestroyKmipObject", "kms:RevokeKmipObject")]
+    [InlineData("RenameKmipObject", "kms:RenameKmipObject")]
+    [InlineData("RevokeKmipObject", "kms:RevokeKmipObject")]
+    [InlineData("ListKmipScopes", "kms:ListKmipScopes")]
+    [InlineData("MoveKmipScope", "kms:MoveKmipScope")]
+    [InlineData("MoveKmipScope", "kms:CreateGrant")]
     public async Task Management_needs_each_permission_and_the_same_account(string operation, string permission)
     {
         using var user = await KmipUser.CreateAsync(world);
@@ -113,6 +120,7 @@ public sealed class KmipAccessTests(KmsWorld world)
         await user.ExpectAsync("OK", Operation.Destroy, id);
         var request = KmipUser.NewClient(user.Name, user.Name, world.Arn(user.Key), user.Certificate);
         (request["Name"], request["ObjectId"], request["Scope"]) = ("key", id.Text, user.Name);
+        (request["Names"], request["Force"], request["AllowGet"], request["Compromised"]) = (new System.Text.Json.Nodes.JsonArray("a"), true, true, true);
         var lacking = world.AddUser($"{Guid.NewGuid()}", $$"""{"Statement":{"Effect":"Allow","NotAction":"{{permission}}","Resource":"*"} }""");
         Assert.Equal("AccessDeniedException", (await world.CallAsync(lacking, operation, request)).Result);
         var foreign = await world.CallAsync(world.Stranger, operation, request);
@@ -122,6 +130,16 @@ public sealed class KmipAccessTests(KmsWorld world)
                 : foreign.Status == 400
         );
         Assert.Equal("OK", (await world.CallAsync(operation, request)).Result);
+        foreach (var scope in operation is "ListKmipClients" or "ListKmipScopes" ? [] : (string[])["other", user.Name])
+        {
+            // The first call may have revoked the client.
+            _ = (await world.CallAsync("CreateKmipClient", request)).Ok;
+            var limited = world.AddUser(
+                $"{Guid.NewGuid()}",
+                $$"""{"Statement":{"Effect":"Allow","Action":"*","Resource":["arn:aws:kmip:*:*:scope/{{scope}}","arn:aws:kms:*:*:key/*","arn:aws:iam::*:user/*"]} }"""
+            );
+            Assert.Equal(scope == user.Name ? "OK" : "AccessDeniedException", (await world.CallAsync(limited, operation, request)).Result);
+        }
     }
 
     [Theory]

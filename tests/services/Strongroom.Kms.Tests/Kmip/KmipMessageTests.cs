@@ -59,6 +59,25 @@ public sealed class KmipMessageTests(KmsWorld world)
             ("OK OK", 0, Message(10, null, create, destroy)),
             ("ItemNotFound", 0, Message(10, null, destroy, create)),
             ("FeatureNotSupported", 0, Message(14, Ttlv.Of(BatchErrorContinuationOption, ItemType.Enumeration, 3), create, create)),
+            ("OK OK", 0, Message(14, Ttlv.Of(BatchErrorContinuationOption, ItemType.Enumeration, 3), Item(Operation.Locate), Item(Operation.Locate))),
+            (
+                "FeatureNotSupported",
+                0,
+                Message(21, null, Item(Operation.Create, [.. NewKey(), Ttlv.Of(ProtectionStorageMasks, Ttlv.Of(ProtectionStorageMask, 2))]))
+            ),
+            (
+                "OK OK",
+                0,
+                Message(
+                    21,
+                    null,
+                    Item(
+                        Operation.Create,
+                        [.. NewKey(Ttlv.Of(KeyFormatType, KeyFormat.Raw)), Ttlv.Of(ProtectionStorageMasks, Ttlv.Of(ProtectionStorageMask, 3))]
+                    ),
+                    destroy
+                )
+            ),
             ("ResponseTooLarge", 0, Message(14, Ttlv.Of(MaximumResponseSize, 150), create)),
             ("InvalidMessage", 0, Message(30, null, create)),
             ("InvalidMessage", 0, Message(14, null, [.. Enumerable.Repeat(create, 101)])),

@@ -116,6 +116,8 @@ public sealed class KmipObjectTests(KmsWorld world)
         Assert.Equal("0", (await user.AskAsync(Operation.DeleteAttribute, id, Ttlv.Of(AttributeName, "x-a"))).One(AttributeValue).Text);
         await user.ExpectAsync("ItemNotFound", Operation.ModifyAttribute, id, Custom("x-a", "new"));
         Assert.Equal(1, (await user.AskAsync(Operation.ModifyAttribute, id, Custom("x-a", "new", 1))).One(AttributeIndex).Number);
+        Assert.Equal([id.Text], await user.LocateAsync(Custom("x-a", "new"), Old(Ttlv.Of(Comment, "from 1.4"))));
+        Assert.Empty(await user.LocateAsync(Custom("x-a", "1")));
         await user.ExpectAsync("IllegalOperation", Operation.AddAttribute, id, Old(Ttlv.Of(Comment, "second")));
         await user.ExpectAsync("PermissionDenied", Operation.ModifyAttribute, id, Old(Ttlv.Of(State, ObjectState.Active)));
         foreach (var version in Versions.All)
@@ -129,6 +131,7 @@ public sealed class KmipObjectTests(KmsWorld world)
                 ("new", version >= 11, version >= 14, version < 20),
                 (all["x-a"].Value.Text, all.ContainsKey("Fresh"), all.ContainsKey("Comment"), all.ContainsKey("Operation Policy Name"))
             );
+            Assert.Equal(version == 21, all.ContainsKey("Key Format Type"));
             Assert.Equal(SHA256.HashData(Secret), response.BytesOf(DigestValue));
         }
     }

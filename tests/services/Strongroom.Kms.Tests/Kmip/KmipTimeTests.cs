@@ -63,6 +63,7 @@ public sealed class KmipTimeTests : IAsyncLifetime
     public async Task Wrong_clock_changes_nothing_for_good_and_an_expired_certificate_can_be_renewed()
     {
         using var user = await KmipUser.CreateAsync(_world);
+        using var spare = await KmipUser.CreateAsync(_world);
         var (ending, destroyed) = (await user.RegisterAsync(Active, Ttlv.Of(DeactivationDate, _world.Clock.Now.AddDays(1))), await user.RegisterAsync());
         await user.ExpectAsync("OK", Operation.Destroy, destroyed);
         _world.Clock.Jump(TimeSpan.FromDays(300));
@@ -74,6 +75,13 @@ public sealed class KmipTimeTests : IAsyncLifetime
         await user.ExpectAsync("AuthenticationNotSuccessful", Operation.Get, ending);
         using var renewed = KmipUser.NewCertificate(days: 800);
         Assert.Equal("OK", (await _world.CallAsync("RenewKmipClient", KmipUser.NewClient(user.Name, user.Name, user.Key, renewed))).Result);
+        foreach (var result in (string[])["OK", "OK", "OK", "OK", "LimitExceededException"])
+        {
+            using var more = KmipUser.NewCertificate(days: 800);
+            var request = KmipUser.NewClient(spare.Name, spare.Name, spare.Key, more);
+            Assert.Equal(result, (await _world.CallAsync("RenewKmipClient", request)).Result);
+        }
+
         Assert.Null(_world.Kms.RefuseCertificate(KmipPeer.FingerprintOf(renewed.RawData)));
 
         _world.Clock.Jump(TimeSpan.FromDays(-400));

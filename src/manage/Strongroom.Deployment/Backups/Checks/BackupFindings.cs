@@ -17,7 +17,7 @@ public static class BackupFindings
                         string.Create(
                             CultureInfo.InvariantCulture,
                             $"{status.Cluster} was backed up on {last.UtcDateTime:yyyy-MM-dd}, {(status.Store is null ? "on this machine only" : $"to {status.Store}")}"
-                        )
+                        ) + (status.NewKeys > 0 ? $". Keys and KMIP objects that are newer than this backup: {status.NewKeys}" : "")
                     ),
                 ]
                 : status.Problems.Select(problem => new DoctorFinding(problem.Text, Remedy(new Layout(directory), status, problem.Kind), problem.IsFault)

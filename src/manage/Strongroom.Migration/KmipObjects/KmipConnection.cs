@@ -1,0 +1,116 @@
+using System.Buffers.Binary;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws;
+using Strongroom.Deployment.KmipServing;
+using Strongroom.Files;
+using Strongroom.Kmip;
+using static Strongroom.Kmip.KmipTag;
+using Operation = Strongroom.Kmip.Operation;
+
+namespace Strongroom.Migration.KmipObjects;
+
+/// <summary>A client for KMIP 1.x. It connects at its first call.</summary>
+internal sealed class KmipConnection(KmipAddress address, CancellationToken cancel) : IDisposable
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(2);
+
+    private readonly TcpClient _tcp = new() { NoDelay = true };
+    private X509Certificate2? _certificate;
+    private SslStream? _tls;
+
+    public int Version { get; private set; } = 14;
+
+    /// <summary>Chooses the newest version that the server speaks.</summary>
+    public async Task NegotiateAsync()
+    {
+        using var buffers = new KmipBatch();
+        try
+        {
+            Version = 11;
+            Version = (await CallAsync(buffers, Operation.DiscoverVersions)).All(ProtocolVersion).Select(Versions.Read).Where(version => version < 20).Max()
+                ?? 11;
+        }
+        catch (AwsException)
+        {
+            Version = 10; // It lacks this operation.
+        }
+    }
+
+    /// <param name="secrets">Becomes the owner of both messages.</param>
+    /// <exception cref="AwsException">The server has refused the request. The code is its <see cref="Reason"/>.</exception>
+    /// <exception cref="RefusalException">The connection has failed.</exception>
+    public async Task<Ttlv> CallAsync(KmipBatch secrets, Operation operation, params Ttlv?[] fields)
+    {
+        var request = Ttlv.Of(
+            RequestMessage,
+            Ttlv.Of(RequestHeader, Versions.Write(Version), Ttlv.Of(BatchCount, 1)),
+            Ttlv.Of(BatchItem, Ttlv.Of(KmipTag.Operation, operation), Ttlv.Of(RequestPayload, fields))
+        );
+        var answer = TtlvCodec.Read(await ExchangeAsync(secrets.Own(TtlvCodec.WriteSecret(request)), secrets)).Require(BatchItem, ItemType.Structure);
+        var reason = unchecked((Reason?)answer.Find(ResultReason, null)?.Number) ?? Reason.GeneralFailure;
+        return answer.Require(ResultStatus, ItemType.Enumeration).Number == 0
+            ? answer.Find(ResponsePayload, ItemType.Structure) ?? Ttlv.Of(ResponsePayload)
+            : throw Refusals.Of(reason, $"{address.Server} refused {operation}: {answer.Find(ResultMessage, null)?.Text ?? $"{reason}"}");
+    }
+
+    public void Dispose()
+    {
+        _tls?.Dispose();
+        _tcp.Dispose();
+        _certificate?.Dispose();
+    }
+
+    private async Task<byte[]> ExchangeAsync(ReadOnlyMemory<byte> request, KmipBatch secrets)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(AnswerWithin);
+        try
+        {
+            var (tls, head) = (_tls ?? await ConnectAsync(limit.Token), new byte[TtlvCodec.HeadSize]);
+            await tls.WriteAsync(request, limit.Token);
+            await tls.ReadExactlyAsync(head, limit.Token);
+            var response = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(4)) is >= 0 and <= TtlvCodec.MaxSize and var length
+                ? secrets.NewSecret(head.Length + length)
+                : throw new IOException("Its response is too large, or is not KMIP.");
+            head.CopyTo(response, 0);
+            await tls.ReadExactlyAsync(response.AsMemory(head.Length), limit.Token);
+            return response;
+        }
+        catch (Exception failed)
+            when (failed is IOException or SocketException or AuthenticationException or CryptographicException or OperationCanceledException
+                && !cancel.IsCancellationRequested
+            )
+        {
+            throw new RefusalException(
+                $"The connection to {address.Server} has failed: {(limit.IsCancellationRequested ? "it does not answer." : failed.GetBaseException().Message)}",
+                $"Check the address, and ca.crt and client.pem in {address.Folder}.",
+                failed
+            );
+        }
+    }
+
+    private async Task<SslStream> ConnectAsync(CancellationToken limit)
+    {
+        if (!Uri.TryCreate($"kmip://{address.Server}", UriKind.Absolute, out var server) || server is not { PathAndQuery: "/", Host.Length: > 0 })
+        {
+            throw new RefusalException($"'{address.Server}' does not have the form HOST:PORT.");
+        }
+
+        var (own, chain) = (Path.Combine(address.Folder, "client.pem"), new X509Certificate2Collection());
+        chain.ImportFromPemFile(own);
+        _certificate = X509Certificate2.CreateFromPemFile(own);
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = address.Name ?? server.IdnHost,
+            ClientCertificateContext = SslStreamCertificateContext.Create(_certificate, chain, offline: true),
+            CertificateChainPolicy = PrivateCa.Policy(SavedText.ReadPemFile(Path.Combine(address.Folder, "ca.crt")), offline: true),
+        };
+        await _tcp.ConnectAsync(server.IdnHost, server.Port < 0 ? KmipSetup.DefaultPort : server.Port, limit);
+        _tls = new SslStream(_tcp.GetStream());
+        await _tls.AuthenticateAsClientAsync(options, limit);
+        return _tls;
+    }
+}

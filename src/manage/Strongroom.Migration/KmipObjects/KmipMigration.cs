@@ -1,0 +1,163 @@
+using Strongroom.Aws;
+using Strongroom.Deployment.Reporting;
+using Strongroom.Kmip;
+using Strongroom.Kmip.Keys;
+using Strongroom.Kmip.Objects;
+using static Strongroom.Kmip.KmipTag;
+using Operation = Strongroom.Kmip.Operation;
+
+namespace Strongroom.Migration.KmipObjects;
+
+/// <summary>Copies objects with Get and Import. Then it fetches each copy as a database would, and compares it with the original.</summary>
+public sealed class KmipMigration
+{
+    private const int Page = 1000;
+
+    // The beginnings of attributes that only repeat a part of the object.
+    private static readonly string[] Derived = ["Certificate ", "X.509 ", "Digital Signature Algorithm", "Random Number Generator", "Key Value Present"];
+
+    private readonly KmipConnection _source,
+        _target;
+    private readonly MigrationReport _report;
+
+    private KmipMigration(KmipConnection source, KmipConnection target, MigrationReport report) => (_source, _target, _report) = (source, target, report);
+
+    public static async Task RunAsync(KmipAddress from, KmipAddress to, MigrationReport report, CancellationToken cancel)
+    {
+        using var source = new KmipConnection(from, cancel);
+        using var target = new KmipConnection(to, cancel);
+        await source.NegotiateAsync();
+        var migration = new KmipMigration(source, target, report);
+        foreach (var id in report.Track(await migration.ListAsync()))
+        {
+            await migration.MoveAsync(Ttlv.Of(UniqueIdentifier, id));
+        }
+    }
+
+    // Also returns the names of the attributes that Strongroom does not have.
+    private static async Task<(AttributeSet Known, List<string> Unknown)> ReadAttributesAsync(KmipConnection server, Ttlv id, KmipBatch secrets)
+    {
+        var (known, unknown) = (new AttributeSet(), new List<string>());
+        foreach (var item in (await server.CallAsync(secrets, Operation.GetAttributes, id)).All(KmipTag.Attribute))
+        {
+            try
+            {
+                known.Add(item);
+            }
+            catch (AwsException)
+            {
+                unknown.Add(item.Require(AttributeName, null).Text);
+            }
+        }
+
+        unknown.RemoveAll(name => Array.Exists(Derived, start => name.StartsWith(start, StringComparison.Ordinal)));
+        return (known, unknown);
+    }
+
+    // Servers describe the same key with different optional fields.
+    private static IEnumerable<ReadOnlyMemory<byte>> BytesIn(Ttlv item) => item.Bytes.IsEmpty ? item.Items.SelectMany(BytesIn) : [item.Bytes];
+
+    private static bool HasSameBytes(Ttlv one, Ttlv other) =>
+        BytesIn(one).SequenceEqual(BytesIn(other), EqualityComparer<ReadOnlyMemory<byte>>.Create((left, right) => left.Span.SequenceEqual(right.Span)));
+
+    // A server can return fewer objects than it was asked for, so only an empty page ends the list.
+    private async Task<List<string>> ListAsync()
+    {
+        var (all, seen, hasPages) = (new List<string>(), new HashSet<string>(), _source.Version >= 13);
+        try
+        {
+            for (var offset = 0; ; )
+            {
+                using var buffers = new KmipBatch();
+                var page = (
+                    await _source.CallAsync(buffers, Operation.Locate, hasPages ? [Ttlv.Of(MaximumItems, Page), Ttlv.Of(OffsetItems, offset)] : [])
+                ).All(UniqueIdentifier);
+                all.AddRange(page.Select(id => id.Text).Where(seen.Add));
+                if (page is [] || !hasPages)
+                {
+                    return all;
+                }
+
+                offset += page.Length;
+                if (all.Count < offset)
+                {
+                    throw Refusals.Invalid("Its list has changed meanwhile, or it ignores Offset Items.");
+                }
+            }
+        }
+        catch (AwsException refusal)
+        {
+            throw new RefusalException($"The objects of the source can't be listed. {Printable.Text(refusal.Message)}", inner: refusal);
+        }
+    }
+
+    private async Task MoveAsync(Ttlv id)
+    {
+        using var secrets = new KmipBatch();
+        var (kind, name) = ("object", id.Text);
+        try
+        {
+            var (attributes, unknown) = await ReadAttributesAsync(_source, id, secrets);
+            if (attributes[State]?.Choice<ObjectState>() >= ObjectState.Destroyed)
+            {
+                return;
+            }
+
+            name += attributes.Names is [] ? "" : $" ({string.Join(", ", attributes.Names)})";
+            var original = await _source.CallAsync(secrets, Operation.Get, id);
+            attributes.Set(original.Require(KmipTag.ObjectType, null));
+            kind = $"{attributes.Type}";
+            var result = await CopyAsync(id, attributes, ObjectContent.In(original, attributes.Type), secrets);
+            _report.Add(
+                kind,
+                name,
+                unknown is [] ? result : result with { Detail = $"{result.Detail}; without the attributes {string.Join(", ", unknown)}", NeedsOriginal = true }
+            );
+        }
+        catch (AwsException refusal)
+        {
+            _report.Add(
+                kind,
+                name,
+                refusal.Code is nameof(Reason.Sensitive) or nameof(Reason.NotExtractable)
+                    ? MoveResult.Stays(refusal.Message)
+                    : MoveResult.Failed(refusal.Message)
+            );
+        }
+    }
+
+    private async Task<MoveResult> CopyAsync(Ttlv id, AttributeSet attributes, Ttlv content, KmipBatch secrets)
+    {
+        var isNew = (await _target.CallAsync(secrets, Operation.Locate, KmipAttribute.Read(id).Write(_target.Version))).All(UniqueIdentifier) is [];
+        if (isNew && _report.IsDryRun)
+        {
+            return new(MoveOutcome.Moved, "keeps its identifier");
+        }
+
+        if (isNew)
+        {
+            var wrapping = ObjectContent.IsWrapped(content) ? Ttlv.Of(KeyWrapType, WrapType.AsRegistered) : null;
+            await _target.CallAsync(secrets, Operation.Import, [id, wrapping, .. attributes.All.Select(one => one.Write(_target.Version)), content]);
+        }
+
+        if ((await _target.CallAsync(secrets, Operation.Get, id)).Find(content.Tag, null) is not { } copy || !HasSameBytes(content, copy))
+        {
+            return MoveResult.Failed("the target has another object with this identifier");
+        }
+
+        // Get Attributes without names omits some attributes, and Get changes Fresh.
+        var (copied, _) = await ReadAttributesAsync(_target, id, secrets);
+        string[] differing =
+        [
+            .. attributes
+                .All.Where(one => one.Value.Tag == State || !(one.IsOfServer || one.Value.Tag is Fresh or Sensitive or Extractable or OriginalCreationDate))
+                .Where(one => !copied.All.Any(other => other.Name == one.Name && other.Value.Includes(one.Value)))
+                .Select(one => one.Name)
+                .Union(copied.Names.Except(attributes.Names).Select(_ => nameof(Name))),
+        ];
+        var outcome = isNew ? MoveOutcome.Moved : MoveOutcome.Present;
+        return differing is []
+            ? new(outcome, "same identifier, bytes and attributes")
+            : new(outcome, $"same bytes, but these attributes differ: {string.Join(", ", differing)}", NeedsOriginal: true);
+    }
+}

@@ -1,0 +1,99 @@
+using Strongroom.Crypto;
+using static Strongroom.Kmip.KmipTag;
+
+namespace Strongroom.Kmip.Keys;
+
+/// <summary>Wraps and unwraps a Key Value (KMIP 1.4, sections 2.1.5 and 2.1.6) with AES, as in RFC 3394 or RFC 5649.</summary>
+public sealed class KeyWrapping
+{
+    private const int HalfBlock = 8;
+
+    private readonly Ttlv _description,
+        _key;
+    private readonly bool _isEncoded;
+
+    /// <param name="description">A KeyWrappingSpecification or KeyWrappingData.</param>
+    public KeyWrapping(Ttlv description)
+    {
+        _description = description.Only(WrappingMethod, EncryptionKeyInformation, EncodingOption);
+        description.Require(WrappingMethod, null).Choice<Method>();
+        _key = description.Require(EncryptionKeyInformation, null).Only(UniqueIdentifier, CryptographicParameters);
+        _isEncoded = description.Choice<ValueEncoding>(EncodingOption) != ValueEncoding.NoEncoding;
+    }
+
+    private enum Method
+    {
+        Encrypt = 1,
+    }
+
+    private enum ValueEncoding
+    {
+        NoEncoding = 1,
+        TtlvEncoding = 2,
+    }
+
+    private enum Mode
+    {
+        AesKeyWrapPadding = 0x0C,
+        NistKeyWrap = 0x0D,
+    }
+
+    /// <summary>The identifier of the wrapping key.</summary>
+    public string KeyId => Refusals.Shorten(_key.Require(UniqueIdentifier, ItemType.TextString).Text);
+
+    public Ttlv Wrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
+    {
+        var value = ObjectContent.IsWrapped(content) ? throw ObjectContent.Wrapped : content.Require(KeyBlock, null).Require(KeyValue, null);
+        var (cipher, plain) = (CipherOf(ofKey), _isEncoded ? secrets.Own(TtlvCodec.WriteSecret(value)) : value.Require(KeyMaterial, ItemType.ByteString).Bytes);
+        if (plain.IsEmpty || (cipher == CipherAlgorithm.AesWrap && !HasWholeBlocks(plain, 2)))
+        {
+            throw Refusals.Invalid($"This mode can't wrap {plain.Length} bytes. Use the TTLV encoding.");
+        }
+
+        var output = new byte[plain.Length + (4 * HalfBlock)];
+        var length = BlockCipher.Encrypt(cipher, BytesOf(ofKey, key), default, padding: false, plain.Span, output);
+        return With(content, Ttlv.Of(KeyValue, output.AsMemory(0, length)), _description.As(KeyWrappingData));
+    }
+
+    public Ttlv Unwrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
+    {
+        // PyKMIP puts the wrapped bytes into a KeyMaterial.
+        var value = content.Require(KeyBlock, null).Require(KeyValue, null);
+        var (cipher, wrapped) = (CipherOf(ofKey), (value.Find(KeyMaterial, null) ?? value).Expect(ItemType.ByteString).Bytes);
+        var output = secrets.NewSecret(wrapped.Length + (2 * HalfBlock));
+        var plain =
+            HasWholeBlocks(wrapped, cipher == CipherAlgorithm.AesWrap ? 3 : 2)
+            && BlockCipher.TryDecrypt(cipher, BytesOf(ofKey, key), default, padding: false, wrapped.Span, output, out var length)
+                ? output.AsMemory(0, length)
+                : throw KmipCipher.Failure;
+
+        // The codec checks that the whole object stays within the limits with which it is read later.
+        return TtlvCodec.Read(
+            secrets.Own(TtlvCodec.WriteSecret(With(content, _isEncoded ? TtlvCodec.Read(plain) : Ttlv.Of(KeyValue, Ttlv.Of(KeyMaterial, plain)), null)))
+        );
+    }
+
+    private static bool HasWholeBlocks(ReadOnlyMemory<byte> bytes, int least) => bytes.Length >= least * HalfBlock && bytes.Length % HalfBlock == 0;
+
+    private static Ttlv With(Ttlv content, Ttlv value, Ttlv? wrapping)
+    {
+        var fields = content.Require(KeyBlock, null).Items.Where(field => field.Tag != KeyWrappingData).Select(field => field.Tag == KeyValue ? value : field);
+        return Ttlv.Of(content.Tag, content.Items.Select(field => field.Tag == KeyBlock ? Ttlv.Of(KeyBlock, [.. fields, wrapping]) : field));
+    }
+
+    private static ReadOnlySpan<byte> BytesOf(AttributeSet ofKey, Ttlv key) =>
+        ofKey.Type == ObjectType.SymmetricKey
+        && ofKey[CryptographicAlgorithm]?.Number == (int)Algorithm.Aes
+        && ofKey[UsageLimits] is null
+        && ObjectContent.MaterialOf(key) is (KeyFormat.Raw, { Length: 16 or 24 or 32 } bytes)
+            ? bytes.Span
+            : throw Refusals.Of(Reason.FeatureNotSupported, "The wrapping key must be an AES key without Usage Limits.");
+
+    private CipherAlgorithm CipherOf(AttributeSet ofKey) =>
+        (_key.Find(CryptographicParameters, null) ?? ofKey.Require(CryptographicParameters))
+            .Only(AttributeRule.CipherFields)
+            .Require(BlockCipherMode, null)
+            .Choice<Mode>() == Mode.NistKeyWrap
+            ? CipherAlgorithm.AesWrap
+            : CipherAlgorithm.AesWrapPad;
+}

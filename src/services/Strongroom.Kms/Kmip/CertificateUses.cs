@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>Stores when each client's certificate was last used, so that operators see whether a renewal has reached the client.</summary>
+internal sealed class CertificateUses(RecordStore records)
+{
+    private static readonly TimeSpan Every = TimeSpan.FromHours(1),
+        MaxWait = TimeSpan.FromSeconds(2);
+
+    // By fingerprint. It keeps a store that can't be written from delaying every request.
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _attempts = new();
+
+    public async Task NoteAsync(KmipCall call)
+    {
+        var fingerprint = call.Request.Peer.Fingerprint;
+        bool IsRecent(DateTimeOffset? time) => (call.Now - time)?.Duration() < Every;
+        if (IsRecent(call.Client.Certificate(fingerprint)!.LastUsed) || IsRecent(_attempts.GetValueOrDefault(fingerprint)))
+        {
+            return;
+        }
+
+        _attempts[fingerprint] = call.Now;
+        using var limit = new CancellationTokenSource(MaxWait);
+        try
+        {
+            await records.ChangeInTurnAsync(
+                ClientManagement.Turn,
+                set =>
+                {
+                    if (set.KmipClient(call.Client.Path) is { } client)
+                    {
+                        set.Put(
+                            client with
+                            {
+                                Certificates = Array.ConvertAll(client.Certificates, one =>
+                                    one.Fingerprint == fingerprint ? one with { LastUsed = call.Now } : one
+                                ),
+                            }
+                        );
+                    }
+
+                    return true;
+                },
+                limit.Token
+            );
+        }
+        catch (Exception unwritten) when (unwritten is AwsException or OperationCanceledException)
+        {
+            // A full store must not keep a database from starting.
+        }
+    }
+}

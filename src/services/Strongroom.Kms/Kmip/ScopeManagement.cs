@@ -1,0 +1,117 @@
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Machines;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>The operations of the KMS API that list scopes, and that move one to another KMS key.</summary>
+internal sealed class ScopeManagement(
+    RecordStore records,
+    KeyAccess access,
+    ObjectEncryption encryption,
+    ObjectWrites writes,
+    MissingObjects missing,
+    RightsApproval rights
+)
+{
+    // Five of the largest objects fit into a transaction.
+    private const int ObjectsOfCommit = 5,
+        ObjectsOfCall = 50,
+        ClientsOfCommit = 100;
+
+    private KmipIndex Index => records.State.Kmip;
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        KmipAccess.RequireOperator(call, null);
+        var own = Index.Scopes.Where(scope => scope == KmipScope.Of(call, scope.Name)).OrderBy(scope => scope.Name, StringComparer.Ordinal);
+        return Task.FromResult(Paging.Of(call, "Scopes", 100, own, scope => scope.Name, Show));
+    }
+
+    /// <summary>Moves the clients, so that new objects get the new key, and then some objects. The caller repeats this while the answer has After.</summary>
+    public async Task<JsonObject> MoveAsync(AwsCall call, CancellationToken cancel)
+    {
+        var (scope, after) = (KmipScope.Of(call, call.Input.Text("Scope")), call.Input.OptionalText("After"));
+        KmipAccess.RequireOperator(call, scope);
+        await records.LookAsync();
+        var key = RequireKeys(call, scope);
+        if (after is null && ClientsToMove(scope, key).Any())
+        {
+            // The old key's policy no longer restricts the clients afterwards.
+            await rights.RequireAsync($"move the KMIP scope {scope.Name} to {key.Arn}", cancel);
+            while (await records.ChangeInTurnAsync(ClientManagement.Turn, set => MoveClients(call, set, scope, key), cancel)) { }
+        }
+
+        KmipObject[] page = [.. Index.In(scope, after).Where(one => one.Key != key.Id).Take(ObjectsOfCall)];
+        foreach (var some in page.Chunk(ObjectsOfCommit))
+        {
+            List<KmipObject> moved = [];
+            foreach (var one in some)
+            {
+                moved.Add(await encryption.MoveAsync(call, one, key.Id, cancel));
+            }
+
+            await writes.WriteAsync(
+                scope,
+                set => RequireKeys(call, scope).Id != key.Id || ClientsToMove(scope, key).Any() ? throw Changed(scope) : WithNewestAttributes(set, moved),
+                cancel
+            );
+        }
+
+        var answer = Show(scope);
+        if (Index.KeysOf(scope).Any(other => other != key.Id))
+        {
+            answer["After"] = page is [.., var last] ? last.Position : throw Changed(scope);
+        }
+
+        return answer;
+    }
+
+    private static AwsException Changed(KmipScope scope) =>
+        KmsErrors.Invalid($"Another command has changed the keys of the scope {scope.Name} meanwhile. Repeat the move.");
+
+    private static KmipObject[] WithNewestAttributes(ChangeSet set, List<KmipObject> moved) =>
+        [
+            .. from one in moved
+            let newest = set.KmipObject(one.Id)
+            where newest?.Created == one.Created
+            select newest with
+            {
+                Key = one.Key,
+                DataKey = one.DataKey,
+                Content = one.Content,
+            },
+        ];
+
+    private KeyRecord RequireKeys(AwsCall call, KmipScope scope) =>
+        Index.KeysOf(scope) is [] ? throw KmsErrors.NotFound($"There is no KMIP scope {scope.Name} in {call.Region}.")
+        : missing.Cause is { } cause ? throw new AwsException("KMSInvalidStateException", $"An object might stay under the old key: {cause}.")
+        : access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
+
+    private IEnumerable<KmipClient> ClientsToMove(KmipScope scope, KeyRecord key) => Index.ClientsOf(scope).Where(client => client.Key != key.Id);
+
+    // Returns whether more clients may be left.
+    private bool MoveClients(AwsCall call, ChangeSet set, KmipScope scope, KeyRecord key)
+    {
+        if (set.Key(key.Name)?.Id != RequireKeys(call, scope).Id)
+        {
+            throw Changed(scope);
+        }
+
+        foreach (var client in ClientsToMove(scope, key).Take(ClientsOfCommit).Where(client => set.Has(client.Path)))
+        {
+            set.Put(client with { Key = key.Id });
+        }
+
+        return set.Changes.Count == ClientsOfCommit;
+    }
+
+    private JsonObject Show(KmipScope scope) =>
+        new()
+        {
+            ["Scope"] = scope.Name,
+            ["ScopeArn"] = scope.Arn,
+            ["KeyIds"] = Members.Array(Index.KeysOf(scope).Select(key => (JsonNode)key)),
+            ["ClientCount"] = Index.ClientsOf(scope).Count(),
+            ["ObjectCount"] = Index.CountsIn(scope).Values.Sum(),
+        };
+}

@@ -1,0 +1,40 @@
+using Strongroom.Kmip;
+using Strongroom.Kmip.Objects;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>Finds the objects that may have a text in an attribute. It keeps only hashes, so the caller must check each object. Not thread-safe.</summary>
+internal sealed class TextIndex
+{
+    // Commits wait while the index is read.
+    private const int MaxCandidates = 4096;
+
+    private readonly SortedSet<(long Hash, string Id)> _entries = new(
+        Comparer<(long Hash, string Id)>.Create(
+            (one, other) => one.Hash == other.Hash ? string.CompareOrdinal(one.Id, other.Id) : one.Hash.CompareTo(other.Hash)
+        )
+    );
+
+    public void Add(KmipObject one) => EntriesOf(one).ForEach(entry => _entries.Add(entry));
+
+    public void Remove(KmipObject one) => EntriesOf(one).ForEach(entry => _entries.Remove(entry));
+
+    /// <summary>Returns the ids for the rarest text. Null if no text is rare enough.</summary>
+    public string[]? Find(KmipScope scope, IEnumerable<string> texts)
+    {
+        string[]? rarest = null;
+        foreach (var hash in texts.Select(text => HashOf(scope, text)))
+        {
+            var limit = rarest?.Length ?? MaxCandidates;
+            string[] ids = [.. _entries.GetViewBetween((hash, ""), (hash + 1, "")).Select(entry => entry.Id).Take(limit)];
+            rarest = ids.Length < limit ? ids : rarest;
+        }
+
+        return rarest;
+    }
+
+    private static long HashOf(KmipScope scope, string text) => HashCode.Combine(scope, text);
+
+    private static List<(long, string)> EntriesOf(KmipObject one) =>
+        [.. LocateFilter.TextsIn(TtlvCodec.Read(one.Attributes)).Select(text => (HashOf(one.Scope, text), one.Id))];
+}

@@ -1,0 +1,109 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Kmip;
+using static Strongroom.Kmip.KmipTag;
+using static Strongroom.Kms.Tests.Kmip.Items;
+using Operation = Strongroom.Kmip.Operation;
+
+namespace Strongroom.Kms.Tests.Kmip;
+
+/// <summary>Each test has its own KMS, because a fault of any scope is reported.</summary>
+public sealed class KmipScopeTests : IAsyncLifetime
+{
+    private readonly KmsWorld _world = new();
+
+    private string Trouble => _world.Kms.FindTroubleOfClients(new(new IdentityStore(_world.Folder), _world.Kms, TimeProvider.System))?.Text ?? "";
+
+    public ValueTask InitializeAsync() => _world.InitializeAsync();
+
+    public ValueTask DisposeAsync() => _world.DisposeAsync();
+
+    [Fact]
+    public async Task New_client_gets_the_key_of_its_scope_and_needs_the_permission_for_it()
+    {
+        using var user = await KmipUser.CreateAsync(_world);
+        await user.RegisterAsync();
+        var other = await _world.KeyAsync();
+        var outsider = _world.AddUser("outsider", $$"""{"Statement":{"Effect":"Allow","Action":"*","NotResource":"{{_world.Arn(user.Key)}}"} }""");
+        _ = (await _world.CallAsync("RevokeKmipClient", new() { ["ClientName"] = user.Name })).Ok;
+        foreach (var name in (string[])["first", "second"])
+        {
+            var request = KmipUser.NewClient(name, user.Name, other);
+            request["Scope"] = user.Name;
+            Assert.Equal("AccessDeniedException", (await _world.CallAsync(outsider, "CreateKmipClient", request)).Result);
+            Assert.Equal("AccessDeniedException", (await _world.CallAsync(outsider, "MoveKmipScope", request)).Result);
+            Assert.Equal("ValidationException", (await _world.CallAsync("CreateKmipClient", request)).Result);
+            request["PreferKeyOfScope"] = true;
+            Assert.Equal("AccessDeniedException", (await _world.CallAsync(outsider, "CreateKmipClient", request)).Result);
+            Assert.Equal(_world.Arn(user.Key), (string?)(await _world.CallAsync("CreateKmipClient", request)).Ok["KeyId"]);
+        }
+    }
+
+    [Fact]
+    public async Task Interrupted_move_keeps_every_object_and_frees_the_old_key_when_it_is_repeated()
+    {
+        using var user = await KmipUser.CreateAsync(_world);
+        var ids = await Task.WhenAll(Enumerable.Range(0, 55).Select(_ => user.RegisterAsync()));
+        await user.ExpectAsync("OK", Operation.Destroy, ids[0]);
+        var (move, old) = (new JsonObject { ["Scope"] = user.Name, ["KeyId"] = await _world.KeyAsync() }, new JsonObject { ["KeyId"] = user.Key });
+        Assert.NotNull((await _world.CallAsync("MoveKmipScope", move)).Ok["After"]);
+        await _world.RestartAsync();
+        Assert.Equal("KMSInvalidStateException", (await _world.CallAsync("ScheduleKeyDeletion", old)).Result);
+        _ = (await _world.CallAsync("DisableKey", old)).Ok;
+        Assert.Contains(user.Key, Trouble, StringComparison.Ordinal);
+        _ = (await _world.CallAsync("EnableKey", old)).Ok;
+        Assert.Null((await _world.CallAsync("MoveKmipScope", move)).Ok["After"]);
+        _ = (await _world.CallAsync("ScheduleKeyDeletion", old)).Ok;
+        _ = (await _world.CallAsync("RestoreKmipObject", new() { ["ObjectId"] = ids[0].Text })).Ok;
+        Assert.All(await Task.WhenAll(ids.Append(await user.RegisterAsync()).Select(user.GetAsync)), material => Assert.Equal(Secret, material));
+        Assert.Equal("", Trouble);
+    }
+
+    [Fact]
+    public async Task Status_reports_a_scope_whose_clients_may_not_read_it()
+    {
+        using var writer = await KmipUser.CreateAsync(_world, "\"Action\":\"kmip:Register\"");
+        void Expect(bool isReported) => Assert.Equal(isReported, Trouble.Contains(writer.Name, StringComparison.Ordinal));
+        Expect(false);
+        await writer.RegisterAsync();
+        Expect(true);
+        using var reader = await KmipUser.CreateAsync(_world, scope: writer.Name, key: writer.Key);
+        foreach (var denied in (string[])["Decrypt", "Sign"])
+        {
+            var policy =
+                $$"""{"Statement":[{"Effect":"Allow","Principal":"*","Action":"kms:*","Resource":"*"},{"Effect":"Deny","Principal":"*","Action":"kms:{{denied}}","Resource":"*"}]}""";
+            _ = (await _world.CallAsync("PutKeyPolicy", new() { ["KeyId"] = writer.Key, ["Policy"] = policy })).Ok;
+            Expect(denied == "Decrypt");
+        }
+
+        _world.DeleteUser(reader.Name);
+        Expect(true);
+    }
+
+    [Fact]
+    public async Task Nothing_counts_as_absent_or_free_while_an_object_is_set_aside()
+    {
+        using var user = await KmipUser.CreateAsync(_world);
+        var id = await user.RegisterAsync(Named("kept"));
+        var setAside = new Strongroom.Kms.Maintenance.SetAsideRecords(Path.Combine(_world.Folder, "kms"), null);
+        setAside.Add(["kmip-objects/lost"]);
+        (string Result, Operation Operation, Ttlv[] Fields)[] table =
+        [
+            ("OK", Operation.Get, [id]),
+            ("OK", Operation.Locate, [Old(Named("kept"))]),
+            ("OK", Operation.Create, NewKey()),
+            ("GeneralFailure", Operation.Get, [Ttlv.Of(UniqueIdentifier, "lost")]),
+            ("GeneralFailure", Operation.Import, Imported("lost", Secret)),
+            ("GeneralFailure", Operation.Locate, []),
+            ("GeneralFailure", Operation.Locate, [Old(Named("master"))]),
+            ("GeneralFailure", Operation.Create, NewKey(Named("master"))),
+            ("GeneralFailure", Operation.AddAttribute, [id, Old(Named("master"))]),
+        ];
+        foreach (var (result, operation, fields) in table)
+        {
+            await user.ExpectAsync(result, operation, fields);
+        }
+
+        Assert.Contains("kmip-objects/lost", Trouble, StringComparison.Ordinal);
+    }
+}
