@@ -17,7 +17,6 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(2);
 
-    private readonly TcpClient _tcp = new() { NoDelay = true };
     private X509Certificate2? _certificate;
     private SslStream? _tls;
 
@@ -59,7 +58,6 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
     public void Dispose()
     {
         _tls?.Dispose();
-        _tcp.Dispose();
         _certificate?.Dispose();
     }
 
@@ -108,9 +106,9 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             ClientCertificateContext = SslStreamCertificateContext.Create(_certificate, chain, offline: true),
             CertificateChainPolicy = PrivateCa.Policy(SavedText.ReadPemFile(Path.Combine(address.Folder, "ca.crt")), offline: true),
         };
-        await _tcp.ConnectAsync(server.IdnHost, server.Port < 0 ? KmipSetup.DefaultPort : server.Port, limit);
-        _tls = new SslStream(_tcp.GetStream());
-        await _tls.AuthenticateAsClientAsync(options, limit);
-        return _tls;
+        return _tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(
+            new(server.IdnHost, server.Port < 0 ? KmipSetup.DefaultPort : server.Port),
+            limit
+        );
     }
 }
