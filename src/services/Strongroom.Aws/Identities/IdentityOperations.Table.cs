@@ -109,7 +109,7 @@ public static class IdentityOperations
             Authorities = call.Optional("Authorities") is { } pem ? IssuerFiles.CheckAuthorities(pem) : null,
         };
 
-        // A forgotten option must not make the servers trust whoever answers at the issuer's address.
+        // A forgotten option must not make the servers trust all CAs of their machines.
         if (existing is not null && provider is { Keys: null, Authorities: null, Thumbprints: [] } && call.Optional("TrustsSystem") is null)
         {
             provider = existing with { Audiences = provider.Audiences };
