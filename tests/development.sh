@@ -10,6 +10,8 @@ work=$(mktemp -d) && cd "$work" || exit 1
 trap 'strongroom stop --dir "$work/other" >/dev/null; rm -rf "$work"' EXIT
 export PATH=$root/artifacts/strongroom:$PATH AWS_EC2_METADATA_DISABLED=true no_proxy='*' PYTHONDONTWRITEBYTECODE=1
 url=http://localhost:4566
+projects=$root/tests/development
+pytest=(/usr/bin/python3 -m pytest -q -p no:cacheprovider)
 set -m # each job gets a process group, as in a terminal
 
 start() { # OPTION…: sets pid and dir
@@ -90,15 +92,41 @@ stays_production() {
     strongroom quickstart --dir other >/dev/null && refused "can't be changed" strongroom dev --dir other && cp marker other/development.json &&
         refused "can't be changed" strongroom dev --dir other &&
         refused UnrecognizedClient sh -c '. other/env && AWS_ACCESS_KEY_ID=test aws kms list-keys' &&
+        refused PIN_ sh -c '. other/env && pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --login --pin "${STRONGROOM_PIN#*:}" -O' &&
         sh -c '. other/env && curl -s --cacert "$AWS_CA_BUNDLE" -H "X-Amz-Target: TrentService.ListKeys" -d {} "$AWS_ENDPOINT_URL"' | grep MissingAuthentication
 }
+
+# The folder is too long for a socket's path.
+local_kms() {
+    local data
+    data=$work/$(printf %080d 0)
+    PORT=8080 KMS_ACCOUNT_ID=999999999 KMS_REGION=eu-west-2 KMS_SEED_PATH=$projects/local-kms/seed.yaml KMS_DATA_PATH=$data start &&
+        sh "$projects/local-kms/client.sh" && stop && [ ! -L "$dir" ] &&
+        KMS_DATA_PATH=$data strongroom dev --port 8080 -- sh "$projects/local-kms/client.sh"
+}
+
+# Here aws only prints its arguments.
+own_endpoints() {
+    mkdir -p fake && ln -sf /bin/echo fake/aws && PATH=$work/fake:$PATH AWS_ENDPOINT_URL=http://127.0.0.1:9 AWS_CA_BUNDLE=mine strongroom dev --endpoints own -- bash -ec '
+        [ "$AWS_CA_BUNDLE" = mine ]
+        aws --region s3 --debug kms list-keys | grep -F "$AWS_ENDPOINT_URL_KMS "
+        aws s3 cp kms a | grep -F "http://127.0.0.1:9 "
+        yes | true; [ "${PIPESTATUS[0]}" = 141 ]'
+}
+
+in_container() { STRONGROOM_DIR=$work/kept STRONGROOM_DEV_ADDRESS=127.0.0.1 sh "$root/packaging/container-start" dev "$@"; }
+without_locked_memory() (ulimit -l 0 && setpriv --bounding-set -ipc_lock strongroom "$@")
 
 check "it starts" start
 check "any access key and region work" eval 'manual "Start it" 2 | grep eu-west-1:000000000000'
 check "every status shows the mode" shows_mode
 check "a taken port is refused" refused "Choose another --port" strongroom dev
 check "a command gets another port, and its exit code is returned" eval 'strongroom dev -- sh -c "[ \$AWS_ENDPOINT_URL != http://127.0.0.1:4566 ] && exit 42"; [ $? = 42 ]'
-check "the example for pytest passes" strongroom dev -- /usr/bin/python3 -m pytest -q -p no:cacheprovider "$root/examples/tests"
+check "the example for pytest and a project for SoftHSM pass, without locked memory" \
+    without_locked_memory dev --pin 1234 --label tests -- "${pytest[@]}" "$root/examples/tests" "$projects"
+check "a project for LocalStack works" sh "$projects/localstack/init.sh"
+check "other services keep their endpoint, and commands get SIGPIPE" own_endpoints
+check "it can't be a key partner" eval 'echo password >password && refused "development mode" strongroom kms partner address --dir "$dir" --file address --as-password-file password'
 check "the lines for SoftHSM's users work" manual "From SoftHSM"
 check "the lines for LocalStack's users work" manual "From LocalStack"
 check "the HSM works through a published port" published_port
@@ -109,8 +137,10 @@ check "a killed HSM is started again" eval 'pkill -KILL -P "$pid" && eventually 
 check "the paths for tests work, and a reset keeps other files" eval 'touch "$dir/mine" && manual "Control it" && unsigned ListKeys | grep -F "[]" && ls "$dir/mine"'
 check "Ctrl-C removes everything" eval 'cp "$dir/development.json" marker && stop && [ ! -e "$dir" ]'
 check "SIGTERM reaches the command" eval 'strongroom dev -- sh -c "kill \$PPID; exec sleep 600"; [ $? = 143 ]'
+check "a project for local-kms works" local_kms
 check "--dir keeps keys, values and the clock, even after kill -9" keeps_data
-check "--reset deletes them" eval 'stop && start --dir kept --reset && unsigned ListKeys | grep -F "[]"'
+check "a container's start without --dir leaves them" eval 'stop && cp kept/strongroom.json before && in_container -- true && cmp before kept/strongroom.json'
+check "--reset deletes them" eval 'start --dir kept --reset && unsigned ListKeys | grep -F "[]"'
 check "it can't become another deployment" stays_development
 check "another deployment can't get the mode, and refuses unknown access keys" stays_production
 finish

@@ -29,8 +29,8 @@ public sealed partial class FileWriterTests
         "AppCredentials Bundle BundleInstallation",
         // Repairs and checks that this machine's KMS server has begun. Commands use its socket.
         "DamagedRecords KeyCheck OlderRecords SetAsideRecords",
-        // The keys of a test environment, and the settings that the console has loaded. Use a socket for new messages between processes.
-        "ConsoleServer KmsSeeding Seeding",
+        // The settings that the console has loaded. Use a socket for new messages between processes.
+        "ConsoleServer",
         // The ways to write a file.
         "DurableCopy PrivateFile",
     ];

@@ -119,6 +119,11 @@ CK_RV C_GetSlotInfo(CK_SLOT_ID slotID, CK_SLOT_INFO_PTR pInfo) {
   return leave(CKR_OK);
 }
 
+static bool is_for_development(const struct sr_cluster *cluster) {
+  static const char prefix[] = "cluster-devonly";
+  return strncmp(cluster->config->cluster_id, prefix, sizeof prefix - 1) == 0;
+}
+
 static void put_token(CK_TOKEN_INFO_PTR to, const sr_get_token_info_reply *from, const struct sr_cluster *cluster) {
   const CK_VERSION version = {(CK_BYTE)from->firmware_major, (CK_BYTE)from->firmware_minor};
   *to = (CK_TOKEN_INFO){
@@ -136,7 +141,9 @@ static void put_token(CK_TOKEN_INFO_PTR to, const sr_get_token_info_reply *from,
       .hardwareVersion = version,
       .firmwareVersion = version,
   };
-  const char *label = cluster->config->label;
+  // The HSM has another label than this only after C_InitToken.
+  bool is_renamed = is_for_development(cluster) && (from->label.size != 4 || memcmp(from->label.data, "hsm1", 4) != 0);
+  const char *label = is_renamed ? "" : cluster->config->label;
   put_text(to->label, sizeof to->label, label[0] != '\0' ? label : (const char *)from->label.data,
            label[0] != '\0' ? strlen(label) : from->label.size);
   put_text(to->manufacturerID, sizeof to->manufacturerID, manufacturer, sizeof manufacturer - 1);
@@ -175,15 +182,25 @@ CK_RV C_GetMechanismInfo(CK_SLOT_ID slotID, CK_MECHANISM_TYPE type, CK_MECHANISM
   return leave(absent(rv));
 }
 
-// Creating a cluster and its admins creates the token. Applications can't do this.
+// Creating a cluster and its admins creates the token. Applications can do this only in development mode.
 CK_RV C_InitToken(CK_SLOT_ID slotID, CK_UTF8CHAR_PTR pPin, CK_ULONG ulPinLen, CK_UTF8CHAR_PTR pLabel) {
-  (void)ulPinLen;
   struct sr_cluster *cluster;
   CK_RV rv = enter_slot(__func__, slotID, pLabel, &cluster);
   if (rv != CKR_OK) return rv;
   if (pPin == NULL) return leave(sr_refuse(CKR_ARGUMENTS_BAD, "pPin is NULL"));
-  return leave(sr_refuse(CKR_FUNCTION_NOT_SUPPORTED,
-                         "a cluster is initialised with `strongroom cluster`, not by an application"));
+  if (!is_for_development(cluster))
+    return leave(sr_refuse(CKR_FUNCTION_NOT_SUPPORTED,
+                           "a cluster is initialised with `strongroom cluster`, not by an application"));
+  if (ulPinLen > 256) return leave(sr_refuse(CKR_PIN_INCORRECT, "the PIN has more than 256 bytes"));
+  if (atomic_load(&cluster->sessions) > 0) return leave(sr_refuse(CKR_SESSION_EXISTS, "close all sessions first"));
+  struct sr_call call;
+  // Some programs end the label with a zero instead of padding it.
+  sr_init_token_request request = {.pin = {pPin, ulPinLen, true},
+                                   .label = {pLabel, strnlen((const char *)pLabel, 32), true}};
+  sr_init_token_reply reply;
+  rv = sr_exchange_init_token(SR_NO_SESSION(cluster), &call, &request, &reply);
+  sr_call_end(&call);
+  return leave(absent(rv == CKR_PIN_LEN_RANGE || rv == CKR_PIN_INVALID ? CKR_PIN_INCORRECT : rv));
 }
 
 // Slots never change while the library is initialised, so a call that waits for a slot event ends only with C_Finalize

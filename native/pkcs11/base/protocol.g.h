@@ -117,6 +117,8 @@
 #define SR_FUNCTION_RENEW_TICKET 12u
 #define SR_FUNCTION_SET_PIN 13u
 #define SR_FUNCTION_INIT_PIN 14u
+#define SR_FUNCTION_INIT_TOKEN 16u
+#define SR_FUNCTION_RESET_CLUSTER 17u
 #define SR_FUNCTION_GET_TOKEN_INFO 20u
 #define SR_FUNCTION_GET_MECHANISMS 21u
 #define SR_FUNCTION_OPEN_SESSION 30u
@@ -259,6 +261,8 @@
 #define SR_RETRY_OF_renew_ticket SR_RETRY_ALWAYS
 #define SR_RETRY_OF_set_pin SR_RETRY_FROM_3
 #define SR_RETRY_OF_init_pin SR_RETRY_FROM_3
+#define SR_RETRY_OF_init_token SR_RETRY_ALWAYS
+#define SR_RETRY_OF_reset_cluster SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_token_info SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_mechanisms SR_RETRY_ALWAYS
 #define SR_RETRY_OF_open_session SR_RETRY_ALWAYS
@@ -797,6 +801,31 @@ typedef struct sr_init_pin_reply {
 } sr_init_pin_reply;
 bool sr_write_init_pin(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_init_pin_request *r);
 bool sr_read_init_pin(sr_reader *r, sr_arena *a, sr_init_pin_reply *out);
+
+/* C_InitToken, only in development mode. Deletes all token objects, and all users except admin. */
+typedef struct sr_init_token_request {
+    sr_bytes pin; /* the new password of admin */
+    sr_bytes label; /* the token's label until the HSM stops, UTF-8 */
+} sr_init_token_request;
+
+/* Answers InitToken. */
+typedef struct sr_init_token_reply {
+    char unused; /* no fields */
+} sr_init_token_reply;
+bool sr_write_init_token(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_init_token_request *r);
+bool sr_read_init_token(sr_reader *r, sr_arena *a, sr_init_token_reply *out);
+
+/* Only in development mode. Deletes all token objects, the scheduled deletions of KMS keys, and all users except admin and one crypto-user. Refused if admins have changed the cluster in other ways. */
+typedef struct sr_reset_cluster_request {
+    sr_bytes pin; /* 'user:password' of the crypto-user; admin gets the same password */
+} sr_reset_cluster_request;
+
+/* Answers ResetCluster. */
+typedef struct sr_reset_cluster_reply {
+    char unused; /* no fields */
+} sr_reset_cluster_reply;
+bool sr_write_reset_cluster(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_reset_cluster_request *r);
+bool sr_read_reset_cluster(sr_reader *r, sr_arena *a, sr_reset_cluster_reply *out);
 
 /* Returns the data for C_GetTokenInfo and C_GetSlotInfo. */
 typedef struct sr_get_token_info_request {

@@ -16,6 +16,7 @@
   X(renew_ticket, FAST)        \
   X(set_pin, SLOW)             \
   X(init_pin, SLOW)            \
+  X(init_token, SLOW)          \
   X(get_token_info, FAST)      \
   X(get_mechanisms, FAST)      \
   X(open_session, FAST)        \

@@ -12,7 +12,7 @@ public sealed class StrongroomServer(Uri endpoint)
     /// <summary>The service URL for AWS's clients. Every unknown access key is the admin.</summary>
     public Uri Endpoint => endpoint;
 
-    /// <summary>Deletes all keys and users, and applies the seed again. PKCS#11 clients must then load their configuration again.</summary>
+    /// <summary>Deletes all keys and users, and applies the seed again. PKCS#11 clients usually stay logged in.</summary>
     public Task ResetAsync(CancellationToken cancel = default) => SendAsync("state/reset", "", cancel);
 
     /// <summary>Moves the KMS's clock forward. Returns after the rotations and deletions that have become due.</summary>

@@ -35,6 +35,7 @@ public sealed partial class Module : IAsyncDisposable
         _freshness = new Freshness(store, parts.State, parts.Options.BootClock);
         Logins = new LoginRequests(parts.Options, parts.State, parts.Journal, parts.Instances, parts.Logins, parts.LoginService, parts.Sessions);
         Users = new UserRequests(parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.LoginService, parts.Accounts, parts.Handover, parts.Gate);
+        Development = new DevelopmentRequests(parts.Options.Cluster, parts.State, parts.Committer, parts.Accounts, parts.Journal);
         Sessions = new SessionRequests(parts.Options, parts.State, parts.Journal, parts.Sessions);
         Objects = new ObjectRequests(parts.Journal, parts.Creations, parts.Sessions, parts.Keeper, parts.Maker, parts.Finder, parts.Reader, parts.Search);
         Keys = new KeyRequests(
@@ -145,6 +146,8 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Creates, changes and lists users.</summary>
     public UserRequests Users { get; }
+
+    public DevelopmentRequests Development { get; }
 
     /// <summary>Opens and closes sessions.</summary>
     public SessionRequests Sessions { get; }

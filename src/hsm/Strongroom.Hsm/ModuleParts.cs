@@ -45,6 +45,7 @@ internal sealed class ModuleParts : IDisposable
         Fips = new FipsGuard(Mode, options.FipsProvider, () => state.Settings);
         Quorum = new QuorumKeeper(state, committer);
         Mtls = new MtlsKeeper(state, committer);
+        state.Users.TakesShortPins = Files.DevelopmentCluster.HasId(options.Cluster);
         Accounts = new Accounts(state, committer, Mode, options.Passwords, clock);
         Handover = new KeyHandover(state, committer, Accounts);
         var passwords = new PasswordCheck(state, committer, Mode, options.Passwords, clock);

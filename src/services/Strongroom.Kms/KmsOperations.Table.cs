@@ -26,13 +26,13 @@ internal static class KmsOperations
         KmipOperations kmip,
         PassedTime passed,
         TimeProvider time,
-        bool isDevelopment
+        KmsSetup setup
     )
     {
         var state = records.State;
         var symmetric = new SymmetricEncryption(fleet, connections);
         var inStores = new KeyStoreKeyCreation(records, state, changes, connections, time);
-        var creation = new KeyCreation(records, state, inStores, fleet, time, isDevelopment);
+        var creation = new KeyCreation(records, state, inStores, fleet, time, setup.IsDevelopment);
         var reading = new KeyReading(state, access, uses, creation);
         var switches = new KeySwitches(changes);
         var deletion = new KeyDeletion(state, access, changes, fleet, passed, time);
@@ -60,6 +60,7 @@ internal static class KmsOperations
         {
             ["CreateKey"] = creation.CreateAsync,
             ["CreateKeyWithId"] = creation.CreateAsync,
+            ["SeedKey"] = new KeySeeding(records, access, creation, fleet, time, setup.TakesSeeds).SeedAsync,
             ["DescribeKey"] = reading.DescribeAsync,
             ["ListKeys"] = reading.ListAsync,
             ["DescribeKeyAccess"] = new KeyAccessReport(state, access).DescribeAsync,
@@ -72,11 +73,11 @@ internal static class KmsOperations
             ["UpdateKeyDescription"] = switches.DescribeAsync,
             ["ScheduleKeyDeletion"] = deletion.ScheduleAsync,
             ["CancelKeyDeletion"] = deletion.CancelAsync,
-            ["Encrypt"] = encryption.EncryptAsync,
-            ["Decrypt"] = encryption.DecryptAsync,
+            ["Encrypt"] = Seeds.ChosenArns.Keep(encryption.EncryptAsync, setup.IsDevelopment),
+            ["Decrypt"] = Seeds.ChosenArns.Keep(encryption.DecryptAsync, setup.IsDevelopment),
             ["ReEncrypt"] = encryption.ReEncryptAsync,
-            ["GenerateDataKey"] = dataKeys.GenerateAsync,
-            ["GenerateDataKeyWithoutPlaintext"] = dataKeys.GenerateWithoutPlaintextAsync,
+            ["GenerateDataKey"] = Seeds.ChosenArns.Keep(dataKeys.GenerateAsync, setup.IsDevelopment),
+            ["GenerateDataKeyWithoutPlaintext"] = Seeds.ChosenArns.Keep(dataKeys.GenerateWithoutPlaintextAsync, setup.IsDevelopment),
             ["GenerateDataKeyPair"] = dataKeys.GeneratePairAsync,
             ["GenerateDataKeyPairWithoutPlaintext"] = dataKeys.GeneratePairWithoutPlaintextAsync,
             ["GenerateRandom"] = dataKeys.GenerateRandomAsync,

@@ -258,6 +258,9 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     /// <summary>Does all work now that is due by the clock.</summary>
     public async Task DoDueAsync(CancellationToken cancel) => await (await _serving.Task.WaitAsync(cancel)).Work.DoDueAsync(cancel);
 
+    /// <inheritdoc cref="Work.KeyReset"/>
+    public async Task<bool> TryResetAsync(CancellationToken cancel) => Running?.Reset is { } reset && await reset.TryAsync(cancel);
+
     internal async Task<RecordSync> AwaitSyncAsync(CancellationToken cancel)
     {
         await WaitAsync(cancel);

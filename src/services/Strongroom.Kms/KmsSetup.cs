@@ -1,7 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Files;
 using Strongroom.Kms.Machines;
-using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
 
 namespace Strongroom.Kms;
@@ -35,8 +34,8 @@ public sealed record KmsSetup(string Folder, HsmClientOptions Hsms)
     /// <summary>The PEM file with the CAs that certify the hardware of attested programs. Null if no answers are encrypted for such programs.</summary>
     public string? AttestationAuthorities { get; init; }
 
-    /// <summary>The keys of a test environment; null if this is not a test environment.</summary>
-    public SeedPlan? Seed { get; init; }
+    /// <summary>Null unless the deployment is for tests. Asked for each seeded key, because the root of trust can change while the KMS runs.</summary>
+    public Func<CancellationToken, Task<bool>>? TakesSeeds { get; init; }
 
     /// <summary>Whether the deployment is in the development mode. Only then can LocalStack's tags choose a key's id and material.</summary>
     public bool IsDevelopment { get; init; }

@@ -9,7 +9,6 @@ using Strongroom.Kms.Fleet;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Materials;
-using Strongroom.Kms.Seeds;
 using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
 using Strongroom.Kms.Work;
@@ -44,7 +43,7 @@ internal sealed class RunningKms : IAsyncDisposable
         _setAside = new SetAsideRecords(setup.Folder, deployment);
         var (state, uses, events) = (records.State, new LastUses(time), new OwnEvents(trail, time));
         var passed = new PassedTime(Path.Combine(setup.Folder, "time.json"), time, setup.BootClock);
-        var access = new KeyAccess(state, uses, time) { IsForTests = setup.IsDevelopment || setup.Seed is not null };
+        var access = new KeyAccess(state, uses, time) { IsForTests = setup.IsDevelopment || setup.TakesSeeds is not null };
         var changes = new KeyChange(records, access);
         var rotating = new Rotating(changes, fleet, events, time);
         var check = new KeyCheck(setup.Folder);
@@ -54,9 +53,10 @@ internal sealed class RunningKms : IAsyncDisposable
         var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
         var kmip = new KmipOperations(state.Kmip, encryption, new ObjectWrites(records, passed), new KmipFips(fleet));
         Work = new KmsWork(records, state, changes, rotating, _connections, uses, ends, renewal, check, events, passed, time, log);
+        Reset = setup.IsDevelopment ? new KeyReset(records, uses) : null;
         Health = new KmsHealth(records, state, fleet, _connections, trail.Folder);
         Api = new KmsApi(
-            KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, kmip, passed, time, setup.IsDevelopment),
+            KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, kmip, passed, time, setup),
             records,
             time,
             new CallQuotas(setup.Quotas, time),
@@ -67,7 +67,7 @@ internal sealed class RunningKms : IAsyncDisposable
             Forecast = new KmsForecast(state, access),
             Kmip = new KmipApi(records, kmip, time),
         };
-        List<(string, Func<CancellationToken, Task>)> loops =
+        Loops =
         [
             ("scheduled work", Work.RunAsync),
             ("checking keys on request", Work.AnswerRequestsAsync),
@@ -75,17 +75,14 @@ internal sealed class RunningKms : IAsyncDisposable
             ("connecting key stores", _connector.RunAsync),
             ("sharing the list of records that were set aside", stop => Background.RepeatAsync(ShareEvery, TimeProvider.System, ShareSetAsideAsync, stop)),
         ];
-        if (setup.Seed is { } seed)
-        {
-            loops.Add(("creating test keys", new Seeding(records, state, fleet, time, seed, log).RunAsync));
-        }
-
-        Loops = [.. loops];
     }
 
     public KmsApi Api { get; }
 
     public KmsWork Work { get; }
+
+    /// <summary>Null except in development mode.</summary>
+    public KeyReset? Reset { get; }
 
     public KmsHealth Health { get; }
 

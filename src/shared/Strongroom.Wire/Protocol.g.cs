@@ -151,6 +151,8 @@ public enum Function : ulong
     RenewTicket = 12,
     SetPin = 13,
     InitPin = 14,
+    InitToken = 16,
+    ResetCluster = 17,
     GetTokenInfo = 20,
     GetMechanisms = 21,
     OpenSession = 30,
@@ -1861,6 +1863,87 @@ public readonly record struct InitPinReply() : IWireFields<InitPinReply>
     public static InitPinReply Read(CborReader reader)
     {
         return new InitPinReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>C_InitToken, only in development mode. Deletes all token objects, and all users except admin.</summary>
+/// <param name="Pin">the new password of admin</param>
+/// <param name="Label">the token's label until the HSM stops, UTF-8</param>
+public readonly record struct InitTokenRequest(ReadOnlyMemory<byte> Pin, ReadOnlyMemory<byte> Label) : IWireRequest<InitTokenRequest, InitTokenReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<InitTokenRequest>.Count => FieldCount;
+
+    static Function IWireRequest<InitTokenRequest, InitTokenReply>.Function => Function.InitToken;
+
+    public static InitTokenRequest Read(CborReader reader)
+    {
+        var @pin = Fields.Bytes(reader, 256, "InitTokenRequest.Pin");
+        var @label = Fields.Bytes(reader, 32, "InitTokenRequest.Label");
+        return new InitTokenRequest(@pin, @label);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Pin);
+        Fields.Write(writer, Label);
+    }
+}
+
+/// <summary>Answers InitToken.</summary>
+public readonly record struct InitTokenReply() : IWireFields<InitTokenReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<InitTokenReply>.Count => FieldCount;
+
+    public static InitTokenReply Read(CborReader reader)
+    {
+        return new InitTokenReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Only in development mode. Deletes all token objects, the scheduled deletions of KMS keys, and all users except admin and one crypto-user. Refused if admins have changed the cluster in other ways.</summary>
+/// <param name="Pin">'user:password' of the crypto-user; admin gets the same password</param>
+public readonly record struct ResetClusterRequest(ReadOnlyMemory<byte> Pin) : IWireRequest<ResetClusterRequest, ResetClusterReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ResetClusterRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ResetClusterRequest, ResetClusterReply>.Function => Function.ResetCluster;
+
+    public static ResetClusterRequest Read(CborReader reader)
+    {
+        var @pin = Fields.Bytes(reader, 256, "ResetClusterRequest.Pin");
+        return new ResetClusterRequest(@pin);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Pin);
+    }
+}
+
+/// <summary>Answers ResetCluster.</summary>
+public readonly record struct ResetClusterReply() : IWireFields<ResetClusterReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ResetClusterReply>.Count => FieldCount;
+
+    public static ResetClusterReply Read(CborReader reader)
+    {
+        return new ResetClusterReply();
     }
 
     public void Write(CborWriter writer)

@@ -60,7 +60,7 @@ public sealed class KmsWorld : IAsyncLifetime
     /// <summary>Read when the KMS starts.</summary>
     internal bool IsDevelopment { get; set; }
 
-    internal string SeedFile => Path.Combine(_folder, "seed.json");
+    internal bool TakesSeeds { get; set; } = true;
 
     internal KmsServer Kms { get; private set; } = null!;
 
@@ -211,6 +211,23 @@ public sealed class KmsWorld : IAsyncLifetime
 
     internal string UserArn(string name) => $"arn:aws:iam::{Account}:user/{name}";
 
+    /// <summary>Returns "ok", or the message of the first refusal.</summary>
+    internal async Task<string> SeedAsync(params SeedKey[] keys)
+    {
+        foreach (var key in keys)
+        {
+            if (
+                await CallAsync(key.Account is null ? Admin : Stranger, "SeedKey", key.ToRequest(checkOnly: false), key.Region ?? Region) is
+                { Status: not 200 } refusal
+            )
+            {
+                return $"{refusal.Message}";
+            }
+        }
+
+        return "ok";
+    }
+
     /// <summary>Calls an operation as a client does.</summary>
     internal async Task<Answer> CallAsync(AccessKey who, string operation, JsonObject? input = null, string region = Region)
     {
@@ -328,7 +345,7 @@ public sealed class KmsWorld : IAsyncLifetime
                         Clusters = Clusters,
                         Shared = Servers > 1 ? new SharedRecords(new SqliteStoreKind(), SharedDatabase) : null,
                         Proxies = (Proxies ?? FakeProxies) with { AnswerWithin = Waiting.Limit }, // a busy machine can exceed the usual limit
-                        Seed = new SeedPlan(SeedFile, Account, Region),
+                        TakesSeeds = _ => Task.FromResult(TakesSeeds),
                         IsDevelopment = IsDevelopment,
                         Quotas = Quotas,
                         AttestationAuthorities = AttestationAuthorities,

@@ -18,7 +18,7 @@ public sealed class SeededKeyTests(KmsWorld world) : IClassFixture<KmsWorld>
     public async Task Ciphertext_of_another_deployment_decrypts_with_any_version_in_any_account_and_region()
     {
         var key = new SeedKey(Id, new string('f', 64), Account: world.OtherAccount, Region: "eu-west-1", OlderMaterials: [new string('e', 64), Material]);
-        Assert.Equal("ok", await SeedAsync(key, new("0xSigner", Spec: "ECC_NIST_EDWARDS25519")));
+        Assert.Equal("ok", await world.SeedAsync(key, new("0xSigner", Spec: "ECC_NIST_EDWARDS25519")));
         var request = new JsonObject { ["CiphertextBlob"] = Fixture };
         var opened = (await world.CallAsync(world.Stranger, "Decrypt", request, "eu-west-1")).Ok;
         Assert.Equal("hello"u8.ToArray(), opened.Blob("Plaintext"));
@@ -32,7 +32,11 @@ public sealed class SeededKeyTests(KmsWorld world) : IClassFixture<KmsWorld>
 
         var named = await world.CallAsync("GetPublicKey", new JsonObject { ["KeyId"] = world.Arn("0xSigner") });
         Assert.Equal(world.Arn("0d3bb18c-84bb-69f2-cc8d-41d0c21b60c5"), named.Ok.Text("KeyId"));
-        Assert.Contains("another account, spec, usage or material", await SeedAsync(key with { Material = new string('d', 64) }), StringComparison.Ordinal);
+        Assert.Contains(
+            "another account, spec, usage or material",
+            await world.SeedAsync(key with { Material = new string('d', 64) }),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -61,6 +65,34 @@ public sealed class SeededKeyTests(KmsWorld world) : IClassFixture<KmsWorld>
         }
     }
 
+    [Theory]
+    [InlineData("kms:SeedKey")]
+    [InlineData("kms:CreateKey")]
+    [InlineData("kms:CreateKeyWithId")]
+    [InlineData("kms:TagResource")]
+    [InlineData("kms:CreateAlias")]
+    [InlineData("kms:UpdateAlias")]
+    public async Task SeedKey_needs_each_permission(string action)
+    {
+        Assert.Equal("ok", await world.SeedAsync(new SeedKey("present", Aliases: ["alias/present"])));
+        var user = world.AddUser(action[4..], $$$"""{"Statement":{"Effect":"Allow","NotAction":"{{{action}}}","Resource":"*"}}""");
+        var key = new SeedKey("denied", Aliases: ["alias/new", "alias/present"], Tags: new() { ["a"] = "b" });
+        Assert.Contains(
+            $"not authorized to perform: {action} ",
+            (await world.CallAsync(user, "SeedKey", key.ToRequest(checkOnly: false))).Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public async Task SeedKey_is_refused_as_soon_as_the_deployment_is_not_for_tests()
+    {
+        world.TakesSeeds = false;
+        var refusal = await world.SeedAsync(new SeedKey("late", Material));
+        world.TakesSeeds = true;
+        Assert.Equal("Only a deployment for tests takes seeds.", refusal);
+    }
+
     private static JsonObject Tags(string id, string material) =>
         JsonNode
             .Parse($$"""{"Tags":[{"TagKey":"_custom_id_","TagValue":"{{id}}"},{"TagKey":"_custom_key_material_","TagValue":"{{material}}"}]}""")!
@@ -78,16 +110,4 @@ public sealed class SeededKeyTests(KmsWorld world) : IClassFixture<KmsWorld>
                 }
             )
         ).Ok.Blob("Mac");
-
-    private async Task<string> SeedAsync(params SeedKey[] keys)
-    {
-        var result = SeedPlan.ResultOf(world.SeedFile);
-        await world.RestartAsync(() =>
-        {
-            File.Delete(result);
-            File.WriteAllText(world.SeedFile, new SeedFile(keys).ToJson());
-        });
-        await Waiting.UntilAsync(() => File.Exists(result));
-        return File.ReadAllText(result);
-    }
 }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Kms.Seeds;
@@ -122,31 +122,13 @@ public sealed class SetupTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Seed_file_that_is_replaced_during_the_start_is_seeded()
+    public async Task Seed_that_arrives_during_the_start_is_seeded()
     {
         static string Seed(string id) => $$"""{"keys":[{"id":"{{id}}","material":"{{new string('a', 64)}}"}]}""";
         Assert.Equal("ok", await SeedAsync(Seed(Secret)));
 
-        // As a named pipe, the old result holds the starting KMS until the test has replaced the seed file.
-        var result = SeedPlan.ResultOf(_world.SeedFile);
-        await _world.RestartAsync(
-            () =>
-            {
-                File.Delete(result);
-                using var mkfifo = Process.Start("mkfifo", [result]);
-                mkfifo.WaitForExit();
-            },
-            serves: false
-        );
-        Task<string> seeding;
-        await using (var pipe = await Task.Run(() => new FileStream(result, FileMode.Open, FileAccess.Write, FileShare.ReadWrite)))
-        {
-            await Waiting.UntilFileTimeMovesAsync();
-            seeding = SeedAsync(Seed(Elsewhere));
-            pipe.Write("ok"u8);
-        }
-
-        Assert.Equal("ok", await seeding);
+        await _world.RestartAsync(serves: false);
+        Assert.Equal("ok", await SeedAsync(Seed(Elsewhere)));
         Assert.Equal("OK", (await _world.CallAsync("DescribeKey", new JsonObject { ["KeyId"] = Elsewhere })).Result);
     }
 
@@ -165,15 +147,5 @@ public sealed class SetupTests : IAsyncLifetime
         Assert.Equal("OK", (await _world.CallAsync(_world.Stranger, "GenerateRandom", request)).Result);
     }
 
-    private async Task<string> SeedAsync(string json)
-    {
-        var result = SeedPlan.ResultOf(_world.SeedFile);
-        File.Delete(result);
-
-        // The KMS may read the file at any time, and must not find it half written.
-        File.WriteAllText(_world.SeedFile + ".new", json);
-        File.Move(_world.SeedFile + ".new", _world.SeedFile, overwrite: true);
-        await Waiting.UntilAsync(() => File.Exists(result));
-        return File.ReadAllText(result);
-    }
+    private Task<string> SeedAsync(string json) => _world.SeedAsync(JsonSerializer.Deserialize(json, SeedJson.Default.SeedFile)!.Keys);
 }

@@ -15,6 +15,7 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
     {
         ["CreateKey"] = "{}",
         ["CreateKeyWithId"] = """{"KeyId":"1234abcd-12ab-44cd-86ef-1234567890ab"}""",
+        ["SeedKey"] = """{"Entry":"{\"id\":\"late\"}"}""",
         ["EnableKey"] = """{"KeyId":"KEY"}""",
         ["DisableKey"] = """{"KeyId":"KEY"}""",
         ["UpdateKeyDescription"] = """{"KeyId":"KEY","Description":"late"}""",

@@ -35,7 +35,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.RoleNotCreated;
         }
 
-        if (UserNames.CheckPassword(password.Span) is { IsOk: false } bad)
+        if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } bad)
         {
             return bad;
         }
@@ -117,7 +117,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.UserUnknown;
         }
 
-        if (UserNames.CheckPassword(password.Span) is { IsOk: false } bad)
+        if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } bad)
         {
             return bad.Cause;
         }
@@ -169,7 +169,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.CodeWrong;
         }
 
-        if (UserNames.CheckPassword(password.Span) is { IsOk: false } bad)
+        if (UserNames.CheckPassword(password.Span, _users.MinPasswordLength) is { IsOk: false } bad)
         {
             return bad;
         }
@@ -221,7 +221,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.UserUnknown;
         }
 
-        if (password is { } given && UserNames.CheckPassword(given.Span) is { IsOk: false } bad)
+        if (password is { } given && UserNames.CheckPassword(given.Span, _users.MinPasswordLength) is { IsOk: false } bad)
         {
             return bad.Cause;
         }
@@ -273,7 +273,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         return changed.Approves || changed.MultiFactor ? changed : changed with { TokenKey = ReadOnlyMemory<byte>.Empty };
     }
 
-    private ValueTask<byte[]> HashAsync(ReadOnlyMemory<byte> password, CancellationToken cancel) =>
+    public ValueTask<byte[]> HashAsync(ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         PasswordHash.CreateAsync(password, cost, mode == ClusterMode.Fips, cancel);
 
     private ValueTask<Outcome<UserRecord>> CommitAsync(Func<ISealedView, Proposal<Outcome<UserRecord>>> change, CancellationToken cancel) =>
@@ -291,5 +291,5 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         return BitConverter.ToUInt64(bytes);
     }
 
-    private static UserId DrawId() => new(Draw() | 1);
+    public static UserId DrawId() => new(Draw() | 1);
 }

@@ -172,7 +172,7 @@ internal sealed partial class LoginService(
             return Refusals.NotActive;
         }
 
-        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(oldPin);
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = users.SplitPin(oldPin, Role.CryptoUser);
         if (!split.IsOk)
         {
             return split.WithoutValue();
@@ -238,7 +238,7 @@ internal sealed partial class LoginService(
         CancellationToken cancel
     )
     {
-        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(pin);
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = users.SplitPin(pin, role);
         if (!split.IsOk)
         {
             return split.Cause;

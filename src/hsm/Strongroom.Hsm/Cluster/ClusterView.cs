@@ -18,6 +18,9 @@ internal sealed class ClusterView(Clock clock)
 
     public UserTable Users { get; } = new();
 
+    /// <summary>The label from C_InitToken in development mode. It is not a record, so only this process knows it.</summary>
+    public string? TokenLabel { get; set; }
+
     public RecentCreations Recent { get; } = new(RecentCreations.Kept, MaxRecent);
 
     /// <summary>

@@ -24,6 +24,8 @@ internal sealed class TokenObjects
     /// <summary>Number of token objects in the cluster.</summary>
     public long Count => Interlocked.Read(ref _count);
 
+    public IEnumerable<ObjectHandle> Handles => _byHandle.Keys;
+
     /// <summary>The AES keys and public RSA keys that an admin has marked as trusted.</summary>
     public HsmObject[] TrustedKeys => _trustedKeys;
 

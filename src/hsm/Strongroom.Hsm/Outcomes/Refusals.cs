@@ -385,6 +385,10 @@ public static class Refusals
         Rv.ArgumentsBad,
         "another key partner has this name, or that cluster is already enrolled with another name: withdraw it first"
     );
+    public static readonly Cause KeyPartnerInDevelopment = new(
+        Rv.ArgumentsBad,
+        "a cluster in development mode can't be a key partner, because everybody can use its keys"
+    );
     public static readonly Cause KeyPartnerSelf = new(Rv.ArgumentsBad, "this is an address of this cluster itself");
     public static readonly Cause KeyPartnersTooNew = new(
         Rv.ActionProhibited,

@@ -23,6 +23,7 @@ public sealed class KeyPartnerRequests
     private readonly KeyTokenSecrets _secrets;
     private readonly KeyTokenRing _ring;
     private readonly KeyPost _post;
+    private readonly bool _isDevelopment;
 
     internal KeyPartnerRequests(
         ClusterView state,
@@ -37,6 +38,7 @@ public sealed class KeyPartnerRequests
     )
     {
         (_state, _committer, _journal, _logins, _secrets, _ring) = (state, committer, journal, logins, tokenSecrets, tokenRing);
+        _isDevelopment = Files.DevelopmentCluster.HasId(options.Cluster);
         _enrolments = new Enrolments(gate, _journal);
         var clock = new Clock(options.Clock, options.BootClock);
         _post = new KeyPost(_state, _secrets, _ring, new KeyTokenMaker(_secrets, clock, mode), clock);
@@ -56,6 +58,7 @@ public sealed class KeyPartnerRequests
     {
         Outcome permitted = MayList(caller);
         return !permitted.IsOk ? permitted.Cause
+            : _isDevelopment ? Refusals.KeyPartnerInDevelopment
             : !_secrets.Epochs.Has(_state.Kms.SealingEpoch) ? Refusals.KmsKeysComing
             : _post.MakeAddress();
     }
@@ -118,7 +121,10 @@ public sealed class KeyPartnerRequests
     public Outcome<ReceivedKey> Receive(CallingInstance caller, Guid request, ReadOnlyMemory<byte> parcel)
     {
         Outcome permitted = MayPost(caller);
-        Outcome<(ReceivedKey Key, KeyPartner From)> received = permitted.IsOk ? _post.Receive(parcel) : permitted.Cause;
+        Outcome<(ReceivedKey Key, KeyPartner From)> received =
+            !permitted.IsOk ? permitted.Cause
+            : _isDevelopment ? Refusals.KeyPartnerInDevelopment
+            : _post.Receive(parcel);
         _journal.Management(
             caller,
             AuditOperation.ReceiveKeyTokens,

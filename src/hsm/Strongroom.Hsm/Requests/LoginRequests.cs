@@ -184,7 +184,9 @@ public sealed class LoginRequests
         }
 
         (string target, Role role) =
-            who.User.Length == 0 && UserNames.SplitPin(oldPin) is { IsOk: true } named && _users.NameForAudit(named.Value.Name, Role.CryptoUser) is { } known
+            who.User.Length == 0
+            && _users.SplitPin(oldPin, Role.CryptoUser) is { IsOk: true } named
+            && _users.NameForAudit(named.Value.Name, Role.CryptoUser) is { } known
                 ? (known, Role.CryptoUser)
                 : (who.User, who.Role);
         _journal.Management(
@@ -219,7 +221,7 @@ public sealed class LoginRequests
     {
         Interlocked.Increment(ref result == Rv.Ok ? ref _loginsDone : ref _loginsRefused);
         Role role = type == LoginType.SecurityOfficer ? Role.Admin : Role.CryptoUser;
-        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(pin);
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, role);
         string? user = type == LoginType.ContextSpecific || !split.IsOk ? null : _users.NameForAudit(split.Value.Name, role);
         _journal.Management(
             caller,

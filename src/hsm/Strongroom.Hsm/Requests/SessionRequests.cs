@@ -9,6 +9,7 @@ namespace Strongroom.Hsm.Requests;
 public sealed class SessionRequests
 {
     private readonly ModuleOptions _options;
+    private readonly ClusterView _state;
     private readonly UserTable _users;
     private readonly Journal _journal;
     private readonly SessionTable _sessions;
@@ -16,6 +17,7 @@ public sealed class SessionRequests
     internal SessionRequests(ModuleOptions options, ClusterView state, Journal journal, SessionTable sessions)
     {
         _options = options;
+        _state = state;
         _users = state.Users;
         _journal = journal;
         _sessions = sessions;
@@ -35,14 +37,14 @@ public sealed class SessionRequests
         string id = _options.Cluster[(_options.Cluster.IndexOf('-', StringComparison.Ordinal) + 1)..];
         string serial = id.Length > 16 ? id[..16] : id;
         return new TokenInfo(
-            "hsm1",
+            _state.TokenLabel ?? "hsm1",
             "Strongroom",
             serial,
             (ulong)flags,
             SessionLimits.SessionsPerInstance,
             caller.Sessions.Count,
             readWrite,
-            MinPin: 1 + 1 + UserNames.MinPasswordLength,
+            MinPin: (_users.TakesShortPins ? 0 : 1 + 1) + _users.MinPasswordLength,
             MaxPin: UserNames.MaxNameLength + 1 + UserNames.MaxPasswordLength,
             _options.Version,
             _options.Clock.GetUtcNow()

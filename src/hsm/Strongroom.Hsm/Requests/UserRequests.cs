@@ -165,7 +165,7 @@ public sealed class UserRequests
 
         // First check the caller, so that callers who are not admins learn nothing about the PIN.
         Outcome permitted = Permissions.CheckRole(_logins.Current(caller), Permission.CreateUsers);
-        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = UserNames.SplitPin(pin);
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, Role.CryptoUser);
         return !permitted.IsOk ? ValueTask.FromResult(permitted)
             : !split.IsOk ? ValueTask.FromResult((Outcome)Refusals.NewPinForm)
             : _users.Find(Role.CryptoUser, split.Value.Name) is null ? CreateAsync(caller, split.Value.Name, Role.CryptoUser, split.Value.Password, cancel)

@@ -20,9 +20,9 @@ internal static class UserNames
         name.Length is 0 or > MaxNameLength || name.ContainsAnyExcept(Allowed) ? Refusals.UserNameInvalid : name.ToString().ToLowerInvariant();
 
     /// <summary>Whether this password is allowed.</summary>
-    public static Outcome CheckPassword(ReadOnlySpan<byte> password)
+    public static Outcome CheckPassword(ReadOnlySpan<byte> password, int minLength)
     {
-        if (password.Length is < MinPasswordLength or > MaxPasswordLength)
+        if (password.Length < minLength || password.Length > MaxPasswordLength)
         {
             return Refusals.PasswordLength;
         }

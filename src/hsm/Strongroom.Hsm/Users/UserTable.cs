@@ -8,6 +8,11 @@ internal sealed class UserTable
     private readonly ConcurrentDictionary<string, UserRecord> _byPath = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<UserId, UserRecord> _byId = new();
 
+    /// <summary>Whether the cluster is in development mode, which also takes PINs as SoftHSM does. Set before the first request.</summary>
+    public bool TakesShortPins { get; set; }
+
+    public int MinPasswordLength => TakesShortPins ? 4 : UserNames.MinPasswordLength;
+
     public int Count => _byPath.Count;
 
     public IEnumerable<UserRecord> All => _byPath.Values;
@@ -28,6 +33,12 @@ internal sealed class UserTable
 
     /// <summary>Whether the first admin has set a password.</summary>
     public bool IsActive => _byPath.Values.Any(user => user.Role == Role.Admin);
+
+    /// <summary>Returns the user and the password of a PIN.</summary>
+    public Outcome<(string Name, ReadOnlyMemory<byte> Password)> SplitPin(ReadOnlyMemory<byte> pin, Role role) =>
+        TakesShortPins && !pin.Span.Contains((byte)':')
+            ? (role == Role.Admin ? UserNames.FirstAdmin : Files.DevelopmentCluster.User, pin)
+            : UserNames.SplitPin(pin);
 
     public void Put(UserRecord user)
     {

@@ -215,6 +215,11 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
 
     private ModuleOptions Options(ClusterIdentity identity)
     {
+        if (MemoryLock.IsOptional && !Files.DevelopmentCluster.HasId(identity.Cluster.Value))
+        {
+            throw new StateException($"{identity.Cluster.Value} is not in development mode. Start the HSM without --development");
+        }
+
         var folder = state.File(OpenCluster.AuditItem);
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         hardware.CopyCertificatesTo(folder);

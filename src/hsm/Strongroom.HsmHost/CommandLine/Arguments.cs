@@ -41,8 +41,8 @@ internal sealed class Arguments
 
     private static readonly Dictionary<string, string[]> Switches = new()
     {
-        ["run"] = ["--exit-with-parent"],
-        ["create"] = ["--passphrase-stdin", "--store-exists", "--store-later"],
+        ["run"] = ["--exit-with-parent", "--development"],
+        ["create"] = ["--passphrase-stdin", "--store-exists", "--store-later", "--development"],
         ["unseal"] = ["--passphrase-stdin", "--shares", "--siblings", "--unattended"],
         ["set-root-of-trust"] = ["--passphrase-stdin", "--shares"],
         ["restore"] = ["--passphrase-stdin"],

@@ -13,6 +13,7 @@ internal static class CreateCommand
 {
     public static async Task<int> RunAsync(Arguments arguments)
     {
+        MemoryLock.IsOptional = arguments.Has("--development") && arguments.Find("--root-of-trust") == RootOfTrustKind.File.Name();
         var fips = ReadFips(arguments);
         fips?.Load();
         SecretArena.Initialize();

@@ -26,6 +26,7 @@ internal static class RunCommand
         using var loggers = LoggerFactory.Create(Configure);
         var logger = loggers.CreateLogger("Strongroom.Life");
         using var state = StateDirectory.Open(Path.GetFullPath(arguments["--state"]));
+        MemoryLock.IsOptional = arguments.Has("--development") && state.Hsm.RootOfTrust == RootOfTrustKind.File;
         if (!Zeroization.HasBegun(state.Path))
         {
             state.Hsm.Fips?.Load();

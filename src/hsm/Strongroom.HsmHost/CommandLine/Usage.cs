@@ -11,8 +11,9 @@ internal static class Usage
             --fips-module FILE --fips-config FILE [--fips-certificate NUMBER] choose a FIPS provider. --fips-like DIRECTORY takes that of another HSM.
             TYPE is file, passphrase, shares, tpm2, tpm2+passphrase, pkcs11 or kms. --like takes the share set, TPM, PCRs and external key from another HSM's directory, or the set from a backup.
             With a TPM or an external key, it also asks for the recovery shares, unless --like names an HSM or backup with the same set.
-        strongroom-hsm run --state DIRECTORY [--exit-with-parent]
+        strongroom-hsm run --state DIRECTORY [--exit-with-parent] [--development]
             Serves. With --exit-with-parent it stops when its standard input ends. It starts with a cleared environment only.
+            With --development, create and run need no locked memory. The HSM then serves only a cluster of "strongroom dev".
         strongroom-hsm unseal --state DIRECTORY [--shares] [--siblings] [--unattended] [--passphrase-stdin]
             Gives the passphrase or shares to the HSM that runs on this directory. --shares uses recovery shares.
             --siblings also gives each share to the sealed HSMs in the neighbouring directories that use the same set.

@@ -19,6 +19,8 @@ internal static class Functions
         Immediate<RenewTicketRequest, RenewTicketReply>(LoginFunctions.RenewTicket),
         Deferred<SetPinRequest, SetPinReply>(LoginFunctions.SetPinAsync),
         Deferred<InitPinRequest, InitPinReply>(LoginFunctions.InitPinAsync),
+        Deferred<InitTokenRequest, InitTokenReply>(LoginFunctions.InitTokenAsync),
+        Deferred<ResetClusterRequest, ResetClusterReply>(LoginFunctions.ResetClusterAsync),
         Immediate<GetTokenInfoRequest, GetTokenInfoReply>(SessionFunctions.GetTokenInfo).FromAnyView(),
         Immediate<GetMechanismsRequest, GetMechanismsReply>(SessionFunctions.GetMechanisms),
         Immediate<OpenSessionRequest, OpenSessionReply>(SessionFunctions.Open),

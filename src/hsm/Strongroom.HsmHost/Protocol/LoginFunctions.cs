@@ -57,4 +57,10 @@ internal static class LoginFunctions
 
     public static async ValueTask<Outcome<InitPinReply>> InitPinAsync(Exchange exchange, InitPinRequest request, CancellationToken cancel) =>
         (await exchange.Module.Users.InitPinAsync(exchange.Caller, new SessionId(request.Session), request.Pin, cancel)).With(new InitPinReply());
+
+    public static async ValueTask<Outcome<InitTokenReply>> InitTokenAsync(Exchange exchange, InitTokenRequest request, CancellationToken cancel) =>
+        (await exchange.Module.Development.InitTokenAsync(exchange.Caller, request.Pin, request.Label, cancel)).With(new InitTokenReply());
+
+    public static async ValueTask<Outcome<ResetClusterReply>> ResetClusterAsync(Exchange exchange, ResetClusterRequest request, CancellationToken cancel) =>
+        (await exchange.Module.Development.ResetAsync(exchange.Caller, request.Pin, cancel)).With(new ResetClusterReply());
 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Development;
 
 namespace Strongroom.Deployment.Clients;
 
@@ -15,16 +16,17 @@ public static class ClientFiles
     /// <param name="pin"><c>user:password</c> for DIR/env. If null, the user of the file must set it.</param>
     public static async Task WriteAsync(Layout layout, DeployedCluster cluster, string? pin, CancellationToken cancel)
     {
+        var label = (DevelopmentMode.IsOf(cluster.Cluster) ? DevelopmentRecord.Read(layout).Label : null) ?? TokenLabel;
         var clusters = new ClusterControl(layout);
         using var certificate = X509Certificate2.CreateFromPem((await clusters.GetCertificatesAsync(cluster, cancel)).ClusterCertificate);
         var trust = AuthorityFile(layout);
         PrivateFile.Write(trust, await File.ReadAllTextAsync(clusters.TrustAnchorFile(cluster), cancel), PrivateFile.Everyone);
         var hsms = clusters.Hsms(cluster).Select(hsm => new ClientConfiguration.Hsm(hsm.Address, HsmAddress.Port)).ToArray();
         new ClientConfiguration(
-            [new ClientConfiguration.Cluster(cluster.Cluster, TokenLabel, trust, ClusterTrust.KeySha256(certificate), hsms)],
+            [new ClientConfiguration.Cluster(cluster.Cluster, label, trust, ClusterTrust.KeySha256(certificate), hsms)],
             new ClientConfiguration.Logging(Path.Combine(layout.Client, "pkcs11.log"), "info")
         ).Write(layout);
-        ShellEnvironment.Write(layout, TokenLabel, pin);
+        ShellEnvironment.Write(layout, label, pin);
     }
 
     /// <summary>Writes these files if there are none. Files of another cluster are kept.</summary>

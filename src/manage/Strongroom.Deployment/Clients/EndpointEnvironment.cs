@@ -1,5 +1,6 @@
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.Deployment.Clients;
@@ -31,6 +32,21 @@ public static class EndpointEnvironment
 
         """;
 
+    // The service is the first word that is neither an option nor an option's value.
+    private const string ChooseEndpoint = """
+        is_value=
+        for word; do
+            case $is_value$word in
+                --*=* | --debug | --no-* | --cli-auto-prompt) ;;
+                --*) is_value=/ ;;
+                /*) is_value= ;;
+                kms | sts | iam | cloudhsmv2) AWS_ENDPOINT_URL=$AWS_ENDPOINT_URL_KMS; break ;;
+                *) break ;;
+            esac
+        done
+
+        """;
+
     /// <summary>Writes the file that DIR/env sources, and DIR/bin/aws. Does nothing if there is no endpoint.</summary>
     public static void Write(Layout layout)
     {
@@ -42,11 +58,18 @@ public static class EndpointEnvironment
 
         // The server and a command may both do this after a change. The one that writes last must have read last.
         using var turn = FileLock.Take(files.Environment + ".lock");
+        if (DevelopmentRecord.Exists(layout) && DevelopmentMode.IsOn(layout))
+        {
+            // An issued access key is checked, so it would fail beside a fixture's dummy session token.
+            Write(layout, endpoint.Url, endpoint.Region, ("test", "test"), DevelopmentRecord.Read(layout).SetsOnlyOwnEndpoints);
+            return;
+        }
+
         Write(layout, endpoint.Url, endpoint.Region, AdministratorKey(files) is { } key ? (key.Id, key.Secret) : null);
     }
 
     /// <summary>Writes these files for any endpoint and access key.</summary>
-    internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key)
+    internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key, bool onlyOwn = false)
     {
         var files = new EndpointFiles(layout);
         string[] credentials = key is var (id, secret)
@@ -60,7 +83,7 @@ public static class EndpointEnvironment
                     "# Written by strongroom. DIR/env sources it. AWS's clients use this deployment, whatever the shell had set before.",
                     "unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE",
                     .. credentials,
-                    .. Address(url, region),
+                    .. onlyOwn ? OwnAddresses(url, region) : Address(url, region),
                     "",
                 ]
             ),
@@ -68,7 +91,7 @@ public static class EndpointEnvironment
         );
         WriteChanged(
             Path.Combine(layout.Programs, "aws"),
-            Wrapper,
+            onlyOwn ? Wrapper.Replace("IFS=:", ChooseEndpoint + "IFS=:", StringComparison.Ordinal) : Wrapper,
             PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute
         );
         ShellEnvironment.IncludeEndpoint(layout);
@@ -127,6 +150,14 @@ public static class EndpointEnvironment
                 _ => shell(name),
             };
     }
+
+    private static string[] OwnAddresses(string url, string region) =>
+        [
+            $"export AWS_REGION={ShellWord.Quote(region)}",
+            "export AWS_DEFAULT_REGION=\"$AWS_REGION\"",
+            .. Services.Append("IAM").Select(service => $"export AWS_ENDPOINT_URL_{service}={ShellWord.Quote(url)}"),
+            "export AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false",
+        ];
 
     private static AccessKey? AdministratorKey(EndpointFiles files) =>
         files.Records.Read().UserOfFirstAccount(EndpointFiles.Administrator)?.Keys.FirstOrDefault();

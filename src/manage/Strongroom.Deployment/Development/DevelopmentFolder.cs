@@ -15,10 +15,11 @@ public sealed class DevelopmentFolder : IDisposable
 
     private readonly FileStream _lock;
     private readonly bool _isTemporary;
+    private readonly bool _isLink;
 
-    private DevelopmentFolder(Layout layout, bool isTemporary)
+    private DevelopmentFolder(Layout layout, bool isTemporary, bool isLink)
     {
-        (Layout, _isTemporary) = (layout, isTemporary);
+        (Layout, _isTemporary, _isLink) = (layout, isTemporary, isLink);
         var file = Path.Combine(Directory.CreateDirectory(layout.Root, PrivateFile.OwnerOnlyDirectory).FullName, "development.lock");
         try
         {
@@ -41,9 +42,29 @@ public sealed class DevelopmentFolder : IDisposable
             throw new RefusalException(fault);
         }
 
-        var layout = new Layout(
-            directory ?? Path.Combine(Path.GetTempPath().Length <= MaxTemporaryPath ? Path.GetTempPath() : "/tmp", "strongroom-dev-" + ResourceName.Draw())
-        );
+        var temporary = Path.Combine(Path.GetTempPath().Length <= MaxTemporaryPath ? Path.GetTempPath() : "/tmp", "strongroom-dev-" + ResourceName.Draw());
+        try
+        {
+            return Open(new Layout(directory ?? temporary), isTemporary: directory is null, isLink: false, reset, choose);
+        }
+        catch (DeploymentException refused) when (refused.Problem == Problem.PathTooLong && directory is not null)
+        {
+            // The sockets get short paths through a link.
+            Directory.CreateSymbolicLink(temporary, Directory.CreateDirectory(directory, PrivateFile.OwnerOnlyDirectory).FullName);
+            try
+            {
+                return Open(new Layout(temporary), isTemporary: false, isLink: true, reset, choose);
+            }
+            catch
+            {
+                File.Delete(temporary);
+                throw;
+            }
+        }
+    }
+
+    private static DevelopmentFolder Open(Layout layout, bool isTemporary, bool isLink, bool reset, Func<DevelopmentRecord, DevelopmentRecord> choose)
+    {
         if (DevelopmentRecord.Exists(layout) ? !DeploymentFile.Read(layout).Clusters.All(cluster => DevelopmentMode.IsOf(cluster.Cluster)) : !IsEmpty(layout))
         {
             throw new RefusalException(
@@ -52,19 +73,23 @@ public sealed class DevelopmentFolder : IDisposable
             );
         }
 
-        var folder = new DevelopmentFolder(layout, directory is null);
+        var folder = new DevelopmentFolder(layout, isTemporary, isLink);
         try
         {
             if (reset || !DevelopmentRecord.Exists(layout) || DevelopmentRecord.Read(layout) is not { IsComplete: true } stored)
             {
                 folder.Clear(choose(DevelopmentRecord.Default));
             }
-            else if (choose(stored) != stored)
+            else if (choose(stored) with { SetsOnlyOwnEndpoints = stored.SetsOnlyOwnEndpoints } != stored)
             {
                 throw new RefusalException(
-                    $"{layout.Root} keeps its account {stored.Account}, its region {stored.Region} and its PIN.",
+                    $"{layout.Root} keeps its account {stored.Account}, its region {stored.Region}, its label and its PIN.",
                     "Leave these options out. Or add --reset, which deletes its keys."
                 );
+            }
+            else
+            {
+                choose(stored).Write(layout);
             }
 
             return folder;
@@ -79,7 +104,7 @@ public sealed class DevelopmentFolder : IDisposable
     /// <summary>Deletes all keys and users. Nothing may run in the folder.</summary>
     public void Clear(DevelopmentRecord values)
     {
-        (values with { IsComplete = false, ClockAhead = TimeSpan.Zero }).Write(Layout);
+        (values with { IsComplete = false, ClockAhead = TimeSpan.Zero, ClockUndone = TimeSpan.Zero }).Write(Layout);
         foreach (var path in OwnNames.Select(name => Path.Combine(Layout.Root, name)))
         {
             if (Directory.Exists(path))
@@ -94,7 +119,11 @@ public sealed class DevelopmentFolder : IDisposable
     public void Dispose()
     {
         _lock.Dispose();
-        if (_isTemporary && Directory.Exists(Layout.Root))
+        if (_isLink)
+        {
+            File.Delete(Layout.Root);
+        }
+        else if (_isTemporary && Directory.Exists(Layout.Root))
         {
             Directory.Delete(Layout.Root, recursive: true);
         }

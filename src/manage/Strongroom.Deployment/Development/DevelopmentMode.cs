@@ -10,15 +10,12 @@ public static class DevelopmentMode
 {
     public const string Warning = "DEVELOPMENT MODE: every unknown access key is the admin. Use it only for tests.";
 
-    // Other ids have 11 characters after the hyphen, so none of them has this form by chance.
-    private const string Prefix = "cluster-devonly";
-    private const int RandomLength = 9;
-
     public static bool IsOn(Layout layout) => DeploymentFile.Read(layout).Clusters is [var first, ..] ? IsOf(first.Cluster) : DevelopmentRecord.Exists(layout);
 
-    public static bool IsOf(string cluster) => cluster.Length == Prefix.Length + RandomLength && cluster.StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool IsOf(string cluster) => DevelopmentCluster.HasId(cluster);
 
-    public static string NewClusterId(Layout layout) => IsOn(layout) ? Prefix + ResourceName.Draw()[..RandomLength] : ClusterId.New().Value;
+    public static string NewClusterId(Layout layout) =>
+        IsOn(layout) ? (DevelopmentCluster.Prefix + ResourceName.Draw())[..DevelopmentCluster.IdLength] : ClusterId.New().Value;
 
     /// <summary>For commands that would run such a deployment in another way, or make it look secure.</summary>
     public static void Refuse(Layout layout)

@@ -3,6 +3,7 @@ using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Sandbox;
 using Strongroom.Deployment.Separation;
@@ -46,6 +47,7 @@ public static class Doctor
                         failure,
                         "Remove the cause. The servers then continue by themselves."
                     )),
+                    .. status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, servers),
                     .. OfBackupTest(layout),
                     .. ServerPart.FindOmitted(layout),
                     .. Clock(layout),

@@ -33,7 +33,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>The files that a new KMS lacks. Once they exist, the KMS needs them to open its records.</summary>
     internal string[] LateFiles => [Anchor, FirstIdentityFile];
 
-    /// <summary>The file with the keys that a test environment should have.</summary>
+    /// <summary>Releases before 0.8.0 kept a copy of the last seed in this file.</summary>
     public string SeedFile => Path.Combine(Folder, "seed.json");
 
     internal string RecordFile => layout.KmsFile;

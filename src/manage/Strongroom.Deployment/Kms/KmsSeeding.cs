@@ -1,39 +1,12 @@
-using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Kms.Seeds;
+using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Kms;
 
-/// <summary>Gives the KMS of a test deployment keys with known ids and known key material.</summary>
+/// <summary>Decides which deployments take seeds, and names the keys that came from them.</summary>
 public static class KmsSeeding
 {
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(3);
-
-    /// <summary>
-    /// Returns where the test keys come from. Returns null if the deployment has no endpoint. Call this only if the KMS is for tests.
-    /// </summary>
-    public static SeedPlan? Plan(Layout layout)
-    {
-        var endpoint = new EndpointFiles(layout);
-        if (endpoint.Read() is not { } served)
-        {
-            return null;
-        }
-
-        try
-        {
-            return new SeedPlan(new KmsFiles(layout).SeedFile, endpoint.Identities.Read().Record.Accounts[0], served.Region);
-        }
-        catch (IdentityException)
-        {
-            // The KMS must start, because it repairs the copy of the users.
-            return null;
-        }
-    }
-
     /// <summary>Returns the cluster of the KMS. Refuses if it is not for tests.</summary>
     public static DeployedCluster RequireTestCluster(Layout layout)
     {
@@ -49,43 +22,25 @@ public static class KmsSeeding
         return new ClusterControl(layout).Find(made.Cluster);
     }
 
-    /// <summary>Creates the missing accounts of the keys, and writes the file that the KMS reads.</summary>
-    public static void Place(Layout layout, SeedFile seed)
+    /// <param name="report">The KMS's answer to a check of its policies. Null if it does not run.</param>
+    internal static IEnumerable<DoctorFinding> FindSeededKeys(Layout layout, MaintenanceReport? report)
     {
-        if (seed.Keys.Select(key => key.Account).OfType<string>().ToArray() is [_, ..] accounts)
+        const string Remedy = "Use seeded keys only for tests. Before production, re-encrypt their data under new keys, and delete them.";
+        foreach (var arn in report?.SeededKeys ?? [])
         {
-            var identities = new EndpointFiles(layout).Identities;
-            identities.Change(record => accounts.Except(record.Accounts).Aggregate(record, (changed, account) => changed.WithAccount(account)));
+            yield return new($"{arn} comes from a seed file, so its material is not secret", Remedy);
         }
 
-        var files = new KmsFiles(layout);
-        Directory.CreateDirectory(files.Folder, PrivateFile.OwnerOnlyDirectory);
-        File.Delete(SeedPlan.ResultOf(files.SeedFile));
-        PrivateFile.Write(files.SeedFile, seed.ToJson());
-    }
-
-    /// <summary>Waits until the KMS has the keys from <see cref="Place"/>.</summary>
-    /// <param name="source">The name of the user's file, for errors.</param>
-    public static async Task WaitAsync(Layout layout, string source, CancellationToken cancel)
-    {
-        var file = SeedPlan.ResultOf(new KmsFiles(layout).SeedFile);
-        for (var poll = new PollTimer(Within); !File.Exists(file); await Task.Delay(Pause, cancel))
+        if (new KmsFiles(layout).SeedFile is var file && File.Exists(file))
         {
-            if (poll.IsOver)
-            {
-                throw new RefusalException($"The KMS has not created the keys of {source} within a minute.", OwnCommand.In(layout, "status"));
-            }
-        }
-
-        if (await File.ReadAllTextAsync(file, cancel) is not SeedPlan.Done and var cause)
-        {
-            throw new RefusalException($"{source}: {cause}");
+            yield return new($"an earlier release has seeded the keys in {file}, which has their material in plaintext", $"{Remedy} Then delete the file.");
         }
     }
 
     internal static bool IsForTests(Layout layout, KmsRecord kms)
     {
         var clusters = new ClusterControl(layout);
-        return clusters.RootOfTrust(clusters.Find(kms.Cluster)) == "file";
+        var cluster = clusters.Find(kms.Cluster);
+        return clusters.Hsms(cluster) is not [] && clusters.RootOfTrust(cluster) == "file";
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Strongroom.Deployment.Development;
 
 namespace Strongroom.Deployment.Processes;
 
@@ -15,7 +16,13 @@ internal static class HsmLauncher
         new(
             hsm.Value,
             InstalledPrograms.Hsm,
-            ["run", "--state", layout.Hsm(hsm), .. endsWithParent ? ["--exit-with-parent"] : Array.Empty<string>()],
+            [
+                "run",
+                "--state",
+                layout.Hsm(hsm),
+                .. endsWithParent ? ["--exit-with-parent"] : Array.Empty<string>(),
+                .. endsWithParent && DevelopmentMode.IsOn(layout) ? ["--development"] : Array.Empty<string>(),
+            ],
             CleanEnvironment(),
             layout.HsmLog(hsm)
         )

@@ -5,14 +5,30 @@ namespace Strongroom.Deployment.Processes;
 /// <summary>Runs a user's command with the variables of DIR/env and the standard streams of this process.</summary>
 public static class UserCommand
 {
+    private const string Setpriv = "/usr/bin/setpriv";
+
     /// <param name="stop">Sends SIGTERM. The command still decides when it ends.</param>
     /// <returns>The exit code as a shell reports it.</returns>
-    public static async Task<int> RunAsync(Layout layout, IEnumerable<string> words, CancellationToken stop)
+    public static Task<int> RunAsync(Layout layout, IEnumerable<string> words, CancellationToken stop) =>
+        Task.Factory.StartNew(() => Run(layout, words, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    // The kernel sends the parent's death signal when the starting thread ends. So that thread must wait for the command.
+    private static int Run(Layout layout, IEnumerable<string> words, CancellationToken stop)
     {
-        using var process = Process.Start("/bin/bash", ["-c", ". \"$1\" && shift && exec \"$@\"", "strongroom dev", layout.EnvironmentFile, .. words]);
+        string[] line =
+        [
+            .. File.Exists(Setpriv) ? [Setpriv, "--pdeathsig", "TERM"] : Array.Empty<string>(),
+            "/bin/bash",
+            "-c",
+            ". \"$1\" && shift && exec \"$@\"",
+            "strongroom dev",
+            layout.EnvironmentFile,
+            .. words,
+        ];
+        using var process = Process.Start(line[0], line[1..]);
         using var handle = ProcessHandle.Open(process.Id);
-        await using var stopping = stop.Register(() => handle?.AskToEnd());
-        await process.WaitForExitAsync(CancellationToken.None);
+        using var stopping = stop.Register(() => handle?.AskToEnd());
+        process.WaitForExit();
         return process.ExitCode;
     }
 }

@@ -56,6 +56,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 "--root-of-trust",
                 record.RootOfTrust,
                 .. wanted.Options,
+                .. DevelopmentMode.IsOf(cluster.Cluster) ? ["--development"] : Array.Empty<string>(),
                 .. wanted.Options.Any(option => option.StartsWith("--fips-", StringComparison.Ordinal)) ? [] : UsualFipsModule(cluster)?.Options ?? [],
                 .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
                 "--zone",

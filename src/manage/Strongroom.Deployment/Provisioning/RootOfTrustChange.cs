@@ -4,8 +4,10 @@ using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
+using Strongroom.Kms.Maintenance;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Provisioning;
@@ -36,6 +38,8 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         {
             await RequireReadyAsync(hsm, cancel);
         }
+
+        await WarnOfSeededKeysAsync(cluster, cancel);
 
         // The change destroys root.key, which earlier backups need.
         Array.ForEach([layout.Regions, layout.Backups], folder => new RootKeyCopies(layout).KeepUsedIn(folder, hsms));
@@ -69,6 +73,20 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         progress.Done(
             "the root key and the cluster key are replaced. The HSMs re-encrypt the records in the background; `strongroom status` shows the progress"
         );
+    }
+
+    private async Task WarnOfSeededKeysAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster)
+        {
+            return;
+        }
+
+        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { ChecksPolicies = true }, cancel);
+        foreach (var finding in KmsSeeding.FindSeededKeys(layout, report))
+        {
+            progress.Warning($"No root of trust protects seeded keys: {finding.Text}.");
+        }
     }
 
     private async Task RequireReadyAsync(HsmRecord hsm, CancellationToken cancel)

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
@@ -36,7 +37,11 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
         if (endpoint.PlainHttp)
         {
-            throw new RefusalException("The endpoint has no certificate (--plain-http), and tokens must not be sent without one.");
+            throw new RefusalException(
+                DevelopmentMode.IsOn(layout)
+                    ? "Development mode does not serve Vault's clients. Use a deployment of `strongroom quickstart`."
+                    : "The endpoint has no certificate (--plain-http), and tokens must not be sent without one."
+            );
         }
 
         if (port is < 1 or > ushort.MaxValue || port == endpoint.Port)

@@ -22,6 +22,7 @@ internal static class KmsStatements
     [
         "CreateKey",
         "CreateKeyWithId",
+        "SeedKey",
         "ImportKeyMaterial",
         "DeleteImportedKeyMaterial",
         "ReplicateKey",

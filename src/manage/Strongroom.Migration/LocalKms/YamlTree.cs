@@ -20,15 +20,24 @@ internal sealed class YamlTree(IParser parser)
     /// <exception cref="FormatException">The text is not such a document. The message has the line, but no text of the file.</exception>
     public static JsonNode? Parse(string text)
     {
+        var scanner = new Scanner(new StringReader(text));
         try
         {
-            var parser = new Parser(new PeekingScanner(new Scanner(new StringReader(text))));
+            var parser = new Parser(new PeekingScanner(scanner));
             parser.Consume<StreamStart>();
             return parser.TryConsume<DocumentStart>(out _) ? new YamlTree(parser).Read(0) : null;
         }
         catch (Exception wrong) when (wrong is YamlException or InvalidOperationException)
         {
-            throw new FormatException(wrong is YamlException { Start.Line: var line } ? $"line {line} is not valid YAML" : "it is not valid YAML", wrong);
+            // The exception has the line where the value before a tab begins. The scanner has stopped at the tab.
+            var reached = (int)scanner.CurrentPosition.Line;
+            var hasTab = (text.Split('\n').ElementAtOrDefault(reached - 1) ?? "").TakeWhile(char.IsWhiteSpace).Contains('\t');
+            throw new FormatException(
+                hasTab ? $"line {reached} is indented with a tab, but YAML needs spaces"
+                    : wrong is YamlException { Start.Line: var line } ? $"line {line} is not valid YAML"
+                    : "it is not valid YAML",
+                wrong
+            );
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Client;
 using Strongroom.Pkcs11;
@@ -8,6 +9,8 @@ namespace Strongroom.Migration.Seeds;
 /// <summary>Creates one key of a seed file in the HSM, unless it exists.</summary>
 internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, CancellationToken cancel)
 {
+    private const ulong X509 = 0; // CKC_X_509
+
     private static readonly byte[] Exponent = [1, 0, 1];
     private static readonly byte[] Ed25519 = [6, 3, 0x2B, 0x65, 0x70];
 
@@ -20,19 +23,21 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
         : key.Row!.RsaBits is { } bits ? Number(Cka.ModulusBits, (ulong)bits)
         : new(Cka.EcParams, key.Row.Curve?.Oid ?? Ed25519);
 
-    public async Task RunAsync()
+    public async Task RunAsync(bool checkOnly)
     {
         var material = key.Read();
         try
         {
-            WireAttribute[] template = [.. Names(Class), Flag(Cka.Token), .. key.Kind.Uses.Select(Flag)];
+            WireAttribute[] template = [.. Names(Class), Flag(Cka.Token), .. Uses(publicKey: false)];
             var handle =
                 await session.FindAsync([Number(Cka.Class, Class), Label, Flag(Cka.Token)], cancel) is [var found, ..] ? await RequireSameAsync(found, material)
+                : checkOnly ? 0
                 : material is null ? await GenerateAsync(template)
                 : await ImportAsync(material, template);
-            if (Class == Cko.PrivateKey)
+            if (Class == Cko.PrivateKey && !checkOnly)
             {
                 await EnsurePublicKeyAsync(handle);
+                await EnsureCertificateAsync();
             }
         }
         finally
@@ -47,7 +52,10 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
 
     private WireAttribute[] Names(ulong objectClass) => [Number(Cka.Class, objectClass), Number(Cka.KeyType, key.Kind.Type), Label, new(Cka.Id, key.IdBytes)];
 
-    private WireAttribute[] PublicTemplate() => [.. Names(Cko.PublicKey), Flag(Cka.Token), .. key.Kind.PublicUses.Select(Flag)];
+    private IEnumerable<WireAttribute> Uses(bool publicKey) =>
+        key.UsesOf(publicKey).Select(use => new WireAttribute(use.Type, BitConverter.GetBytes(use.IsOn)));
+
+    private WireAttribute[] PublicTemplate() => [.. Names(Cko.PublicKey), Flag(Cka.Token), .. Uses(publicKey: true)];
 
     private async Task<WireAttribute[]> ReadAsync(ulong handle, params ulong[] types) =>
         [.. types.Zip(await session.GetAttributesAsync(handle, types, cancel), (type, read) => new WireAttribute(type, read.Value.GetValueOrDefault()))];
@@ -91,6 +99,25 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
         var handle = await session.UnwrapKeyAsync(new(Ckm.AesKeyWrapKwp, 0), transport, aes.EncryptKeyWrapPadded(material), template, cancel);
         await session.DestroyObjectAsync(transport, cancel);
         return handle;
+    }
+
+    private async Task EnsureCertificateAsync()
+    {
+        WireAttribute[] names = [Number(Cka.Class, Cko.Certificate), Label, new(Cka.Id, key.IdBytes), Flag(Cka.Token)];
+        if (key.Certificate is not null && await session.FindAsync(names, cancel) is [])
+        {
+            using var certificate = X509Certificate2.CreateFromPem(key.Certificate);
+            await session.CreateObjectAsync(
+                [
+                    .. names,
+                    Number(Cka.CertificateType, X509),
+                    new(Cka.Subject, certificate.SubjectName.RawData),
+                    new(Cka.Issuer, certificate.IssuerName.RawData),
+                    new(Cka.Value, certificate.RawData),
+                ],
+                cancel
+            );
+        }
     }
 
     private async Task EnsurePublicKeyAsync(ulong privateKey)

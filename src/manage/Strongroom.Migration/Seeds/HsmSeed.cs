@@ -14,6 +14,13 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
 
     internal sealed record User(string Name, string Password, string Role = CryptoUser)
     {
+        // The HSM's rules. They are repeated here, so that a wrong file changes nothing.
+        public bool IsValid() =>
+            Name.Length <= 31
+            && Name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_')
+            && Encoding.UTF8.GetByteCount(Password) is >= 8 and <= 32
+            && !Password.Contains(':', StringComparison.Ordinal);
+
         public override string ToString() => Name;
     }
 
@@ -26,6 +33,8 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
             : users.Any(user => user is not { Name.Length: > 0, Password.Length: > 0 }) ? "each user needs \"name\" and \"password\""
             : keys.Any(key => key is not { Label.Length: > 0, Spec: not null }) ? "each key needs \"label\" and \"spec\""
             : users.FirstOrDefault(user => !RoleName.Creatable.Contains(user.Role)) is { } other ? $"the role of {other} must be admin or {CryptoUser}"
+            : users.FirstOrDefault(user => !user.IsValid()) is { } wrong
+                ? $"the user {wrong} needs a name of up to 31 letters, digits and _, and a password of 8 to 32 bytes without a colon"
             : users.GroupBy(user => user.Name, Names).FirstOrDefault(same => same.Count() > 1) is { } name ? $"two users have the name {name.Key}"
             : keys.GroupBy(key => (key.Owner, key.Label)).FirstOrDefault(same => same.Count() > 1) is { } label
                 ? $"two keys of one owner have the label {label.Key.Label}"
@@ -36,7 +45,14 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
         }
     }
 
-    public async Task ApplyAsync(string path, Func<Task<HsmClient>> connect, ReadOnlyMemory<byte> adminPassword, string defaultPin, CancellationToken cancel)
+    public async Task ApplyAsync(
+        string path,
+        Func<Task<HsmClient>> connect,
+        ReadOnlyMemory<byte> adminPassword,
+        string defaultPin,
+        bool checkOnly,
+        CancellationToken cancel
+    )
     {
         var (users, pin, place) = (Users ?? [], defaultPin.Split(':', 2), "the login of admin");
         var owned = (Keys ?? []).ToLookup(key => key.Owner ?? pin[0], Names);
@@ -54,7 +70,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
                 await using var admin = await connect();
                 await admin.LoginAsync(UserType.So, "admin", adminPassword, cancel);
                 missing = [.. users.ExceptBy((await admin.ListUsersAsync(cancel)).Select(user => user.Name), user => user.Name, Names)];
-                foreach (var user in missing)
+                foreach (var user in checkOnly ? [] : missing)
                 {
                     place = $"the user {user}";
                     await admin.CreateUserAsync(user.Name, RoleName.Parse(user.Role), Encoding.UTF8.GetBytes(user.Password), cancel);
@@ -62,7 +78,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
             }
 
             // For an existing user, the login also shows that the password and role are those of the file.
-            foreach (var user in users.Except(missing).Union(everyone.Where(user => owned.Contains(user.Name))))
+            foreach (var user in users.Except(missing).Union(everyone.Where(user => owned.Contains(user.Name))).Except(checkOnly ? missing : []))
             {
                 place = $"the login of the existing user {user}";
                 await using var client = await connect();
@@ -71,7 +87,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
                 foreach (var key in owned[user.Name])
                 {
                     place = $"the key {key}";
-                    await new HsmKeySeeding(session, key, cancel).RunAsync();
+                    await new HsmKeySeeding(session, key, cancel).RunAsync(checkOnly);
                 }
             }
         }

@@ -1,13 +1,35 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Crypto;
+using Strongroom.KeyFiles;
 using Strongroom.Kms.Seeds;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Migration.Seeds;
 
 /// <summary>A key in the section <c>hsm</c> of a seed file.</summary>
-internal sealed record HsmSeedKey(string Label, string Spec, string? Id = null, string? Owner = null, string? Material = null, string? PrivateKey = null)
+internal sealed record HsmSeedKey(
+    string Label,
+    string Spec,
+    string? Id = null,
+    string? Owner = null,
+    string? Material = null,
+    string? PrivateKey = null,
+    string[]? Uses = null,
+    string? Certificate = null
+)
 {
+    private static readonly Dictionary<string, ulong> UseNames = new()
+    {
+        ["encrypt"] = Cka.Encrypt,
+        ["decrypt"] = Cka.Decrypt,
+        ["sign"] = Cka.Sign,
+        ["verify"] = Cka.Verify,
+        ["wrap"] = Cka.Wrap,
+        ["unwrap"] = Cka.Unwrap,
+        ["derive"] = Cka.Derive,
+    };
+
     private static readonly Dictionary<string, int> AesLengths = new()
     {
         ["AES_128"] = 16,
@@ -35,6 +57,23 @@ internal sealed record HsmSeedKey(string Label, string Spec, string? Id = null, 
             _ => (Ckk.Ec, Ckm.EcKeyPairGen, [Cka.Sign, Cka.Derive], [Cka.Verify]),
         };
 
+    private string[] PossibleUses =>
+        Kind.Type switch
+        {
+            Ckk.Aes => [.. UseNames.Keys],
+            Ckk.Rsa => [.. UseNames.Keys.Except(["derive"])],
+            Ckk.EcEdwards => ["sign", "verify"],
+            _ => ["sign", "verify", "derive"],
+        };
+
+    /// <summary>Returns the attributes for the uses of the public key, or of the private or secret key.</summary>
+    public IEnumerable<(ulong Type, bool IsOn)> UsesOf(bool publicKey) =>
+        Uses is null
+            ? (publicKey ? Kind.PublicUses : Kind.Uses).Select(type => (type, true))
+            : PossibleUses
+                .Where(use => SecretLength is not null || (use is "encrypt" or "verify" or "wrap") == publicKey)
+                .Select(use => (UseNames[use], Uses.Contains(use)));
+
     /// <summary>Returns the bytes of a secret key, or a private key in PKCS#8. Null if the HSM must generate the key.</summary>
     public byte[]? Read() =>
         (Material ?? PrivateKey) is null ? null
@@ -48,11 +87,39 @@ internal sealed record HsmSeedKey(string Label, string Spec, string? Id = null, 
             CryptographicOperations.ZeroMemory(
                 Specs.Contains(Spec) ? Read() : throw new FormatException($"\"spec\" must be one of {string.Join(", ", Specs)}")
             );
+            if (Uses?.Except(PossibleUses).Any() == true)
+            {
+                throw new FormatException($"\"uses\" can have only {string.Join(", ", PossibleUses)}");
+            }
+
+            CheckCertificate();
             return Id is null || (Id.Length % 2 == 0 && Id.All(char.IsAsciiHexDigit)) ? null : $"key '{Label}': \"id\" must be pairs of hexadecimal digits";
         }
         catch (FormatException wrong)
         {
             return $"key '{Label}': {wrong.Message}";
+        }
+    }
+
+    private void CheckCertificate()
+    {
+        if (Certificate is null)
+        {
+            return;
+        }
+
+        try
+        {
+            using var certificate = X509Certificate2.CreateFromPem(Certificate);
+            using var key = FileKey.FromText(PrivateKey ?? throw new FormatException("a \"certificate\" needs its \"private_key\""), Kind.Type);
+            if (!certificate.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(key.PublicKey))
+            {
+                throw new FormatException("the certificate belongs to another key");
+            }
+        }
+        catch (CryptographicException wrong)
+        {
+            throw new FormatException("\"certificate\" is not a certificate in PEM", wrong);
         }
     }
 

@@ -1,18 +1,30 @@
+using Strongroom.Aws.Clients;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Status;
 using Strongroom.Files;
-using Strongroom.Kms.Seeds;
 
 namespace Strongroom.Migration.Seeds;
 
 /// <summary>A checked seed file: the KMS keys, HSM users and HSM keys of a deployment for tests.</summary>
 public sealed class Seed
 {
+    // The servers may be starting.
+    private static readonly KmsRetries Retries = KmsRetries.Transient with { Attempts = 8, FirstPause = TimeSpan.FromMilliseconds(250) };
+
     private readonly string _path;
     private readonly SeedDocument _document;
 
     private Seed(string path, SeedDocument document) => (_path, _document) = (path, document);
+
+    /// <summary>Calls the KMS's operation SeedKey as a user.</summary>
+    public delegate Task SendKey(User user, string region, JsonObject request);
+
+    public IEnumerable<string> Warnings =>
+        from key in _document.Keys ?? []
+        where key.Id != key.StoredId()
+        select $"Note: the id '{key.Id}' is not a UUID in lower case, so most answers call this key {key.StoredId()}.";
 
     public int KmsKeyCount => _document.Keys?.Length ?? 0;
 
@@ -32,35 +44,54 @@ public sealed class Seed
         }
     }
 
-    /// <summary>Passes the keys to the KMS, which need not run yet, and creates their accounts. The deployment must have an endpoint.</summary>
-    public void Place(Layout layout)
-    {
-        if (KmsKeyCount > 0)
-        {
-            KmsSeeding.Place(layout, new SeedFile(_document.Keys!));
-        }
-    }
-
-    /// <summary>Waits until the KMS has the keys from <see cref="Place"/>.</summary>
-    public Task WaitAsync(Layout layout, CancellationToken cancel) => KmsKeyCount > 0 ? KmsSeeding.WaitAsync(layout, _path, cancel) : Task.CompletedTask;
-
-    /// <summary>Creates the missing users and keys of the section <c>hsm</c>.</summary>
+    /// <summary>Compares the whole file with a running deployment, and then creates the missing entries.</summary>
     /// <param name="adminPassword">The password of the user admin.</param>
     /// <param name="defaultPin">The user:password of the crypto user who gets the keys without an owner.</param>
-    public Task ApplyToClusterAsync(Layout layout, DeployedCluster cluster, ReadOnlyMemory<byte> adminPassword, string defaultPin, CancellationToken cancel) =>
-        _document.Hsm?.ApplyAsync(_path, () => new ClusterControl(layout).ConnectAsync(cluster, cancel), adminPassword, defaultPin, cancel)
-        ?? Task.CompletedTask;
+    public async Task ApplyAsync(
+        Layout layout,
+        DeployedCluster cluster,
+        SendKey send,
+        ReadOnlyMemory<byte> adminPassword,
+        string defaultPin,
+        CancellationToken cancel
+    )
+    {
+        await SeedHsmAsync(checkOnly: true);
+        if (KmsKeyCount > 0 || _document.Roles is [_, ..])
+        {
+            var endpoint = new EndpointFiles(layout);
+            await new KmsSeed(_path, _document.Keys ?? [], _document.Roles ?? [], endpoint, send).ApplyAsync(
+                (endpoint.Read() ?? throw EndpointFiles.Missing(layout)).Region
+            );
+        }
+
+        await SeedHsmAsync(checkOnly: false);
+
+        Task SeedHsmAsync(bool checkOnly) =>
+            _document.Hsm?.ApplyAsync(_path, () => new ClusterControl(layout).ConnectAsync(cluster, cancel), adminPassword, defaultPin, checkOnly, cancel)
+            ?? Task.CompletedTask;
+    }
 
     /// <summary>Seeds an existing deployment, and starts it if necessary.</summary>
-    /// <param name="credentials">Returns the secrets for <see cref="ApplyToClusterAsync"/>. Called only if the file has the section <c>hsm</c>.</param>
+    /// <param name="credentials">Returns the HSM's passwords. Called only if the file has the section <c>hsm</c>.</param>
     public async Task ApplyAsync(Layout layout, Func<(byte[] AdminPassword, string Pin)> credentials, CancellationToken cancel)
     {
         var cluster = KmsSeeding.RequireTestCluster(layout);
         using var alone = MigrationLock.Take(new KmsFiles(layout).SeedFile, "Another command is seeding this deployment.");
         var (password, pin) = HasHsmSection ? credentials() : ([], "");
-        Place(layout);
-        await new SupervisorControl(layout, TimeProvider.System).StartAsync(cancel);
-        await WaitAsync(layout, cancel);
-        await ApplyToClusterAsync(layout, cluster, password, pin, cancel);
+
+        await new Readiness(layout, TimeProvider.System).StartAsync(cancel);
+        await ApplyAsync(layout, cluster, SendAsync, password, pin, cancel);
+
+        async Task SendAsync(User user, string region, JsonObject request)
+        {
+            var files = new EndpointFiles(layout);
+            var endpoint = files.Read()!;
+            using var kms = new KmsConnection(
+                new(new(endpoint.Url), region, user.Keys[0].Id, user.Keys[0].Secret, null, endpoint.PlainHttp ? null : files.Authority),
+                retries: Retries
+            );
+            await kms.CallJsonAsync("SeedKey", request, cancel);
+        }
     }
 }

@@ -7,20 +7,23 @@ using Strongroom.Migration.LocalKms;
 namespace Strongroom.Migration.Seeds;
 
 /// <summary>The content of a seed file. docs/reference/seeds.md describes it.</summary>
-internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null)
+internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null, SeedRole[]? Roles = null)
 {
     /// <summary>Reads and checks JSON or YAML, in Strongroom's layout or in those of local-kms.</summary>
     /// <exception cref="FormatException">The message says what is wrong.</exception>
     public static SeedDocument Parse(string text)
     {
         var document = Read(text);
-        if (document.Keys is [_, ..] || document.Hsm is null)
+        if (document.Keys is [_, ..] || document is { Hsm: null, Roles: null })
         {
             new SeedFile(document.Keys ?? []).Check();
         }
 
         document.Hsm?.Check();
-        return document;
+        var roles = document.Roles ?? [];
+        return roles.Any(role => role?.Name is null) || roles.DistinctBy(role => (role.Account, role.Name)).Count() < roles.Length
+            ? throw new FormatException("each role needs a \"name\" of its own")
+            : document;
     }
 
     private static SeedDocument Read(string text)
@@ -32,7 +35,7 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null)
             RefuseEmptyMaterial(tree);
             RefuseEmptyMaterial(tree["hsm"] as JsonObject);
             return LocalSeedKeys.AreIn(tree)
-                ? Bind(new JsonObject { ["hsm"] = tree["hsm"]?.DeepClone() }.ToJsonString()) with
+                ? Bind(new JsonObject { ["hsm"] = tree["hsm"]?.DeepClone(), ["roles"] = tree["roles"]?.DeepClone() }.ToJsonString()) with
                 {
                     Keys = LocalSeedKeys.Read(tree),
                 }

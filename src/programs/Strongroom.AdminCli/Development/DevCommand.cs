@@ -42,8 +42,15 @@ internal static class DevCommand
     );
     private static readonly Option<string?> Pin = Text(
         "--pin",
-        "USER:PASSWORD",
+        "[USER:]PASSWORD",
         $"the crypto user of the HSM; its admin has the same password (default: {DevelopmentRecord.Default.Pin})"
+    );
+
+    private static readonly Option<string?> Label = Text("--label", "TEXT", "the label of the PKCS#11 token (default: hsm1)");
+    private static readonly Option<string?> Endpoints = Text(
+        "--endpoints",
+        "all|own",
+        "the AWS services that the variables send here; own leaves all but KMS, STS, IAM and CloudHSM to your other mocks (default: all)"
     );
 
     private static readonly Option<bool> Reset = new("--reset") { Description = "first delete the keys and users that --dir has kept" };
@@ -67,7 +74,9 @@ internal static class DevCommand
             Reset,
             Account,
             Region,
-            Pin
+            Pin,
+            Label,
+            Endpoints
         );
         command.Add(Words);
         return command;
@@ -81,10 +90,33 @@ internal static class DevCommand
             ? given.Length > 0
                 ? given
                 : throw new RefusalException($"{option.Name} is empty.")
-            : variables
-                .Prepend("STRONGROOM_DEV_" + option.Name[2..].ToUpperInvariant())
-                .Select(Environment.GetEnvironmentVariable)
-                .FirstOrDefault(value => value is { Length: > 0 });
+            : variables.Prepend("STRONGROOM_DEV_" + option.Name[2..].ToUpperInvariant()).Select(Variable).FirstOrDefault(value => value is not null);
+
+    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
+
+    // The folder of local-kms may contain its database.
+    private static DevelopmentFolder OpenFolder(ParseResult parsed) =>
+        DevelopmentFolder.Open(
+            parsed.Value(Directory) ?? (Variable("KMS_DATA_PATH") is { } data ? Path.Combine(data, "strongroom") : null),
+            parsed.GetValue(Reset),
+            usual =>
+                usual with
+                {
+                    Account = parsed.Value(Account) ?? Variable("KMS_ACCOUNT_ID")?.PadLeft(usual.Account.Length, '0') ?? usual.Account,
+                    Region = parsed.Value(Region, "KMS_REGION") ?? usual.Region,
+                    Pin =
+                        parsed.Value(Pin) is not { } pin ? usual.Pin
+                        : pin.Contains(':', StringComparison.Ordinal) ? pin
+                        : $"{Files.DevelopmentCluster.User}:{pin}",
+                    Label = parsed.Value(Label) ?? usual.Label,
+                    SetsOnlyOwnEndpoints = parsed.Value(Endpoints) switch
+                    {
+                        null or "all" => false,
+                        "own" => true,
+                        var other => throw new RefusalException($"--endpoints must be all or own, not '{other}'."),
+                    },
+                }
+        );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -101,14 +133,37 @@ internal static class DevCommand
         var address = IPAddress.TryParse(parsed.Value(Address) ?? "127.0.0.1", out var ip)
             ? ip
             : throw new RefusalException($"'{parsed.Value(Address)}' is not an IP address.");
-        int[] ports = parsed.Value(Port) is not { } named
+
+        // Many programs read PORT, so it counts only beside another variable of local-kms.
+        var replacesLocalKms =
+            words is [] && (Variable("KMS_ACCOUNT_ID") ?? Variable("KMS_REGION") ?? Variable("KMS_SEED_PATH") ?? Variable("KMS_DATA_PATH")) is not null;
+        int[] ports = parsed.Value(Port, replacesLocalKms ? ["PORT"] : []) is not { } named
             ? words.Length > 0
                 ? [DevelopmentServer.DefaultPort, 0]
                 : [DevelopmentServer.DefaultPort]
             : ushort.TryParse(named, out var port)
                 ? [port]
                 : throw new RefusalException($"The port '{named}' is not a number from 0 to 65535.");
+        DevelopmentServer.AllowUnlockedMemory();
         var seed = parsed.Value(SeedFile, "KMS_SEED_PATH") is { } file ? await Seed.ReadAsync(file, cancel) : null;
+        foreach (var warning in seed?.Warnings ?? [])
+        {
+            await Console.Error.WriteLineAsync(warning);
+        }
+
+        ShellSignals.RestoreBrokenPipeForChildren();
+        var (code, wasInterrupted) = await ServeAsync(parsed, words, address, ports, seed);
+        if (wasInterrupted && code == Interrupted)
+        {
+            ShellSignals.EndByInterrupt();
+        }
+
+        return code;
+    }
+
+    private static async Task<(int Code, bool WasInterrupted)> ServeAsync(ParseResult parsed, string[] words, IPAddress address, int[] ports, Seed? seed)
+    {
+        var wasInterrupted = false;
 
         using CancellationTokenSource signalled = new(),
             stop = new();
@@ -116,14 +171,7 @@ internal static class DevCommand
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
-        using var folder = DevelopmentFolder.Open(parsed.Value(Directory), parsed.GetValue(Reset), usual =>
-            usual with
-            {
-                Account = parsed.Value(Account, "KMS_ACCOUNT_ID") ?? usual.Account,
-                Region = parsed.Value(Region, "KMS_REGION") ?? usual.Region,
-                Pin = parsed.Value(Pin) ?? usual.Pin,
-            }
-        );
+        using var folder = OpenFolder(parsed);
         try
         {
             await new DevelopmentServer(folder, seed).RunAsync(address, ports, OnReady, stop.Token);
@@ -138,9 +186,11 @@ internal static class DevCommand
             await (command ?? Task.CompletedTask);
         }
 
-        return command is not null ? await command
+        var code =
+            command is not null ? await command
             : words.Length > 0 ? Interrupted
             : 0;
+        return (code, wasInterrupted);
 
         void OnReady(IPEndPoint local)
         {
@@ -157,6 +207,7 @@ internal static class DevCommand
         void OnSignal(PosixSignalContext context)
         {
             context.Cancel = true;
+            wasInterrupted |= context.Signal == PosixSignal.SIGINT;
             if (command is null || context.Signal != PosixSignal.SIGINT || !TerminalSession.IsInForeground)
             {
                 (command is null ? stop : signalled).Cancel();

@@ -57,7 +57,7 @@ internal sealed class SessionTokens(IdentityStore identities)
         SessionScope? scope = null
     )
     {
-        var session = new Session(UniqueId.Of(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now, scope);
+        var session = new Session(UniqueId.OfAccessKey(KeyPrefix), UniqueId.Secret(), parentKeyId, now + lifetime, roleId, name, takenOnBy, now, scope);
         return (
             session,
             Convert.ToBase64String(
@@ -72,6 +72,8 @@ internal sealed class SessionTokens(IdentityStore identities)
         var key = Current();
         return (key.Opened.GetValueOrDefault(token) ?? Decrypt(key, token)) is { } session && session.KeyId == keyId ? session : null;
     }
+
+    public bool IsIssued(string token) => Decrypt(Current(), token) is not null;
 
     private TokenKeys Current()
     {

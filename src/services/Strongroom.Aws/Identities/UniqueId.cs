@@ -1,22 +1,35 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 
 namespace Strongroom.Aws.Identities;
 
 /// <summary>Generates identifiers and secrets in AWS's formats, which some clients check.</summary>
 public static class UniqueId
 {
+    private const int ChecksumLength = 5;
+
     // The base32 alphabet of RFC 4648.
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
     // A secret has 40 of these 64 characters: 240 bits.
     private const string SecretLetters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-    public static AccessKey AccessKey(DateTimeOffset now) => new(Of("AKIA"), Secret(), now);
+    public static AccessKey AccessKey(DateTimeOffset now) => new(OfAccessKey("AKIA"), Secret(), now);
+
+    /// <summary>The id ends with a checksum. By it, development mode tells issued credentials from dummies, even after their deletion.</summary>
+    internal static string OfAccessKey(string prefix) => WithChecksum(Of(prefix));
+
+    /// <summary>Whether any deployment since release 0.8.0 has issued this access key id. This authenticates nobody.</summary>
+    internal static bool IsIssued(string id) => id.Length > ChecksumLength && id == WithChecksum(id);
 
     internal static string Secret() => RandomNumberGenerator.GetString(SecretLetters, 40);
 
     internal static string Of(string prefix) => prefix + RandomNumberGenerator.GetString(Letters, 16);
 
     internal static string Account() => RandomNumberGenerator.GetInt32(1, int.MaxValue).ToString("D12", CultureInfo.InvariantCulture);
+
+    private static string WithChecksum(string id) =>
+        id[..^ChecksumLength]
+        + string.Concat(SHA256.HashData(Encoding.UTF8.GetBytes(id[..^ChecksumLength])).Take(ChecksumLength).Select(value => Letters[value % Letters.Length]));
 }

@@ -35,7 +35,7 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
         ("kms", "CreateGrant", Key, $"{Context} {ForAws} kms:GrantConstraintType kms:GrantOperations kms:GranteePrincipal kms:RetiringPrincipal"),
         ("kms", "RetireGrant", Key, $"{Context} kms:GrantConstraintType"),
         ("kms", "ListGrants RevokeGrant", Key, ForAws),
-        ("kms", "CreateKey CreateKeyWithId", None, Bypass),
+        ("kms", "CreateKey CreateKeyWithId SeedKey", None, Bypass),
         ("kms", "PutKeyPolicy ReplaceKeyPolicy", Key, Bypass),
         ("kms", "ReplicateKey", Key, $"{Bypass} kms:ReplicaRegion"),
         ("kms", "UpdatePrimaryRegion", Key, "kms:PrimaryRegion"),

@@ -10,13 +10,13 @@ namespace Strongroom.Aws.Serving;
 /// <param name="region">For requests that name no valid region.</param>
 public sealed class UnknownCallers(string user, string region)
 {
-    // The access keys of other users, including deleted ones. If these became the admin, a test of a policy would pass by mistake.
+    // Access keys from before release 0.8.0 have no checksum. If a deleted one became the admin, a test of a policy would pass by mistake.
     private readonly ConcurrentDictionary<string, bool> _issued = new();
 
     /// <summary>Remembers the present access keys until the process ends.</summary>
-    public void Note(IdentityRecord record)
+    private void Note(IdentityRecord record)
     {
-        foreach (var key in record.Users.Where(one => one.Account != record.Accounts[0] || one.Name != user).SelectMany(one => one.Keys))
+        foreach (var key in record.Users.SelectMany(one => one.Keys))
         {
             _issued.TryAdd(key.Id, true);
         }
@@ -26,17 +26,14 @@ public sealed class UnknownCallers(string user, string region)
     internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities known, SessionTokens sessions)
     {
         // A web page can send an unsigned form to STS without asking, but it can't set this header.
-        var isUnsigned = http.Headers.Authorization.Count == 0 && http.Headers.ContainsKey(JsonProtocol.TargetHeader);
+        var isUnsigned =
+            http.Headers.Authorization.Count == 0 && !http.Query.ContainsKey("X-Amz-Credential") && http.Headers.ContainsKey(JsonProtocol.TargetHeader);
         var signed = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
         Note(known.Record);
         var users = known.Record.Users;
         var isKnown =
-            signed is not null
-            && (
-                _issued.ContainsKey(signed.AccessKeyId)
-                || users.Any(one => one.Keys.Any(key => key.Id == signed.AccessKeyId))
-                || (signed.Token is { } token && sessions.Open(token, signed.AccessKeyId) is not null)
-            );
+            (signed is not null && (UniqueId.IsIssued(signed.AccessKeyId) || _issued.ContainsKey(signed.AccessKeyId)))
+            || ((signed?.Token ?? http.Headers["X-Amz-Security-Token"].FirstOrDefault()) is { } token && sessions.IsIssued(token));
         var keys = users.Where(one => one.Account == known.Record.Accounts[0] && one.Name == user).SelectMany(one => one.Keys);
         return !isKnown && keys.Select(key => known.FindKey(key.Id)).FirstOrDefault(found => found is not null) is { } credential
             ? (credential, signed is not null && RegionName.IsValid(signed.Region) ? signed.Region : region)

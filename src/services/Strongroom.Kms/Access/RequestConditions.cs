@@ -44,6 +44,7 @@ internal static class RequestConditions
         ["ImportKeyMaterial"] = ("kms:ExpirationModel", ["KEY_MATERIAL_EXPIRES"]),
         ["CreateKey"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
         ["CreateKeyWithId"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
+        ["SeedKey"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
         ["PutKeyPolicy"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
         ["ReplaceKeyPolicy"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
         ["ReceiveKey"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),

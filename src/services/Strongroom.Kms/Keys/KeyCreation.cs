@@ -11,7 +11,7 @@ namespace Strongroom.Kms.Keys;
 /// </summary>
 internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreKeyCreation inStores, KeyFleet fleet, TimeProvider time, bool isDevelopment)
 {
-    private const int MaxKeys = 100_000;
+    public const int MaxKeys = 100_000;
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
@@ -74,10 +74,10 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
         return state.Key(new KeyName(call.Region, state.Alias(call.Region, call.Caller.AccountId, alias)!.Key))!;
     }
 
-    private static AwsException Taken(string id) => new("AlreadyExistsException", $"The key id {id} is in use in this deployment.");
+    public static AwsException Taken(string id) => new("AlreadyExistsException", $"The key id {id} is in use in this deployment.");
 
     // The HSMs know keys only by their id. So deleting a second key with the same id, in any account or region, would also end the first one.
-    private async Task<KeyRecord> WithIdAsync(KeyRecord key, string id, CancellationToken cancel) =>
+    public async Task<KeyRecord> WithIdAsync(KeyRecord key, string id, CancellationToken cancel) =>
         !KmsKeyReference.IsId(id, key.IsMultiRegion)
             ? throw KmsErrors.Invalid("NewKeyId must be a UUID in lower case, or mrk- and 32 hexadecimal digits for a multi-Region key.")
         : key.Origin is not (KeyRecord.FromKms or KeyRecord.Imported) ? throw KmsErrors.Unsupported("A key in a custom key store can't have a chosen id.")

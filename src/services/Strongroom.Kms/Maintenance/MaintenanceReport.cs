@@ -17,6 +17,9 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
     /// <summary>Describes the first statements of key policies that can never apply. Null if the server did not look for them.</summary>
     public string[]? IdleStatements { get; init; }
 
+    /// <summary>The ARNs of the first keys with material from a seed file. The server looks for them when it checks the policies.</summary>
+    public string[]? SeededKeys { get; init; }
+
     /// <summary>The jobs of the log of calls that fail now, each with its cause.</summary>
     public string[]? TrailFailures { get; init; }
 

@@ -61,6 +61,9 @@ public static class MaintenanceSocket
             {
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
                 Sequence = kms.Sequence,
+                SeededKeys = request.ChecksPolicies
+                    ? kms.State?.Keys.Where(key => key.Record.IsSeeded).Select(key => key.Arn).Order(StringComparer.Ordinal).Take(100).ToArray()
+                    : null,
                 IdleStatements = request.ChecksPolicies && kms.State is { } state ? KeyPolicies.FindIdleStatements(state) : null,
             };
         }

@@ -59,6 +59,10 @@ internal sealed record KeyRecord
 
     public bool IsDisabled { get; init; }
 
+    /// <summary>Whether material of the key comes from a seed file, and so is not secret. Nothing removes this mark.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSeeded { get; init; }
+
     /// <summary>The time when the key will be deleted; null if no time is set.</summary>
     public DateTimeOffset? Deletion { get; init; }
 

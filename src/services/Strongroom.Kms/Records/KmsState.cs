@@ -45,6 +45,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         private set => Volatile.Write(ref field, value);
     } = StoredDeployment.Empty;
 
+    public IEnumerable<string> AliasPaths => _aliases.Keys;
+
     public IEnumerable<KeyStoreRecord> Stores => _stores.Values;
 
     /// <param name="name">The region and id of the store.</param>

@@ -115,6 +115,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
                         }
                     ),
                 ],
+                IsSeeded = told.IsSeeded,
                 RotationDays = told.RotationDays,
                 NextRotation = told.NextRotation,
                 PrimaryRegion = told.PrimaryRegion,

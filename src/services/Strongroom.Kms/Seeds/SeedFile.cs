@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Strongroom.Aws.Policies;
 using Strongroom.Files;
 using Strongroom.Kms.Access;
 
@@ -50,27 +51,34 @@ public sealed record SeedFile(SeedKey[] Keys)
                     throw new FormatException(fault);
                 }
 
+                _ = key.Principals();
                 foreach (var material in key.Read())
                 {
                     CryptographicOperations.ZeroMemory(material);
                 }
             }
-            catch (FormatException wrong)
+            catch (Exception wrong) when (wrong is FormatException or PolicyException)
             {
                 throw new FormatException($"key '{key.Id}': {wrong.Message}.", wrong);
             }
         }
 
-        var aliases = Keys.SelectMany(key => (key.Aliases ?? []).Distinct(), (key, name) => (key.Account, key.Region, Name: name));
+        var aliases =
+            from key in Keys
+            from region in (key.ReplicaRegions ?? []).Append(key.Region).Distinct()
+            from name in (key.Aliases ?? []).Distinct()
+            select (key.Account, region, Name: name);
         if (aliases.CountBy(alias => alias).FirstOrDefault(alias => alias.Value > 1).Key.Name is { } twice)
         {
             throw new FormatException($"Two keys have the alias {twice}.");
         }
     }
-
-    public string ToJson() => JsonSerializer.Serialize(this, SeedJson.Default.SeedFile);
 }
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull
+)]
 [JsonSerializable(typeof(SeedFile))]
 internal sealed partial class SeedJson : JsonSerializerContext;

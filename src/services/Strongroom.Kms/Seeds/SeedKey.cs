@@ -1,5 +1,7 @@
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
 using Strongroom.Aws.Signatures;
 using Strongroom.Crypto;
 using Strongroom.Kms.Access;
@@ -19,31 +21,94 @@ public sealed partial record SeedKey(
     string? Region = null,
     string? Origin = null,
     string[]? OlderMaterials = null,
-    int? RotationDays = null
+    int? RotationDays = null,
+    JsonNode? Policy = null,
+    Dictionary<string, string?>? Tags = null,
+    string[]? ReplicaRegions = null
 )
 {
     private const int MaxOlderMaterials = 25;
     private const int MaxDescription = 8192;
+
+    // A key is written in one commit, with its replicas and aliases.
+    private const int MaxRecords = 120;
 
     private bool HasMaterial => (Material ?? PrivateKey) is not null;
 
     // By default, ToString of a record returns all its members. The material must not appear in a log.
     public override string ToString() => Id;
 
+    /// <summary>Returns the id that answers, policies and logs use.</summary>
+    public string StoredId() => KmsKeyReference.IdOfName(Id);
+
+    /// <summary>Returns the input of the operation SeedKey. The secrets are members of their own, so that the log omits only them.</summary>
+    /// <param name="checkOnly">The check omits the policy, because its roles may not exist yet.</param>
+    public JsonObject ToRequest(bool checkOnly) =>
+        Members.Compact(
+            new JsonObject
+            {
+                ["Entry"] = JsonSerializer.Serialize(
+                    this with
+                    {
+                        Material = null,
+                        PrivateKey = null,
+                        OlderMaterials = null,
+                        Policy = null,
+                        Tags = null,
+                    },
+                    SeedJson.Default.SeedKey
+                ),
+                ["Material"] = Material,
+                ["PrivateKey"] = PrivateKey,
+                ["OlderMaterials"] = Members.Array((OlderMaterials ?? []).Select(older => (JsonNode)older)),
+                ["Policy"] = checkOnly ? null : Policy?.ToString(),
+                ["BypassPolicyLockoutSafetyCheck"] = Policy is not null,
+                ["Tags"] = Members.Array((Tags ?? []).Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value ?? "" })),
+                ["CheckOnly"] = checkOnly,
+            }
+        );
+
+    /// <summary>Reads and checks the result of <see cref="ToRequest"/>.</summary>
+    internal static SeedKey FromRequest(JsonObject input)
+    {
+        try
+        {
+            var key = (JsonSerializer.Deserialize(input.Text("Entry"), SeedJson.Default.SeedKey) ?? throw new FormatException("It is empty.")) with
+            {
+                Material = input.OptionalText("Material"),
+                PrivateKey = input.OptionalText("PrivateKey"),
+                OlderMaterials = input.Texts("OlderMaterials"),
+                Policy = null,
+            };
+            new SeedFile([key]).Check();
+            return key;
+        }
+        catch (Exception wrong) when (wrong is JsonException or FormatException or ArgumentException)
+        {
+            throw KmsErrors.Invalid($"Entry is not a key of a seed file: {wrong.Message}");
+        }
+    }
+
+    /// <exception cref="PolicyException">The policy is not valid.</exception>
+    public IEnumerable<string> Principals() =>
+        Policy is null ? [] : ResourcePolicy.Parse(Policy.ToString(), ResourcePolicy.MaxKeyPolicyLength).RequireNew().Principals;
+
     /// <summary>Returns the key's record, without material.</summary>
-    internal KeyRecord ToRecord(SeedPlan plan, DateTimeOffset now) =>
+    internal KeyRecord ToRecord(string account, string region, DateTimeOffset now) =>
         new()
         {
-            Account = Account ?? plan.Account,
-            Region = Region ?? plan.Region,
-            Id = KmsKeyReference.IdOfName(Id),
+            Account = account,
+            Region = region,
+            Id = StoredId(),
+            IsSeeded = HasMaterial,
+            ReplicaRegions = [.. (ReplicaRegions ?? []).Except([region])],
             Created = now,
             Spec = Spec,
             Usage = Usage ?? KmsKeySpec.Find(Spec)!.Usages.First(),
             Origin = OriginOrDefault(),
             Description = Description ?? "",
-            Policy = Aws.Policies.DefaultKeyPolicy.Of(Account ?? plan.Account, Region ?? plan.Region),
-            PrimaryRegion = KmsKeyReference.IsId(Id, isMultiRegion: true) ? Region ?? plan.Region : null,
+            Policy = DefaultKeyPolicy.Of(account, region),
+            PrimaryRegion = KmsKeyReference.IsId(Id, isMultiRegion: true) ? region : null,
             RotationDays = RotationDays,
             NextRotation = RotationDays is { } days ? now.AddDays(days) : null,
         };
@@ -56,6 +121,11 @@ public sealed partial record SeedKey(
         !KmsKeyReference.IsName(Id) ? $"\"id\" {KmsKeyReference.NameRule}"
         : Account is not null && !IdentityChanges.IsAccount(Account) ? "\"account\" must have 12 digits, in quotation marks"
         : Region is not null && !RegionName.IsValid(Region) ? $"\"region\" must be a name like those of AWS, e.g. eu-west-1, not '{Region}'"
+        : ReplicaRegions is [_, ..] && !KmsKeyReference.IsId(Id, isMultiRegion: true)
+            ? "only a key whose id is mrk- and 32 hexadecimal digits can have replicas"
+        : ReplicaRegions?.Any(region => !RegionName.IsValid(region ?? "")) == true ? "\"replica_regions\" must be names like eu-west-1"
+        : (1L + (ReplicaRegions?.Length ?? 0)) * (1 + (Aliases?.Length ?? 0)) > MaxRecords
+            ? $"it has more than {MaxRecords} replicas and aliases in all regions together"
         : KmsKeySpec.Find(Spec ?? "") is not { } spec
             ? $"there is no key with the spec {Spec}. Known specs: {string.Join(", ", KmsKeySpec.All.Select(one => one.Name))}"
         : Usage is not null && !spec.Usages.Contains(Usage) ? $"the usage of a key of spec {Spec} must be {string.Join(" or ", spec.Usages)}"

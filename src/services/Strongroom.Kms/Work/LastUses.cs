@@ -16,6 +16,8 @@ internal sealed class LastUses(TimeProvider time)
 
     public LastUse? Of(KmsState state, KeyName key) => _unwritten.GetValueOrDefault(key) ?? state.LastUseOf(key);
 
+    public void Forget() => _unwritten.Clear();
+
     public async Task WriteAsync(RecordStore store, CancellationToken cancel)
     {
         foreach (var some in _unwritten.ToArray().Chunk(Together))

@@ -9,14 +9,14 @@ using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.ServiceHost.Development;
 
-/// <summary>The paths with which tests control development mode. They also answer under the prefixes of LocalStack and Floci.</summary>
+/// <summary>The paths with which tests control development mode. They also answer under the prefixes of LocalStack, Floci and moto.</summary>
 internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
 {
     private const int MaxDaysAhead = 36_500;
 
     private const string Paths = "GET health, POST state/reset, POST clock?days=N, POST users/NAME, GET hsm/ca.crt, GET hsm/config.json?ca=FILE";
 
-    public static bool IsMeant(HttpRequest request) => request.Path.Value?.Split('/') is [_, "_strongroom" or "_localstack" or "_floci", ..];
+    public static bool IsMeant(HttpRequest request) => request.Path.Value?.Split('/') is [_, "_strongroom" or "_localstack" or "_floci" or "moto-api", ..];
 
     public async Task AnswerAsync(HttpContext http)
     {
@@ -25,11 +25,31 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
         {
             // Any web page can send a form to localhost.
             await (
-                (request.Method, request.Path.Value!.Split('/')[2..]) switch
+                (request.Method, request.Path.Value!.TrimEnd('/').Split('/')[2..]) switch
                 {
                     _ when request.Headers.Origin.Count > 0 => RefuseAsync(http, StatusCodes.Status403Forbidden, "Web pages may not use these paths."),
                     ("GET" or "HEAD", ["health"]) => HealthAsync(http),
-                    ("POST", ["state", "reset"]) => reset(),
+                    ("GET" or "HEAD", ["init", "ready"]) => WriteAsync(
+                        http,
+                        new JsonObject { ["completed"] = true, ["scripts"] = new JsonArray() },
+                        isSpaced: true
+                    ),
+                    ("GET" or "HEAD", ["init"]) => WriteAsync(
+                        http,
+                        new JsonObject
+                        {
+                            ["completed"] = new JsonObject
+                            {
+                                ["BOOT"] = true,
+                                ["START"] = true,
+                                ["READY"] = true,
+                                ["SHUTDOWN"] = false,
+                            },
+                            ["scripts"] = new JsonArray(),
+                        },
+                        isSpaced: true
+                    ),
+                    ("POST", ["state", "reset"] or ["reset"]) => reset(),
                     ("POST", ["clock"]) => MoveClockAsync(http),
                     ("POST", ["users", var name]) => PutUserAsync(http, name),
                     ("GET", ["hsm", "ca.crt"]) => http.Response.WriteAsync(
@@ -52,12 +72,18 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
 
     private static Task RefuseAsync(HttpContext http, int status, string message) => WriteAsync(http, new JsonObject { ["message"] = message }, status);
 
-    private static Task WriteAsync(HttpContext http, JsonObject answer, int status = StatusCodes.Status200OK)
+    private static Task WriteAsync(HttpContext http, JsonObject answer, int status = StatusCodes.Status200OK, bool isSpaced = false)
     {
-        var body = JsonText.Bytes(answer);
+        var body = isSpaced ? Encoding.UTF8.GetBytes(Spaced(answer)) : JsonText.Bytes(answer);
         (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, "application/json", body.Length);
         return http.Response.Body.WriteAsync(body, http.RequestAborted).AsTask();
     }
+
+    // Scripts search LocalStack's answers as text, so the spaces must be those of Python's json.dumps.
+    private static string Spaced(JsonNode node) =>
+        node is JsonObject members
+            ? "{" + string.Join(", ", members.Select(member => $"\"{member.Key}\": {Spaced(member.Value!)}")) + "}"
+            : node.ToJsonString();
 
     private async Task HealthAsync(HttpContext http)
     {
@@ -74,10 +100,18 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
                 ["kms"] = state,
                 ["cloudhsmv2"] = "running",
                 ["sts"] = "running",
+                ["iam"] = "running",
             },
+            // LocalStack says "available" before a service's first request, and "running" after it. Scripts wait for either text.
+            ["features"] = trouble is null ? new JsonObject { ["kms"] = "available", ["initScripts"] = "initialized" } : null,
             ["message"] = trouble?.Text,
         };
-        await WriteAsync(http, Members.Compact(health), trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
+        await WriteAsync(
+            http,
+            Members.Compact(health),
+            trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable,
+            isSpaced: http.Request.Path.StartsWithSegments("/_localstack")
+        );
     }
 
     private async Task MoveClockAsync(HttpContext http)
@@ -118,7 +152,7 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
                 return policy.Length == 0 ? all : all.WithPolicy(all.Find(account, name), new UserPolicy("test", policy));
             })
             .Find(account, name);
-        run.UnknownCallers.Note(identities.Read().Record);
+
         await WriteAsync(
             http,
             new JsonObject

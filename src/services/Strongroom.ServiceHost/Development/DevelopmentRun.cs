@@ -1,11 +1,13 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Strongroom.Aws;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;
@@ -15,10 +17,13 @@ using Strongroom.ServiceHost.KmsHosting;
 
 namespace Strongroom.ServiceHost.Development;
 
-/// <summary>The supervisor and the servers of development mode, from one start or reset to the next.</summary>
+/// <summary>The supervisor and the servers of development mode, for the life of one cluster.</summary>
 internal sealed class DevelopmentRun : IAsyncDisposable
 {
     private static readonly TimeSpan ServesWithin = TimeSpan.FromSeconds(60);
+
+    // The boot clock must stay within the range of dates.
+    private static readonly TimeSpan MaxSkipped = TimeSpan.FromDays(365_000);
 
     private readonly ILoggerFactory _loggers;
     private readonly CancellationTokenSource _stopServers = new(),
@@ -27,13 +32,17 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     private Task _servers = Task.CompletedTask;
     private volatile ApiHandler? _handler;
 
+    // Null if the folder is from an earlier start.
+    private QuickReset? _reset;
+    private volatile bool _hasUsedClusterApi;
+
     // Under the lock of Clock. A late request must not write into the next run's folder.
     private bool _isEnding;
 
     public DevelopmentRun(Layout layout, ILoggerFactory loggers)
     {
         (Layout, _loggers, Values) = (layout, loggers, DevelopmentRecord.Read(layout));
-        Clock = new MovableClock { Ahead = Values.ClockAhead };
+        Clock = new MovableClock { Ahead = Values.ClockAhead, Skipped = Values.ClockAhead + Values.ClockUndone };
         Kms = new KmsServer(ConfigureKmsAsync, loggers.CreateLogger("kms"), Clock) { Records = new EndpointFiles(layout).Records };
         Supervising = new Supervisor(layout, TimeProvider.System, loggers.CreateLogger("supervisor")) { IsEmbedded = true }.RunUntilAsync(_stopHsms.Token);
     }
@@ -54,7 +63,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     public async Task StartAsync(IPEndPoint endpoint, Seed? seed, CancellationToken cancel)
     {
         var cluster = await new DevelopmentSetup(Layout, TimeProvider.System).RunAsync(endpoint, cancel);
-        seed?.Place(Layout);
+
         _servers = Task.Run(RunServersAsync, CancellationToken.None);
         for (var poll = new PollTimer(ServesWithin); _handler is null || !Kms.Status.IsServing; await poll.PauseAsync(cancel))
         {
@@ -66,19 +75,44 @@ internal sealed class DevelopmentRun : IAsyncDisposable
             }
         }
 
-        if (seed is not null)
-        {
-            await Task.WhenAll(seed.WaitAsync(Layout, cancel), seed.ApplyToClusterAsync(Layout, cluster, Values.Password(), Values.Pin, cancel));
-        }
+        _reset = Values.IsComplete ? null : new QuickReset(Layout, cluster, Kms, Values.Pin);
+        await SeedAsync(seed, cancel);
 
         // Without this, the garbage of the setup would stay in memory for as long as a usual test run takes.
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }
 
+    /// <inheritdoc cref="QuickReset.TryAsync"/>
+    public async Task<bool> TryResetAsync(Seed? seed, CancellationToken cancel)
+    {
+        if (_reset is null || _hasUsedClusterApi || Clock.Skipped > MaxSkipped || !await _reset.TryAsync(cancel))
+        {
+            return false;
+        }
+
+        if (Clock.Ahead > TimeSpan.Zero)
+        {
+            await MoveClockAsync(-Clock.Ahead, cancel);
+        }
+
+        await SeedAsync(seed, cancel);
+        return true;
+    }
+
     /// <summary>Called by the endpoint each time that it starts.</summary>
     public ApiHandler Serve(Func<UnknownCallers, ApiHandler> create) => _handler = create(UnknownCallers);
 
-    public Task AnswerAsync(HttpContext http) => _handler!.AnswerAsync(http);
+    public Task AnswerAsync(HttpContext http)
+    {
+        // JSON has the names of the service and the operation in a header, and CBOR has them in the path.
+        var names = $"{http.Request.Headers["X-Amz-Target"]}{http.Request.Path}".Split('.', '/');
+        if (names.Contains("BaldrApiService") && !names.Intersect(["DescribeClusters", "DescribeBackups", "ListTags", "GetResourcePolicy"]).Any())
+        {
+            _hasUsedClusterApi = true;
+        }
+
+        return _handler!.AnswerAsync(http);
+    }
 
     /// <summary>Returns after the rotations and deletions that have become due.</summary>
     public Task MoveClockAsync(TimeSpan step, CancellationToken cancel)
@@ -90,8 +124,9 @@ internal sealed class DevelopmentRun : IAsyncDisposable
                 throw new RefusalException("A reset is running. Move the clock after it.");
             }
 
-            (Values with { IsComplete = true, ClockAhead = Clock.Ahead + step }).Write(Layout);
-            Clock.Ahead += step;
+            var (ahead, skipped) = (Clock.Ahead + step, step > TimeSpan.Zero ? Clock.Skipped + step : Clock.Skipped);
+            (Values with { IsComplete = true, ClockAhead = ahead, ClockUndone = skipped - ahead }).Write(Layout);
+            (Clock.Ahead, Clock.Skipped) = (ahead, skipped);
         }
 
         return Kms.DoDueAsync(cancel);
@@ -104,6 +139,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
             _isEnding = true;
         }
 
+        await (_reset?.DisposeAsync() ?? default);
         await _stopServers.CancelAsync();
         await _servers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _stopHsms.CancelAsync();
@@ -111,6 +147,22 @@ internal sealed class DevelopmentRun : IAsyncDisposable
         Kms.Dispose();
         _stopServers.Dispose();
         _stopHsms.Dispose();
+    }
+
+    // The port answers only after the seed. So these calls bypass the port, but not the checks and the log.
+    private Task SeedAsync(Seed? seed, CancellationToken cancel)
+    {
+        var calls = new UserCalls(new EndpointFiles(Layout).Identities, Kms, TimeProvider.System);
+        return seed?.ApplyAsync(
+            Layout,
+            KmsSeeding.RequireTestCluster(Layout),
+            (user, region, request) =>
+                calls.AskAsync(user.Id, "SeedKey", request, new CallOrigin("127.0.0.1", IsSecure: false, region) { UserAgent = "strongroom dev" }, cancel),
+            Values.Password(),
+            Values.Pin,
+            cancel
+        )
+            ?? Task.CompletedTask;
     }
 
     private async Task RunServersAsync()

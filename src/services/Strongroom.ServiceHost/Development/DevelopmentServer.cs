@@ -17,6 +17,9 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
     // Only RunAsync replaces this. Requests read it.
     private volatile Period _period = new();
 
+    /// <summary>Call this before the process reads its first key.</summary>
+    public static void AllowUnlockedMemory() => Crypto.MemoryLock.IsOptional = true;
+
     /// <param name="ports">The first free one is used. With 0, the system chooses.</param>
     /// <param name="ready">Called once, with the address for clients on this machine.</param>
     public async Task RunAsync(IPAddress address, int[] ports, Action<IPEndPoint> ready, CancellationToken stop)
@@ -36,12 +39,15 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
                 await using (var run = new DevelopmentRun(folder.Layout, loggers) { UnknownCallers = unknown })
                 {
                     await StartAsync(run, local, stop);
-                    _period.Started.SetResult(run);
                     (isFirst ? ready : null)?.Invoke(local);
-                    _period =
-                        await Task.WhenAny(_period.Next.Task, run.Supervising).WaitAsync(stop) == run.Supervising
-                            ? throw new DeploymentException($"{folder.Layout.Root} was removed.")
-                            : await _period.Next.Task;
+                    do
+                    {
+                        _period.Started.SetResult(run);
+                        _period =
+                            await Task.WhenAny(_period.Next.Task, run.Supervising).WaitAsync(stop) == run.Supervising
+                                ? throw new DeploymentException($"{folder.Layout.Root} was removed.")
+                                : await _period.Next.Task;
+                    } while (await run.TryResetAsync(seed, stop));
                 }
 
                 folder.Clear(DevelopmentRecord.Read(folder.Layout));

@@ -44,7 +44,7 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
             AnchorCopy = place.Store is not null ? null : files.AnchorCopy,
             Identity = files,
             Machine = new ServersMachine(control, made.Server),
-            Seed = place.IsForTests ? KmsSeeding.Plan(layout) : null,
+            TakesSeeds = place.IsForTests ? async asked => (await control.AskAsync(ControlRequests.PlaceKms, asked)).IsForTests : null,
             Quotas = made.Quotas ?? [],
             AttestationAuthorities = made.AttestationAuthorities,
             Proxies = ProxiesOf(made),

@@ -178,7 +178,7 @@ public static unsafe partial class SecretArena
             throw new CryptoException($"The secret arena could not be protected: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        if (mlock(arena, Size) != 0)
+        if (mlock(arena, Size) != 0 && !MemoryLock.IsOptional)
         {
             throw new CryptoException(
                 $"The secret arena ({Size >> 20} MiB) could not be locked into memory: {Marshal.GetLastPInvokeErrorMessage()}. {LockLimit()}"

@@ -30,6 +30,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
     private const Rv No = Rv.ActionProhibited;
     private const Rv Rejected = Rv.FunctionRejected;
     private const Rv Pin = Rv.PinIncorrect;
+    private const Rv Never = Rv.FunctionNotSupported;
 
     internal const ulong Session = 1000001;
     private const string Id = "00000000-0000-4000-8000-000000000000";
@@ -146,6 +147,10 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         ),
         (Function.InitPin, In, Ok, In, (hsm, _, creation) =>
             AskAsync<InitPinRequest, InitPinReply>(hsm, new(Session, System.Text.Encoding.UTF8.GetBytes($"init{creation}:the-password-1")))
+        ),
+        (Function.InitToken, Never, Never, Never, (hsm, _, _) => AskAsync<InitTokenRequest, InitTokenReply>(hsm, new(Password, "label"u8.ToArray()))),
+        (Function.ResetCluster, Never, Never, Never, (hsm, _, _) =>
+            AskAsync<ResetClusterRequest, ResetClusterReply>(hsm, new("user:the-password-1"u8.ToArray()))
         ),
         (Function.GetSettings, In, Ok, Ok, (hsm, _, _) => AskAsync<GetSettingsRequest, GetSettingsReply>(hsm, new())),
         (Function.SetSettings, In, Ok, In, (hsm, _, _) => AskAsync<SetSettingsRequest, SetSettingsReply>(hsm, new(true))),

@@ -116,6 +116,7 @@ internal static class FunctionRights
         Alone(null, OwnConnection, Hello, Attach, Echo, GetLostReply, Login, LoginForUse, BeginMfaLogin, LoginWithMfa, Logout, RenewTicket),
         Alone(null, OwnConnection, OpenSession, CloseSession, CloseAllSessions, GetSessionInfo, Cancel),
         Alone(null, "it needs the one-time code, and the cluster has no admin yet", Activate),
+        Alone(null, "only a cluster in development mode has it", InitToken, ResetCluster),
         Alone(null, "it needs the signature of a member", CompareHeads),
         Alone(Permission.SeeObjects, Reads, FindObjects, SearchKeys, GetAttributes, PrefetchAttributes, GetObjectSize),
         Alone(Permission.DrawRandom, Reads, GenerateRandom),

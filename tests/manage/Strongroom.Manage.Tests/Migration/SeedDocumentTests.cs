@@ -36,6 +36,14 @@ public sealed class SeedDocumentTests
     [InlineData("hsm: {keys: [{label: a, spec: DES}]}", "AES_128")]
     [InlineData("hsm: {keys: [{label: a, spec: AES_128, id: 1}]}", "pairs of hexadecimal")]
     [InlineData($"hsm: {{keys: [{{label: a, spec: AES_128, material: {Secret}}}]}}", "32 hexadecimal")]
+    [InlineData("keys:\n  - id: a\n\tspec: b", "line 3 is indented with a tab")]
+    [InlineData("keys:\n  - id: 'a'\n\n\t- id: b", "line 4 is indented with a tab")]
+    [InlineData("keys: [{id: a, replica_regions: [eu-west-1]}]", "mrk-")]
+    [InlineData("keys: [{id: a, policy: {Statement: 1}}]", "key 'a'")]
+    [InlineData("roles: [{name: a}, {name: a}]", "of its own")]
+    [InlineData("hsm: {users: [{name: a, password: b}]}", "8 to 32")]
+    [InlineData("hsm: {keys: [{label: a, spec: HMAC_256, uses: [wrap]}]}", "only sign, verify")]
+    [InlineData("hsm: {keys: [{label: a, spec: RSA_2048, certificate: b}]}", "not a certificate")]
     public void Parse_names_the_cause(string text, string cause) =>
         Assert.Contains(cause, Assert.Throws<FormatException>(() => SeedDocument.Parse(text)).Message, StringComparison.Ordinal);
 }

@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Strongroom.Audit;
+using Strongroom.Files;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Empties a cluster of development mode, for any caller. All other clusters refuse these requests.</summary>
+public sealed class DevelopmentRequests
+{
+    private static readonly Cause NotDevelopment = new(Rv.FunctionNotSupported, "only a cluster in development mode can be emptied");
+    private static readonly Cause Configured = new(Rv.FunctionRejected, "admins have changed the cluster's settings, quorum, trust anchors or key partners");
+
+    private readonly bool _isDevelopment;
+    private readonly ClusterView _state;
+    private readonly Committer _committer;
+    private readonly Accounts _accounts;
+    private readonly Journal _journal;
+
+    // By user: a MAC of the password and the hash that matched last. Verifying a hash would take longer than the rest of a reset.
+    private readonly ConcurrentDictionary<string, byte[]> _matched = new();
+
+    internal DevelopmentRequests(string cluster, ClusterView state, Committer committer, Accounts accounts, Journal journal) =>
+        (_isDevelopment, _state, _committer, _accounts, _journal) = (DevelopmentCluster.HasId(cluster), state, committer, accounts, journal);
+
+    /// <summary>C_InitToken. It does not check the present PIN, because tests expect a token that has none yet.</summary>
+    public ValueTask<Outcome> InitTokenAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ReadOnlyMemory<byte> label, CancellationToken cancel) =>
+        EmptyAsync(caller, pin, Role.Admin, Encoding.UTF8.GetString(label.Span).Split('\0')[0].Replace('\uFFFD', '?').TrimEnd(' '), cancel);
+
+    /// <summary>Leaves only admin and the PIN's crypto-user, both with the PIN's password. Their logins continue if they had this password.</summary>
+    public ValueTask<Outcome> ResetAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, CancellationToken cancel) =>
+        EmptyAsync(caller, pin, Role.CryptoUser, label: null, cancel);
+
+    private bool IsConfigured =>
+        _state.Settings with { AutoJoin = false } != ClusterSettings.Default
+        || _state.Quorum != QuorumSettings.Initial
+        || !_state.Anchors.IsEmpty
+        || !_state.Kms.Partners.IsEmpty;
+
+    private async ValueTask<Outcome> EmptyAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, Role role, string? label, CancellationToken cancel)
+    {
+        if (!_isDevelopment)
+        {
+            return NotDevelopment;
+        }
+
+        Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _state.Users.SplitPin(pin, role);
+        Outcome done =
+            !_state.Users.IsActive ? Refusals.NotActive
+            : IsConfigured ? Configured
+            : !split.IsOk ? split.Cause
+            : UserNames.CheckPassword(split.Value.Password.Span, _state.Users.MinPasswordLength);
+        if (!done.IsOk)
+        {
+            return done;
+        }
+
+        List<UserRecord> kept = [await UserAsync(Role.Admin, UserNames.FirstAdmin, split.Value.Password, cancel)];
+        List<string> gone = [.. _state.Objects.Handles.Select(ObjectRecord.PathOf)];
+        if (role == Role.CryptoUser)
+        {
+            kept.Add(await UserAsync(role, split.Value.Name, split.Value.Password, cancel));
+            gone.AddRange(_state.Kms.Deletions.Keys.Select(KmsRecords.PathOfEnd));
+        }
+
+        gone.AddRange(_state.Users.All.Select(user => user.Path).Except(kept.Select(user => user.Path)));
+        IEnumerable<Change> written = kept.Except(_state.Users.All).Select(user => Change.Put(user.Path, user.Write()));
+        foreach (Change[] some in written.Concat(gone.Select(Change.Delete)).Chunk(Committer.ChangesPerProposal))
+        {
+            done = done.IsOk ? await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, some), cancel) : done;
+        }
+
+        _state.TokenLabel = label;
+        if (gone.Count > 0 || role == Role.Admin)
+        {
+            _journal.Management(caller, AuditOperation.Activate, $"emptied in development mode: {gone.Count} records", done.Rv);
+        }
+
+        return done;
+    }
+
+    // Returns the present record if it is like a new one.
+    private async ValueTask<UserRecord> UserAsync(Role role, string name, ReadOnlyMemory<byte> password, CancellationToken cancel)
+    {
+        UserRecord? user = _state.Users.Find(role, name);
+        if (user is { Failures: 0, Locked: false, TokenKey.IsEmpty: true })
+        {
+            byte[] mac = new byte[32];
+            ReadOnlyMemory<byte> hash = user.PasswordHash;
+            HmacSha256.Compute(hash.Span, password.Span, mac);
+            if (mac.AsSpan().SequenceEqual(_matched.GetValueOrDefault(user.Path)) || await PasswordHash.VerifyAsync(password, hash, cancel))
+            {
+                _matched[user.Path] = mac;
+                return user;
+            }
+        }
+
+        return new UserRecord(user?.Id ?? Accounts.DrawId(), name, role, await _accounts.HashAsync(password, cancel), Accounts.Draw());
+    }
+}

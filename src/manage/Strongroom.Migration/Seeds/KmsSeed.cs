@@ -1,0 +1,114 @@
+using Strongroom.Aws;
+using Strongroom.Aws.Clients;
+using Strongroom.Deployment.Endpoint;
+using Strongroom.Kms.Seeds;
+
+namespace Strongroom.Migration.Seeds;
+
+/// <summary>Creates the accounts, roles and KMS keys of a seed file. It calls the KMS as the user admin, or as a temporary user where an account has none.</summary>
+internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, EndpointFiles endpoint, Seed.SendKey send)
+{
+    private const string TemporaryUser = "strongroom-seed";
+    private const string Permissions = """{"Statement":{"Effect":"Allow","Action":"kms:*","Resource":"*"}}""";
+
+    private readonly IdentityStore _identities = endpoint.Identities;
+
+    /// <summary>Checks all entries before it creates the first one.</summary>
+    public async Task ApplyAsync(string region)
+    {
+        var before = _identities.Read().Record;
+        SeedKey[] placed = [.. keys.Select(key => key with { Account = key.Account ?? before.Accounts[0], Region = key.Region ?? region })];
+        Check(placed, before);
+        string[] visited = [.. placed.Select(key => key.Account!).Distinct().Where(account => Admin(before, account) is null)];
+        var unwanted = WithAccounts(before).Accounts.Except(before.Accounts);
+        ChangeIf(visited is not [], all => visited.Aggregate(WithoutTemporaryUsers(WithAccounts(all)), WithTemporaryUser));
+        try
+        {
+            await SendAsync(placed, checkOnly: true);
+            unwanted = [];
+            ChangeIf(roles is not [], WithRoles);
+            await SendAsync(placed, checkOnly: false);
+        }
+        finally
+        {
+            ChangeIf(visited is not [], all => WithoutTemporaryUsers(all) with { Accounts = [.. all.Accounts.Except(unwanted)] });
+        }
+    }
+
+    private static User? Admin(IdentityRecord all, string account) =>
+        account != all.Accounts[0]
+            ? null
+            : Array.Find(all.Users, user => user.Account == account && user is { Name: EndpointFiles.Administrator, Keys: [{ IsDisabled: false }, ..] });
+
+    private static IdentityRecord WithoutTemporaryUsers(IdentityRecord all) =>
+        all.Users.Where(user => user.Name == TemporaryUser).Aggregate(all, IdentityChanges.WithoutUser);
+
+    private static IdentityRecord WithTemporaryUser(IdentityRecord all, string account)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        all = all.WithUser(account, TemporaryUser, now);
+        all = all.WithPolicy(all.Find(account, TemporaryUser), new UserPolicy("seed", Permissions));
+        return all.WithKey(all.Find(account, TemporaryUser), UniqueId.AccessKey(now));
+    }
+
+    private IdentityRecord WithAccounts(IdentityRecord all) =>
+        keys.Select(key => key.Account)
+            .Concat(roles.Select(role => role.Account))
+            .OfType<string>()
+            .Except(all.Accounts)
+            .Aggregate(all, (next, account) => next.WithAccount(account));
+
+    private IdentityRecord WithRoles(IdentityRecord all) => roles.Aggregate(WithAccounts(all), (next, role) => role.AddTo(next));
+
+    private void ChangeIf(bool isNeeded, Func<IdentityRecord, IdentityRecord> change)
+    {
+        if (isNeeded)
+        {
+            _identities.Change(change);
+        }
+    }
+
+    private void Check(SeedKey[] placed, IdentityRecord present)
+    {
+        try
+        {
+            var planned = WithRoles(present);
+            foreach (var key in placed)
+            {
+                if (key.Principals().FirstOrDefault(name => !planned.HasPrincipal(name)) is { } unknown)
+                {
+                    throw new FormatException($"key '{key}': its policy names {unknown}, which does not exist. List roles under \"roles\".");
+                }
+            }
+
+            if (placed is not [])
+            {
+                new SeedFile(placed).Check();
+            }
+        }
+        catch (Exception wrong) when (wrong is IdentityException or FormatException)
+        {
+            throw new RefusalException($"{path}: {wrong.Message}", null, wrong);
+        }
+    }
+
+    private async Task SendAsync(SeedKey[] placed, bool checkOnly)
+    {
+        var all = _identities.Read().Record;
+        foreach (var key in placed)
+        {
+            try
+            {
+                await send(Admin(all, key.Account!) ?? all.Find(key.Account!, TemporaryUser), key.Region!, key.ToRequest(checkOnly));
+            }
+            catch (Exception refused) when (refused is AwsException or KmsClientException)
+            {
+                throw new RefusalException(
+                    $"{path}: key '{key}': {refused.Message}",
+                    checkOnly ? "Nothing was changed." : "Repeat the command to create the remaining keys.",
+                    refused
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Fleet;
+using Strongroom.Kms.Seeds;
+
+namespace Strongroom.Kms.Keys;
+
+/// <summary>SeedKey, which AWS does not have: creates one key of a seed file in the caller's account, unless it exists, and points its aliases to it.</summary>
+/// <param name="takesSeeds">See <see cref="KmsSetup.TakesSeeds"/>.</param>
+internal sealed class KeySeeding(
+    RecordStore records,
+    KeyAccess access,
+    KeyCreation creation,
+    KeyFleet fleet,
+    TimeProvider time,
+    Func<CancellationToken, Task<bool>>? takesSeeds
+)
+{
+    private KmsState State => records.State;
+
+    public async Task<JsonObject> SeedAsync(AwsCall call, CancellationToken cancel)
+    {
+        if (takesSeeds is null || !await takesSeeds(cancel))
+        {
+            throw KmsErrors.Unsupported("Only a deployment for tests takes seeds.");
+        }
+
+        var seed = SeedKey.FromRequest(call.Input);
+        var key = seed.ToRecord(call.Caller.AccountId, call.Region, time.GetUtcNow()) with { Tags = TagRules.Read(call.Input) };
+        string[] regions = [key.Region, .. key.ReplicaRegions];
+        AliasRecord[] aliases =
+        [
+            .. from region in regions
+            from name in (seed.Aliases ?? []).Distinct()
+            where State.Alias(region, key.Account, name)?.Key != key.Id
+            select new AliasRecord(key.Account, region, name, key.Id, key.Created, key.Created),
+        ];
+        Authorise(call, key, regions, aliases);
+        key = key with { Materials = await SealAsync(call, seed, key, cancel) };
+        var isNew = State.Key(key.Name) is null;
+        if (isNew)
+        {
+            await creation.WithIdAsync(key, key.Id, cancel);
+        }
+
+        Array.ForEach(regions, region => Check(key with { Region = region }, isNew));
+        if (call.Input.Flag("CheckOnly"))
+        {
+            return [];
+        }
+
+        if (isNew && key is { Materials: [], Origin: KeyRecord.FromKms })
+        {
+            key = key with { Materials = [await fleet.MakeAsync(call.RequestId, key.Id, key.Spec, key.Usage, cancel)] };
+        }
+
+        var copies = Array.ConvertAll(regions, region => KeyPolicies.Apply(call, key with { Region = region }));
+        await records.ChangeInTurnAsync(key.Id, set => Put(set, copies, aliases, isNew), cancel);
+        return [];
+    }
+
+    private static bool Put(ChangeSet set, KeyRecord[] copies, AliasRecord[] aliases, bool isNew)
+    {
+        foreach (var key in copies)
+        {
+            var old = set.Key(key.Name);
+            if (isNew)
+            {
+                set.Put(set.State.AnyKey(key.Id) is null ? key : throw KeyCreation.Taken(key.Id));
+            }
+            else if (old is null)
+            {
+                throw KmsErrors.Invalid("This key has just been deleted.");
+            }
+            else if (key.IsSeeded && !old.IsSeeded)
+            {
+                set.Put(old with { IsSeeded = true });
+            }
+        }
+
+        Array.ForEach(aliases, set.Put);
+        return true;
+    }
+
+    // The caller also needs the permissions of the operations that this one replaces.
+    private void Authorise(AwsCall call, KeyRecord key, string[] regions, AliasRecord[] aliases)
+    {
+        RequestConditions.AddRequest(call, call.Operation);
+        RequestConditions.AddKey(call, key);
+        string[] actions = ["kms:SeedKey", "kms:CreateKey", "kms:CreateKeyWithId", .. key.Tags is [] ? Array.Empty<string>() : ["kms:TagResource"]];
+        foreach (var region in regions)
+        {
+            call.IsAbout(key.ArnIn(region));
+            call.Rights.Context["aws:RequestedRegion"] = [region];
+            Array.ForEach(actions, action => call.Rights.Require(action, "*"));
+        }
+
+        foreach (var alias in aliases)
+        {
+            var old = State.Alias(alias.Region, alias.Account, alias.Name);
+            var operation = old is null ? "CreateAlias" : "UpdateAlias";
+            call.Rights.Context["aws:RequestedRegion"] = [alias.Region];
+            call.Rights.Require($"kms:{operation}", alias.Arn);
+            foreach (var target in new[] { alias, old ?? alias }.Select(one => State.Key(new KeyName(one.Region, one.Key))).OfType<KnownKey>())
+            {
+                access.Authorise(call, operation, target, context: null);
+            }
+        }
+    }
+
+    private void Check(KeyRecord key, bool isNew)
+    {
+        if (isNew && State.KeysOf(key.Region, key.Account).Count >= KeyCreation.MaxKeys)
+        {
+            throw KmsErrors.Limit($"An account has at most {KeyCreation.MaxKeys} keys in a region.");
+        }
+
+        var old = isNew ? key : State.Written(key.Name) ?? throw KmsErrors.Invalid($"The KMS has this id without a replica in {key.Region}.");
+        if (
+            (old.Account, old.Spec, old.Usage) != (key.Account, key.Spec, key.Usage)
+            || key.Materials.ExceptBy(old.Materials.Select(one => one.Id), one => one.Id).Any()
+        )
+        {
+            throw KmsErrors.Invalid("The KMS has this id with another account, spec, usage or material. Use another id, or a new deployment.");
+        }
+    }
+
+    private async Task<Material[]> SealAsync(AwsCall call, SeedKey seed, KeyRecord key, CancellationToken cancel)
+    {
+        List<Material> materials = [];
+        foreach (var given in seed.Read())
+        {
+            var material = await fleet.SeedAsync(call.RequestId, key, given, cancel);
+            materials.RemoveAll(earlier => earlier.Id == material.Id);
+            materials.Add(material);
+        }
+
+        return [.. materials.Select((one, at) => one with { Rotated = at > 0 ? key.Created : null })];
+    }
+}
