@@ -58,12 +58,12 @@ public sealed partial record SeedKey(
                     },
                     SeedJson.Default.SeedKey
                 ),
-                ["Material"] = Material,
-                ["PrivateKey"] = PrivateKey,
-                ["OlderMaterials"] = Members.Array((OlderMaterials ?? []).Select(older => (JsonNode)older)),
-                ["Policy"] = checkOnly ? null : Policy?.ToString(),
+                [nameof(Material)] = Material,
+                [nameof(PrivateKey)] = PrivateKey,
+                [nameof(OlderMaterials)] = Members.Array((OlderMaterials ?? []).Select(older => (JsonNode)older)),
+                [nameof(Policy)] = checkOnly ? null : Policy?.ToString(),
                 ["BypassPolicyLockoutSafetyCheck"] = Policy is not null,
-                ["Tags"] = Members.Array((Tags ?? []).Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value ?? "" })),
+                [nameof(Tags)] = Members.Array((Tags ?? []).Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value ?? "" })),
                 ["CheckOnly"] = checkOnly,
             }
         );

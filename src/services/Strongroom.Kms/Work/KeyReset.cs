@@ -9,7 +9,7 @@ internal sealed class KeyReset(RecordStore records, LastUses uses)
     public async Task<bool> TryAsync(CancellationToken cancel)
     {
         var state = records.State;
-        if (state.Stores.Any() || state.Kmip.Clients.Any())
+        if (state.Stores.Any() || state.Kmip.Clients.Count > 0)
         {
             return false;
         }
