@@ -134,6 +134,16 @@ public sealed class CallerRights
     /// <exception cref="AwsException">AccessDeniedException: a policy denies the action, or no policy allows it.</exception>
     public void Require(string action, string resource) => Require(action, resource, Decide(action, resource));
 
+    /// <summary>For a new action that the wildcards in stored policies must not allow.</summary>
+    public void RequireByName(string action, string resource)
+    {
+        Require(action, resource);
+        if (Policy.Decide(_policies.Select(policy => policy.Naming(action)), new PolicyRequest(action, resource, Context)) != Decision.Allowed)
+        {
+            throw Denied(action, resource, "because no identity-based policy allows this action without a wildcard");
+        }
+    }
+
     /// <summary>Returns the end of AWS's message for <see cref="Decision.Denied"/>.</summary>
     public string ExplainDenial(string action, string resource) =>
         DecideBySession(action, resource) switch

@@ -76,7 +76,7 @@ public sealed class KmsRepair(
         }
 
         progress.Done("the KMS serves without them");
-        if (report.SetAside.Any(path => path.StartsWith("kmip-objects/", StringComparison.Ordinal)))
+        if (report.SetAside.Any(IsKmipObject))
         {
             progress.Warning(
                 "Until the KMIP objects are restored or given up, clients can't search for keys or use new names. Known names and identifiers work."
@@ -136,8 +136,20 @@ public sealed class KmsRepair(
         progress.Done($"the KMS has the object {id}");
     }
 
+    private static bool IsKmipObject(string path) => path.StartsWith("kmip-objects/", StringComparison.Ordinal);
+
     private async Task PutBackAsync(KmsRecord made, List<StoredRecord> found, CancellationToken cancel)
     {
+        // After a Re-key, the old record still has the name that belongs to its successor.
+        string[] paths = [.. found.Select(record => record.Path)];
+        if (!WithoutTakenNames && paths.Any(IsKmipObject) && (await _kms.ReadAsync(cancel)).SetAside.Except(paths).FirstOrDefault(IsKmipObject) is { } other)
+        {
+            throw new RefusalException(
+                $"{other} would stay set aside. If it has taken the name of a restored object, clients would get the wrong key for that name.",
+                "Restore both from a backup that has them. If there is none, add --without-taken-names, and check the names afterwards."
+            );
+        }
+
         var request = new JsonObject
         {
             [nameof(WithoutTakenNames)] = WithoutTakenNames,
@@ -154,7 +166,7 @@ public sealed class KmsRepair(
             progress.Warning(Printable.Text($"{warning}"));
         }
 
-        await _kms.AskAsync(new() { Forget = [.. found.Select(record => record.Path)] }, cancel);
+        await _kms.AskAsync(new() { Forget = paths }, cancel);
     }
 
     /// <summary>Removes a record from the list of those that were set aside. The HSMs can then destroy the epoch keys that it needs.</summary>

@@ -28,7 +28,7 @@ public sealed class KmipMigration
         using var target = new KmipConnection(to, cancel);
         await source.NegotiateAsync();
         var migration = new KmipMigration(source, target, report);
-        foreach (var id in report.Track(await migration.ListAsync()))
+        foreach (var id in report.Track(await migration.InOrderAsync(await migration.ListAsync())))
         {
             await migration.MoveAsync(Ttlv.Of(UniqueIdentifier, id));
         }
@@ -89,6 +89,27 @@ public sealed class KmipMigration
         {
             throw new RefusalException($"The objects of the source can't be listed. {Printable.Text(refusal.Message)}", inner: refusal);
         }
+    }
+
+    // Locate lists the newest object first, so the last one must arrive first. But of several objects with one name, the first must get the name.
+    private async Task<List<string>> InOrderAsync(List<string> listed)
+    {
+        List<(string Id, string Name)> names = [];
+        foreach (var id in listed)
+        {
+            using var buffers = new KmipBatch();
+            try
+            {
+                names.AddRange((await ReadAttributesAsync(_source, Ttlv.Of(UniqueIdentifier, id), buffers)).Known.Names.Select(name => (id, name)));
+            }
+            catch (AwsException)
+            {
+                // MoveAsync reports the cause.
+            }
+        }
+
+        var owners = names.GroupBy(one => one.Name, one => one.Id).Where(same => same.Count() > 1).Select(same => same.First());
+        return [.. owners.Reverse().Union(Enumerable.Reverse(listed))];
     }
 
     private async Task MoveAsync(Ttlv id)

@@ -33,6 +33,10 @@ public sealed class Policy
     /// <summary>Whether it has a Deny statement, or else an Allow statement.</summary>
     internal bool Has(bool denial) => Array.Exists(_statements, statement => statement.IsDenial == denial);
 
+    /// <summary>Returns the statements that list an action without a wildcard.</summary>
+    internal Policy Naming(string action) =>
+        new(Array.FindAll(_statements, one => !one.ExceptActions && one.Actions.Contains(action, StringComparer.OrdinalIgnoreCase)));
+
     internal bool MayAllow(string action) => Array.Exists(_statements, statement => !statement.IsDenial && statement.Names(action));
 
     /// <summary>Returns these policies without the conditions that a forecast can't decide.</summary>

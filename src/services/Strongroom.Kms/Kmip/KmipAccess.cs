@@ -50,7 +50,9 @@ internal static class KmipAccess
                 // A client can choose a wrapping key that it knows.
                 if (request.Payload.All(KmipTag.KeyWrappingSpecification) is not [] && authorised.ReadAttributes()[KmipTag.Sensitive]?.Number == 1)
                 {
-                    call.Rights.Require("kmip:GetSensitive", client.Place.ArnOf(id));
+                    Action<string, string> require =
+                        authorised.ReadAttributes()[KmipTag.AlwaysSensitive]?.Number == 1 ? call.Rights.RequireByName : call.Rights.Require;
+                    require("kmip:GetSensitive", client.Place.ArnOf(id));
                 }
 
                 return authorised;

@@ -67,7 +67,7 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
                 || attributes.Type is ObjectType.Certificate or ObjectType.SplitKey
                 || attributes.Values(KmipTag.CryptographicParameters).Any(one => one.All(KmipTag.SaltLength) is not [])
                     ? NewerFormat
-                    : RecordJson.Format,
+                    : Format,
             Deletion = attributes[KmipTag.DestroyDate] is null ? null : Deletion ?? now + WaitingPeriod,
         };
 }

@@ -1,5 +1,6 @@
 using Strongroom.Crypto;
 using Strongroom.Kmip;
+using Strongroom.Kmip.Keys;
 using Strongroom.Kmip.Objects;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Fleet;
@@ -74,7 +75,14 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         var (encrypted, dataKey) = await symmetric.DrawAsync(key, context, Aead.KeySize, reveal: true, cancel);
         var output = new byte[TtlvCodec.SizeOf(content) + Aead.TagSize];
         Aead.Seal(secrets.Own(dataKey).Span, Nonce, context, secrets.Own(TtlvCodec.WriteSecret(content)).Span, output);
-        return stored with { DataKey = encrypted.ToArray(), Content = output };
+
+        // Earlier releases would return a wrapped key as if it were plain.
+        return stored with
+        {
+            DataKey = encrypted.ToArray(),
+            Content = output,
+            Format = ObjectContent.IsWrapped(content) ? KmipObject.NewerFormat : stored.Format,
+        };
     }
 
     private async Task<Ttlv> OpenAsync(AwsCall call, KmipObject stored, KmipBatch secrets, CancellationToken cancel)

@@ -1,3 +1,4 @@
+using Strongroom.Aws.Policies;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Machines;
 
@@ -34,8 +35,15 @@ internal sealed class ScopeManagement(
         KmipAccess.RequireOperator(call, scope);
         await records.LookAsync();
         var key = RequireKeys(call, scope);
-        if (after is null && ClientsToMove(scope, key).Any())
+        if (after is null && Index.KeysOf(scope).Any(other => other != key.Id))
         {
+            if (ClientsToMove(scope, key).FirstOrDefault(client => IsDenied(call, client, key.Id) && !IsDenied(call, client, client.Key)) is { } locked)
+            {
+                throw KmsErrors.Invalid(
+                    $"The client {locked.Name} would lose its objects, because a policy denies it {key.Arn}. Change that policy, or revoke the client."
+                );
+            }
+
             // The old key's policy no longer restricts the clients afterwards.
             await rights.RequireAsync($"move the KMIP scope {scope.Name} to {key.Arn}", cancel);
             while (await records.ChangeInTurnAsync(ClientManagement.Turn, set => MoveClients(call, set, scope, key), cancel)) { }
@@ -86,6 +94,14 @@ internal sealed class ScopeManagement(
         Index.KeysOf(scope) is [] ? throw KmsErrors.NotFound($"There is no KMIP scope {scope.Name} in {call.Region}.")
         : missing.Cause is { } cause ? throw new AwsException("KMSInvalidStateException", $"An object might stay under the old key: {cause}.")
         : access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
+
+    private bool IsDenied(AwsCall call, KmipClient client, string keyId)
+    {
+        var user = new Caller(client.Account, client.UserArn, client.UserId);
+        var use = call with { Operation = "Decrypt", Input = [], Caller = user, Rights = call.Rights.Of(user) };
+        return records.State.Key(new KeyName(client.Region, keyId)) is { } key
+            && access.IsDeniedToKmip(use, "Decrypt", KeyView.Of(records.State, key), new Outlook(KeyPermissions.Facts | Known.Session, "kms:Decrypt"));
+    }
 
     private IEnumerable<KmipClient> ClientsToMove(KmipScope scope, KeyRecord key) => Index.ClientsOf(scope).Where(client => client.Key != key.Id);
 

@@ -60,6 +60,20 @@ public sealed class KmipScopeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Scope_does_not_move_to_a_key_that_its_clients_may_not_use()
+    {
+        using var user = await KmipUser.CreateAsync(_world);
+        var (id, key) = (await user.RegisterAsync(), await _world.KeyAsync());
+        var policy = $$"""
+            {"Statement":[{"Effect":"Allow","Principal":"*","Action":"kms:*","Resource":"*"},
+            {"Effect":"Deny","Principal":"*","Action":"kms:Decrypt","Resource":"*","Condition":{"ArnLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/{{user.Name}}"} } }]}
+            """;
+        _ = (await _world.CallAsync("PutKeyPolicy", new() { ["KeyId"] = key, ["Policy"] = policy })).Ok;
+        Assert.Equal("ValidationException", (await _world.CallAsync("MoveKmipScope", new() { ["Scope"] = user.Name, ["KeyId"] = key })).Result);
+        Assert.Equal(Secret, await user.GetAsync(id));
+    }
+
+    [Fact]
     public async Task Status_reports_a_scope_whose_clients_may_not_read_it()
     {
         using var writer = await KmipUser.CreateAsync(_world, "\"Action\":\"kmip:Register\"");

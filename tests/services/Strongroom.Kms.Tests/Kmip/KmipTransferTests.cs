@@ -97,6 +97,16 @@ public sealed class KmipTransferTests(KmsWorld world)
     }
 
     [Theory]
+    [InlineData("kmip:Get*", "PermissionDenied")]
+    [InlineData("kmip:GetSensitive", "OK")]
+    public async Task No_wildcard_exports_a_key_that_was_always_sensitive(string action, string result)
+    {
+        using var user = await KmipUser.CreateAsync(world, $"\"Action\":[\"kmip:*\",\"{action}\"]");
+        var key = (await user.AskAsync(Operation.Create, NewKey(Ttlv.Of(Sensitive, true)))).One(UniqueIdentifier);
+        await user.ExpectAsync(result, Operation.Get, key, Wrapping(await WrappingKeyAsync(user), 13, 2));
+    }
+
+    [Theory]
     [InlineData(Sensitive, true, "Sensitive")]
     [InlineData(Extractable, false, "NotExtractable")]
     public async Task Operator_unlocks_a_key_unless_it_was_generated_locked(KmipTag attribute, bool value, string refusal)
