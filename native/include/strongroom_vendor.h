@@ -38,6 +38,9 @@ typedef struct SR_FUNCTION_LIST {
 // --enable-default-key-uses).
 #define CKA_SR_DEFAULT_USES 0x93520001UL
 
+// CK_BBOOL, only for C_GetAttributeValue: whether the logged-in user owns the object. HSMs before 0.8.0 lack it.
+#define CKA_SR_OWNED 0x93520002UL
+
 // For C_Login, like CKU_USER. A wrong PIN counts only once towards the lockout, however often programs start with it.
 #define CKU_SR_UNATTENDED_USER 0xD3520001UL
 

@@ -74,6 +74,7 @@ public static class Cka
     public const ulong EncapsulateTemplate = 0x4000062A;
     public const ulong DecapsulateTemplate = 0x4000062B;
     public const ulong SrDefaultUses = 0x93520001;
+    public const ulong SrOwned = 0x93520002;
 }
 
 /// <summary>Key derivation functions (CKD_).</summary>

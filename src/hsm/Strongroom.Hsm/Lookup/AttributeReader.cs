@@ -72,7 +72,10 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         var readings = new AttributeReading[types.Length];
         for (int i = 0; i < types.Length; i++)
         {
-            readings[i] = standing == Standing.Admin && !Naming.Contains(types[i]) ? Refuse(types[i], Rv.AttributeSensitive) : ReadOne(caller, item, types[i]);
+            readings[i] =
+                (ulong)types[i] == Pkcs11.Cka.SrOwned ? new(types[i], Rv.Ok, new[] { standing == Standing.Owner ? (byte)1 : (byte)0 }, null)
+                : standing == Standing.Admin && !Naming.Contains(types[i]) ? Refuse(types[i], Rv.AttributeSensitive)
+                : ReadOne(caller, item, types[i]);
         }
 
         return readings;

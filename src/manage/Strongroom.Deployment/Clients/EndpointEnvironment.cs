@@ -138,7 +138,11 @@ public static class EndpointEnvironment
         var identities = files.Identities;
         var isForHere =
             shell("AWS_ACCESS_KEY_ID") is { Length: > 0 } id
-            && (shell("AWS_ENDPOINT_URL") == endpoint.Url || identities.Read().Record.Users.Any(user => user.Keys.Any(key => key.Id == id)));
+            && (
+                shell("AWS_ENDPOINT_URL") == endpoint.Url
+                || shell("AWS_ENDPOINT_URL_KMS") == endpoint.Url
+                || identities.Read().Record.Users.Any(user => user.Keys.Any(key => key.Id == id))
+            );
         return KmsAccess.Read(isForHere || AdministratorKey(files) is null ? OfShell : Variables(layout).GetValueOrDefault);
 
         string? OfShell(string name) =>

@@ -83,6 +83,11 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         }
 
         var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { ChecksPolicies = true }, cancel);
+        if (report is null)
+        {
+            progress.Warning("The KMS does not answer, so it was not checked for seeded keys. Run `strongroom doctor` when it serves.");
+        }
+
         foreach (var finding in KmsSeeding.FindSeededKeys(layout, report))
         {
             progress.Warning($"No root of trust protects seeded keys: {finding.Text}.");

@@ -67,6 +67,13 @@ internal sealed partial class Pkcs11Token
         return NewObject(Ck.Function.C_CreateObject, memory, template);
     }
 
+    /// <returns>False if the token refuses the change.</returns>
+    public bool TrySet(ulong handle, ObjectAttributes values)
+    {
+        using var memory = new NativeArguments();
+        return Try(Ck.Function.C_SetAttributeValue, _session, handle, memory.Template(values), (ulong)values.Values.Count) == Ck.Result.CKR_OK;
+    }
+
     public void Destroy(ulong handle) => Call(Ck.Function.C_DestroyObject, _session, handle);
 
     public ulong Generate(Pkcs11Mechanism mechanism, ObjectAttributes template)

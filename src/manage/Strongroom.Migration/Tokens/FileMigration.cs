@@ -89,7 +89,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         var importer = new KeyImporter(_target, clear);
         var wanted = TokenTarget.TemplateOf(
             options.ForbidsExport ? new ObjectAttributes().Set(Extractable, false) : new(),
-            UsesOf(key).Allow(Token).Set(Label, label)
+            UsesOf(key).Allow(Token).Set(Label, label).Set(Id, id)
         );
         var found = await importer.FindAsync(wanted);
         if (found is null && (!_taken.Add(label) || token.Find(ObjectAttributes.Of(Ck.Class.PrivateKey).Allow(Token).Set(Label, label)) is not []))
@@ -113,17 +113,26 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             return MoveResult.Failed("the key in the HSM is not the key in the file");
         }
 
-        var stored = token.Read(handle, Id)[Id];
-        _names[name] = (LabelOf(handle), stored is [] ? id : stored);
-        var advice = stored is [] ? "it has no id; to pair it with its certificate, use `cloudhsm-cli key set-attribute` to set the " : "";
+        var stored = TokenObject.Read(token, handle);
+        var hasId = stored.Attributes[Id] is not [] || report.IsDryRun || TryGiveId(stored, id);
+        _names[name] = (LabelOf(handle), stored.Attributes[Id] is [_, ..] own ? own : id);
         string[] details =
         [
             $"verified by {(signs ? "a signature" : "its public key")}{OtherLabel(handle, label)}",
+            .. (stored with { Attributes = UsesOf(key) }).UsesMissingIn(stored).Select(use => $"it does not permit {use}"),
             .. clear.Notes,
-            $"{advice}id {Convert.ToHexStringLower(_names[name].Id)}",
+            $"{(hasId ? "" : "the HSM refuses to give it the ")}id {Convert.ToHexStringLower(_names[name].Id)}",
         ];
         return new(found is null ? MoveOutcome.Moved : MoveOutcome.Present, string.Join("; ", details));
     }
+
+    // `key import` sets no id, but Java finds a key's certificate only by it.
+    private bool TryGiveId(TokenObject key, byte[] id) =>
+        token
+            .Find(ObjectAttributes.Of(Ck.Class.PublicKey).Allow(Token).Set(Id, []).Copy(key.Attributes, Modulus, EcPoint))
+            .Where(_target.IsOwned)
+            .Prepend(key.Handle)
+            .All(handle => token.TrySet(handle, new ObjectAttributes().Set(Id, id)));
 
     private string LabelOf(ulong handle) => Encoding.UTF8.GetString(token.Read(handle, Label)[Label]);
 

@@ -11,7 +11,9 @@ internal sealed class TokenTarget(Pkcs11Token token) : IImportTarget
 
     public static ImportTemplate TemplateOf(ObjectAttributes required, ObjectAttributes defaults) => new(ToWire(required), ToWire(defaults));
 
-    public Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query) => Task.FromResult<IReadOnlyList<ulong>>(token.Find(FromWire(query)));
+    public Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query) => Task.FromResult<IReadOnlyList<ulong>>(token.Find(FromWire(query)).FindAll(IsOwned));
+
+    public bool IsOwned(ulong handle) => token.Read(handle, Ck.Attribute.Owned)[Ck.Attribute.Owned] is not [0];
 
     public Task<byte[]> ReadAsync(ulong handle, ulong type) => Task.FromResult(token.Read(handle, (Ck.Attribute)type)[(Ck.Attribute)type]);
 

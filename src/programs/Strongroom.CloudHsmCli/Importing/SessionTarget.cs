@@ -6,7 +6,6 @@ namespace Strongroom.CloudHsmCli.Importing;
 /// <summary>Imports through the session of a command.</summary>
 internal sealed class SessionTarget(HsmSession session, string user, CancellationToken cancel) : IImportTarget
 {
-    /// <summary>Omits the keys of other users, because these can withdraw them.</summary>
     public async Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query)
     {
         var found = await session.FindAsync(query, cancel);

@@ -5,6 +5,7 @@ namespace Strongroom.KeyFiles.Importing;
 /// <summary>A crypto user's session, through the .NET client or the PKCS#11 library.</summary>
 public interface IImportTarget
 {
+    /// <summary>Omits the keys of other users, because these can withdraw them.</summary>
     Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query);
 
     Task<byte[]> ReadAsync(ulong handle, ulong type);

@@ -13,7 +13,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
 
     private readonly WireAttribute[] _values = key.PublicKey is null ? [Number(Cka.KeyType, key.Type)] : PublicKeyDer.AttributesOf(key.PublicKey);
 
-    /// <summary>The default id of a key pair and of its certificates.</summary>
+    /// <summary>An id for a key pair and its certificates.</summary>
     public static byte[] IdOf(byte[] publicKey) => SHA256.HashData(publicKey)[..IdLength];
 
     /// <summary>Returns the stored key, or null. Secret keys are not recognized, because their check values are too short to prove equality.</summary>
@@ -26,7 +26,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     public async Task<(ulong Key, ulong? PublicKey, bool IsNew)> StoreAsync(ImportTemplate wanted, ImportTemplate? ofPublicKey)
     {
         var found = await FindAsync(wanted);
-        wanted = key.PublicKey is null ? wanted : wanted.Or(new WireAttribute(Cka.Id, IdOf(key.PublicKey)));
+        wanted = wanted.Or(new WireAttribute(Cka.Id, Array.Empty<byte>()));
 
         // The public key comes first, so that an interrupted import leaves no secret.
         ulong? created = null,
@@ -64,13 +64,15 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         }
 
         WireAttribute[] same = [Number(Cka.Class, keyClass), wanted[Cka.Token], .. _values];
-        if (await target.FindAsync([.. same, .. wanted.Required.Where(attribute => attribute.Type is Cka.Label or Cka.Id)]) is not [var first, ..])
+        var copies = await target.FindAsync([.. same, .. wanted.Required.Where(attribute => attribute.Type is Cka.Label or Cka.Id)]);
+        if (copies is [])
         {
             return null;
         }
 
-        return await target.FindAsync(new ImportTemplate(wanted.Required, same).All) is [var matching, ..]
-            ? matching
+        // One extractable copy would be enough to export the key, so all must match.
+        return copies.Except(await target.FindAsync(new ImportTemplate(wanted.Required, same).All)).ToArray() is not [var first, ..]
+            ? copies[0]
             : throw new KeyFileException(
                 $"the HSM already has this {(keyClass == Cko.PublicKey ? "public" : "private")} key with the label {System.Text.Encoding.UTF8.GetString(await target.ReadAsync(first, Cka.Label))}, "
                     + "but with other attributes. Change them with `cloudhsm-cli key set-attribute`, or delete that key"
