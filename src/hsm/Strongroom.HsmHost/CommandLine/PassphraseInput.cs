@@ -85,7 +85,9 @@ internal static class PassphraseInput
             : [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
     }
 
-    private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) => [.. TypedText.FormsOf(text)];
+    // The file's byte-order mark is already removed. Any further one has always been part of the passphrase.
+    private static Memory<byte>[] Forms(ReadOnlySpan<byte> text) =>
+        text.StartsWith("\uFEFF"u8) ? [TypedText.Normalize(text), .. TypedText.FormsOf(text)] : [.. TypedText.FormsOf(text)];
 
     /// <summary>Copies a secret into pinned memory, which the caller must clear.</summary>
     public static Memory<byte> Pinned(ReadOnlySpan<byte> secret)
