@@ -1,6 +1,6 @@
 # Cross-compiles for Windows into build/windows. Run packaging/windows-openssl first.
 # make -f windows.mk         the PKCS#11 DLL and the key storage provider
-# make -f windows.mk tests   also the programs that the scripts in ../tests/windows run
+# make -f windows.mk tests   also the programs that the scripts in ../tests/system/windows run
 CC := x86_64-w64-mingw32-gcc-posix
 OUT := build/windows
 OPENSSL := ../artifacts/windows/openssl

@@ -17,7 +17,7 @@ $(OUT)/ksp/%.o: ksp/%.c
 	@mkdir -p $(@D)
 	$(CC) $(ALL_CFLAGS) -DWIN32_LEAN_AND_MEAN -c -o $@ $<
 
-# For tests/windows/ksp.sh.
+# For tests/system/windows/ksp.sh.
 ksp-tests: all $(OUT)/ksp/ncrypt.dll $(OUT)/ksp/table_test.exe $(OUT)/ksp/register_test.exe
 
 $(OUT)/ksp/ncrypt.dll: $(OUT)/ksp/tests/ncrypt.o $(OUT)/cloudhsm_ksp.dll

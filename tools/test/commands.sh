@@ -17,10 +17,10 @@ build_packages() {
     [[ $suites == *" packages-rpm "* ]] || options+=(--no-rpm)
     [[ " ${groups[*]} " != *" cross "* ]] || options+=(--arm64-libraries)
     [[ $suites != *" packages-arm64-programs "* ]] || options+=(--arm64)
-    tests/debian/make-packages.sh "${options[@]}"
+    tests/system/debian/make-packages.sh "${options[@]}"
 }
 
-# tests/windows/installer.sh makes these packages again, and compares them. Most suites wait for the Linux programs, so those get the cores first.
+# tests/system/windows/installer.sh makes these packages again, and compares them. Most suites wait for the Linux programs, so those get the cores first.
 build_for_windows() {
     renice -n 5 -p "$BASHPID" >/dev/null
     SOURCE_DATE_EPOCH=1700000000 packaging/windows artifacts/windows/packages && make -s -j2 -C native -f windows.mk tests
@@ -58,8 +58,8 @@ check_format() {
 }
 
 lint_scripts() {
-    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/{deployment,development,runner}.sh tests/{runbooks,machines}/{run,stories/*.sh} tests/machines/make-released tests/custody/persons.sh tests/fips/cluster.sh tests/Strongroom.Simulation/run \
-        bench/machine-gaps packaging/windows* tests/windows/{wine,*.sh}
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/system/{deployment,development,runner}.sh tests/system/{runbooks,machines}/{run,stories/*.sh} tests/system/machines/make-released tests/system/custody/persons.sh tests/system/fips/cluster.sh tests/system/Strongroom.Simulation/run \
+        bench/machine-gaps packaging/windows* tests/system/windows/{wine,*.sh}
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.
@@ -67,7 +67,7 @@ library_tests() { # [VARIABLE=VALUE…]
     make -s -j2 -C native "$@" tests && make -s -j6 --keep-going --output-sync -C native "$@" test
 }
 
-simulate() { tests/Strongroom.Simulation/run "$@"; }
+simulate() { tests/system/Strongroom.Simulation/run "$@"; }
 
 odd_seeds() { # STORIES ACTS
     for _ in $(seq "$1"); do echo "$((2 * RANDOM + 1)):$2"; done
@@ -106,18 +106,18 @@ with_cluster() { # COMMAND…
 provider_in_each_release() { # DIR
     local release
     # shellcheck source=/dev/null
-    (. "$1/env" && tests/debian/provider-keys.sh "$1/keys") || return
-    for release in bookworm trixie sid experimental; do tests/debian/run.sh "$release" provider.sh "$1" || return; done
+    (. "$1/env" && tests/system/debian/provider-keys.sh "$1/keys") || return
+    for release in bookworm trixie sid experimental; do tests/system/debian/run.sh "$release" provider.sh "$1" || return; done
 }
 
 check_packages() {
     local unit
     for unit in packaging/*.service; do systemd-analyze security --offline=true --threshold=25 "$unit" | tail -n 1 || return; done
-    tests/debian/tar-file.sh && tests/debian/run.sh trixie packages.sh
+    tests/system/debian/tar-file.sh && tests/system/debian/run.sh trixie packages.sh
 }
 
-# Copies a folder of tests/ to artifacts/, and installs the packages of its package.json there.
+# Copies a folder of tests/support to artifacts/, and installs the packages of its package.json there.
 install_from_npm() { # FOLDER
-    cp -r "tests/$1" artifacts/ &&
+    cp -r "tests/support/$1" artifacts/ &&
         (cd "artifacts/$1" && npm install --no-audit --no-fund --no-package-lock --ignore-scripts --fetch-retries=5)
 }

@@ -16,7 +16,7 @@ read_table() {
         [ "$needs" != - ] || needs=
         if [[ $command == "xunit "* ]]; then
             read -r _ project _ <<<"$command"
-            needs+=,$(find tests -maxdepth 2 -name "Strongroom.$project.Tests")
+            needs+=,$(find tests -maxdepth 3 -name "Strongroom.$project.Tests")
         fi
         names+=("$name")
         tier_of[$name]=$tier seconds_of[$name]=$seconds needs_of[$name]=${needs//,/ } command_of[$name]=$command

@@ -1,4 +1,4 @@
-// The cases that .NET's classes can't reach. tests/windows/ksp.sh compares the usual ones with OpenSSL.
+// The cases that .NET's classes can't reach. tests/system/windows/ksp.sh compares the usual ones with OpenSSL.
 #include "main.h"
 
 #include <openssl/hmac.h>

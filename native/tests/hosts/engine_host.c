@@ -1,5 +1,5 @@
 // An application that uses the OpenSSL engine `cloudhsm` with references to keys of the mock HSM. Its purpose is to
-// find memory errors. tests/Strongroom.EndToEnd.Tests/CloudHsmEngine checks the signatures of a real HSM.
+// find memory errors. tests/system/Strongroom.EndToEnd.Tests/CloudHsmEngine checks the signatures of a real HSM.
 #include <openssl/ecdsa.h>
 #include <openssl/engine.h>
 #include <openssl/err.h>

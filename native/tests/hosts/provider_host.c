@@ -1,5 +1,5 @@
 // An application that uses the OpenSSL provider `cloudhsm`, with references to keys of the mock HSM. It is for finding
-// memory errors and wrong answers to OpenSSL; tests/debian/provider.sh checks the results of a real HSM.
+// memory errors and wrong answers to OpenSSL; tests/system/debian/provider.sh checks the results of a real HSM.
 #include <openssl/core_names.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>

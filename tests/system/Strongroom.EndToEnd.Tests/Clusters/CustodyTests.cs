@@ -1,0 +1,19 @@
+namespace Strongroom.EndToEnd.Tests.Clusters;
+
+/// <summary>What each person can do in a production deployment with all protections, and what the log of calls says about it. The scripts are in tests/system/custody.</summary>
+public sealed class CustodyTests
+{
+    [Fact]
+    public void Persons_can_do_what_the_threat_model_says_and_each_act_is_logged()
+    {
+        using var deployment = new TestDeployment();
+        using var scratch = new Scratch();
+        Programs
+            .Run(
+                "bash",
+                [Path.Combine(Programs.Repository, "tests", "system", "custody", "persons.sh"), deployment.Dir, scratch.Folder],
+                new Dictionary<string, string> { ["PATH"] = $"{Path.Combine(Programs.Repository, "artifacts", "strongroom")}:/usr/bin:/bin" }
+            )
+            .MustSucceed();
+    }
+}

@@ -1,0 +1,250 @@
+# Sourced by boot.sh: installs the packages, follows docs/start/installing.md and docs/operate/upgrading.md, and tries what happens to a service.
+. "$root/tests/system/debian/check.sh"
+made=$root/artifacts/packages
+dir=/var/lib/strongroom
+secret="correct horse battery staple"
+other="another passphrase"
+scratch=$(mktemp -d) # This script uses the /tmp of the host, which other test runs share.
+
+typing() { # typing SECRET COMMANDS: as root on a terminal, in the folder of the packages
+    "$root/tests/system/debian/typed" "$1" bash -c 'inside bash -euxc "cd /srv/packages; $1"' bash "$2"
+}
+
+put() { # put FOLDER: has its packages in /srv/packages of the system
+    inside bash -c 'rm -rf /srv/packages && mkdir /srv/packages' && (cd "$1" && tar -c ./*.deb) | inside tar -C /srv/packages -x --no-same-owner
+}
+
+as_owner() { inside runuser -u strongroom -- "$@"; }
+strongroom() { inside strongroom "$@" --dir "$dir"; }
+until_true() { local ends=$((SECONDS + 300)); until "$@"; do [ "$SECONDS" -lt "$ends" ] || return 1; sleep 0.5; done; }
+says() { local said; said=$("${@:2}" 2>&1); echo "$said"; grep -qE -- "$1" <<<"$said"; }
+refuses() { ! "${@:2}" >"$scratch/refusal" 2>&1 && { cat "$scratch/refusal"; grep -qE -- "$1" "$scratch/refusal"; }; }
+property() { inside systemctl show --value --property "$1" strongroom; }
+is_active() { inside systemctl is-active strongroom; }
+state() { property StatusText; }
+restarted() { [ "$(property MainPID)" != "$1" ] && [ "$(property ActiveState)" = active ]; } # restarted OLD_PID
+hsms() { inside ls "$dir/hsms"; }
+pids() { inside pgrep -x strongroom-hsm | sort | paste -sd' '; }
+sign() { inside /usr/local/bin/sign; }
+
+closed() { # closed DIR USER FILE…: the servers run as USER, which can open no secret of DIR, no FILE, and no HSM's memory
+    local hsm
+    until_true inside pgrep -u "$2" -f "serve --part servers --dir $1\$" && hsm=$(inside pgrep -n -x strongroom-hsm) && inside ls "${@:3}" &&
+        inside bash -s -- "$@" "/proc/$hsm/"{mem,environ} <"$root/tests/system/custody/as-servers.sh" &&
+        until_true says "servers run as another user" inside strongroom doctor --dir "$1"
+}
+
+activate() { # what docs/start/production.md describes
+    local code cluster="--dir $dir" ca=/media/vault
+    code=$(sed -n 's/.*Activation code, shown this once: //p' "$scratch/created")
+    printf '%s\n' "$secret" >/mnt/secret
+    inside install -o strongroom -m 600 /dev/stdin $ca/secret </mnt/secret
+    as_owner bash -euc "cd $ca
+        strongroom cluster csr $cluster --out cluster.csr
+        openssl req -x509 -newkey rsa:3072 -noenc -days 30 -subj /CN=Example -keyout ca.key -out ca.crt
+        openssl x509 -req -in cluster.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days 30 -out cluster.crt
+        strongroom cluster initialize $cluster --signed-cert cluster.crt --trust-anchor ca.crt
+        { echo '$code'; cat secret; } | strongroom cluster activate $cluster
+        strongroom cluster create-user $cluster --name app --role crypto-user --password-file secret --as admin --as-password-file secret
+        . $dir/env
+        pkcs11-tool --module /usr/lib/strongroom/libstrongroom_pkcs11.so --login --pin 'app:$secret' --keypairgen --key-type EC:prime256v1 --label demo --id 42"
+    inside install -m 755 /dev/stdin /usr/local/bin/sign <<END_OF_FILE
+#!/bin/bash
+. $dir/env
+exec pkcs11-tool --module /usr/lib/strongroom/libstrongroom_pkcs11.so --login --pin 'app:$secret' --sign --mechanism ECDSA-SHA256 --id 42 --input-file /etc/hostname --output-file /dev/null
+END_OF_FILE
+}
+
+create() {
+    typing "$secret" "$(commands start/installing "Run it as a service" 1)" | tee "$scratch/created" && activate && sign
+}
+
+second_hsm() { # with a passphrase of its own, which the service's credential does not have
+    typing "$other" "strongroom hsm add --dir $dir --zone b --as admin --as-password-file /media/vault/secret --ceremony-passphrase-file /media/vault/secret" &&
+        [ "$(hsms | wc -l)" = 2 ]
+}
+
+start() {
+    typing "$secret" "$(commands start/installing "Run it as a service" 2)" && is_active &&
+        until_true says "$first is active" state && sign
+}
+
+credential() {
+    typing "$secret" "$(commands start/installing "Start without a person" 1)" && until_true sign
+}
+
+one_refuses() { # $first is unsealed although $second refuses the service's passphrase, and systemctl status says so
+    until_true says "$first is active" state && until_true says "$second is sealed and refused" state && sign
+}
+
+broken() {
+    inside mv "$dir/hsms/$second/hsm.json" "$dir/hsms/$second/away" && inside systemctl restart strongroom && until_true says "$second is down" state && until_true sign || return
+    inside mv "$dir/hsms/$second/away" "$dir/hsms/$second/hsm.json" && until_true says "$second is sealed" state && is_active
+}
+
+one_user() { # the unit and the folder as earlier releases had them
+    inside systemctl stop strongroom && inside sed -i -E '/SERVERS_USER|prepare-service/d; s/ strongroom-servers.service//' /usr/lib/systemd/system/strongroom.service &&
+        inside rm -r "$dir"/{servers,lent,commands} && inside chown -R strongroom: "$dir" && inside systemctl daemon-reload && inside systemctl start strongroom && until_true sign || return
+    strongroom endpoint create && strongroom kms create --as admin --as-password-file /media/vault/secret && until_true says "run as one user" strongroom doctor
+}
+
+upgrade() {
+    local package tree=$scratch/later line before load
+    until_true typing "$other" "strongroom unseal --dir $dir" && until_true says "$second is active" state || return
+    mkdir -p "$scratch/packages"
+    for package in strongroom-pkcs11 strongroom-client strongroom; do # a later version of each package, with the same files
+        rm -rf "$tree" && dpkg-deb -R "$made/$package"_*.deb "$tree" && sed -i -E 's/^Version: .*/&.1/; s/\(= ([^)]+)\)/(= \1.1)/g' "$tree/DEBIAN/control" &&
+            dpkg-deb --root-owner-group -Znone --build "$tree" "$scratch/packages/$package.deb" >/dev/null || return
+    done
+    put "$scratch/packages" || return
+    inside rm -f /tmp/enough /tmp/failed
+    inside bash -c 'while [ ! -e /tmp/enough ]; do /usr/local/bin/sign >/tmp/signed 2>&1 || cp /tmp/signed /tmp/failed; date +%s%N >>/tmp/times; done' &
+    load=$!
+    before=$(pids)
+    while read -r line; do
+        if [[ $line == *"--hsm HSM"* ]]; then
+            typing "$secret" "${line/--hsm HSM/--hsm $first}" && typing "$other" "${line/--hsm HSM/--hsm $second}"
+        elif [[ $line == "strongroom doctor "* ]]; then # It also checks the servers, which serve later than the HSMs.
+            until_true strongroom status && typing "$secret" "$line"
+        else
+            typing "$secret" "$line"
+        fi || { inside touch /tmp/enough; wait $load; return 1; }
+    done < <(commands operate/upgrading "How to upgrade" 1)
+    inside touch /tmp/enough
+    wait $load
+    inside wc -l /tmp/times
+    ! inside cat /tmp/failed && [ "$before" != "$(pids)" ] && none_runs '(deleted)$' inside
+}
+
+by_hand() { # commands leave the HSMs to the service
+    says "systemctl start strongroom" strongroom stop || return
+    # systemd now runs the unit's ExecStop, which would also stop a deployment that is started meanwhile.
+    until_true says '^(inactive|failed)$' property ActiveState || return
+    refuses "systemctl start strongroom" strongroom up && [ -z "$(pids)" ] && says "systemctl start strongroom" strongroom status
+}
+
+taken_over() { # a service that starts beside a deployment that was started by hand
+    local before
+    inside systemctl disable strongroom && strongroom up || return
+    ! typing "$secret" "strongroom unseal --dir $dir" && until_true sign && before=$(pids) || return # $second refuses it
+    inside systemctl enable --now strongroom && until_true says "^$before\$" pids && until_true says "supervisor $(property MainPID)\$" strongroom status &&
+        is_active && sign
+}
+
+backups() {
+    local killed
+    inside install -d -m 700 /root/own && strongroom backup --out /root/own/backup && says '^strongroom-backup' inside head -n 1 /root/own/backup &&
+        refuses "already exists" strongroom backup --out /root/own/backup && as_owner strongroom backup --dir "$dir" --out /tmp/backup && inside test -s /tmp/backup || return
+    # A region's backups are written by the service.
+    inside install -d -o strongroom /mnt/backups && refuses "can't write to /mnt/backups" strongroom region store --region xx-central-1 --store /mnt/backups --key "$dir/region.key" || return
+    # The printed commands kill the supervisor. Until systemd has started the next one, `region store` does not check the sandbox.
+    killed=$(property MainPID)
+    inside bash -euxc "$(grep '^  ' "$scratch/refusal")" && until_true restarted "$killed" || return
+    until_true strongroom region store --region xx-central-1 --store /mnt/backups --key "$dir/region.key" && sign || return
+    strongroom backup --region xx-central-1 && until_true says '^backup-' inside ls /mnt/backups
+}
+
+init_hands_over() { # in a second service, with a folder for backups outside its sandbox
+    local home=/var/lib/strongroom-b init
+    init="strongroom init --dir $home --answers /media/b/answers.json"
+    inside useradd --system --user-group strongroom-b && inside install -d -o strongroom-b -g strongroom-b "$home" /media/b "/mnt/b backups" || return
+    inside install -o strongroom-b -m 600 /dev/stdin /media/b/secret <<<"$secret" || return
+    inside install -m 644 /dev/stdin /media/b/answers.json <<END_OF_FILE || return
+{ "organisation": "Example", "ceremony": "roots", "ceremony_passphrase_file": "secret", "ca": "ca", "mode": "NON_FIPS", "root_of_trust": "passphrase",
+  "hsm_passphrase_file": "secret", "hsms": ["local"], "admins": ["admin", "alice", "bob"], "admin_keys": "admins", "applications": [], "kms": "local",
+  "password_files": { "admin": "secret", "alice": "secret", "bob": "secret" }, "backups": "/mnt/b backups" }
+END_OF_FILE
+    inside $init </dev/null && inside systemctl is-enabled strongroom@b && inside systemctl is-active strongroom@b || return
+    inside strongroom ready --dir "$home" && inside grep -rl '^strongroom-backup 3 ' "/mnt/b backups" && until_true inside strongroom status --dir "$home" || return
+    # A service that lacks the setting is reported, and init repairs it.
+    inside rm /etc/systemd/system/strongroom@b.service.d/folders.conf && inside systemctl daemon-reload && inside systemctl restart strongroom@b || return
+    inside strongroom unseal --dir "$home" <<<"$secret" && refuses "has not reached" inside strongroom backup --dir "$home" --region xx-central-1 || return
+    refuses "do not reach the store" inside strongroom status --dir "$home" && inside $init </dev/null && until_true inside strongroom status --dir "$home"
+}
+
+makes_no_links() { # in the servers' sandbox of the second service
+    local unit=strongroom-servers@b folder=/var/lib/strongroom-b/servers
+    inside install -D /dev/stdin /run/systemd/system/$unit.service.d/try.conf <<END_OF_FILE || return
+[Service]
+ExecStartPre=/bin/sh -c 'touch $folder/file; ln -s /etc $folder/soft; ln $folder/file $folder/hard; mkfifo $folder/pipe; true'
+END_OF_FILE
+    inside systemctl daemon-reload && inside systemctl restart $unit && inside test -f $folder/file && ! inside ls $folder | grep -E 'soft|hard|pipe' &&
+        until_true inside strongroom status --dir /var/lib/strongroom-b
+}
+
+hidden_certificate() { # the service has its own /tmp
+    inside runuser -u strongroom-b -- openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=b -keyout /tmp/b.key -out /tmp/b.crt &&
+        refuses "service can't read /tmp/b.crt" inside strongroom console enable --dir /var/lib/strongroom-b --certificate /tmp/b.crt --certificate-key /tmp/b.key
+}
+
+restored_service() { # which is still enabled
+    local home=/var/lib/strongroom-b
+    inside systemctl stop strongroom@b && inside find $home -mindepth 1 -delete || return
+    inside strongroom restore --dir $home --from "/mnt/b backups" --ceremony /media/b/roots --ceremony-passphrase-file /media/b/secret \
+        --as alice --as bob --as-password-file /media/b/secret --as-password-file /media/b/secret <<<"$secret" &&
+        inside systemctl is-active strongroom@b && closed $home sr-servers-b /media/b/secret
+}
+
+machines() { # machines.md with the services m and n, whose etcd runs in their sandboxes
+    local name v=/media/m/secret waiting code first=(--dir /var/lib/strongroom-m) second=(--dir /var/lib/strongroom-n)
+    inside install -m 755 /dev/stdin /usr/bin/etcd <"$(command -v etcd)" && inside install -d -m 777 /mnt/offsite || return
+    for name in m n; do
+        inside useradd --system --user-group strongroom-$name && inside install -d -o strongroom-$name -g strongroom-$name /var/lib/strongroom-$name /media/$name || return
+    done
+    inside install -o strongroom-m -m 600 /dev/stdin $v <<<"$secret" || return
+    inside install -m 644 /dev/stdin /media/m/answers.json <<END_OF_FILE || return
+{ "organisation": "Example", "ceremony": "roots", "ceremony_passphrase_file": "secret", "ca": "ca", "mode": "NON_FIPS", "root_of_trust": "passphrase",
+  "hsm_passphrase_file": "secret", "hsms": ["127.0.0.11"], "admins": ["admin", "alice", "bob"], "admin_keys": "admins", "applications": [], "kms": "127.0.0.11",
+  "password_files": { "admin": "secret", "alice": "secret", "bob": "secret" }, "backups": "/mnt/offsite" }
+END_OF_FILE
+    inside strongroom init "${first[@]}" --store etcd --machine m --answers /media/m/answers.json </dev/null | tee "$scratch/invited" || return
+    inside strongroom join 127.0.0.11 "${second[@]}" --machine n --zone b --address 127.0.0.12 --token "$(grep -o 'SR1-.*' "$scratch/invited" | tail -n 1)" \
+        <<<"$secret" >"$scratch/joined" 2>&1 &
+    waiting=$!
+    until_true grep -qE '\(code |error' "$scratch/joined" && code=$(grep -oP -m 1 '(?<=\(code )[0-9-]+' "$scratch/joined") &&
+        inside strongroom approve --key /media/m/admins/alice.key --key-passphrase-file $v --ceremony /media/m/roots --ceremony-passphrase-file $v --request "$code" &&
+        inside strongroom approve --key /media/m/admins/bob.key --key-passphrase-file $v --request "$code" && wait $waiting
+    code=$?
+    cat "$scratch/joined"
+    [ $code = 0 ] && inside systemctl is-enabled strongroom@m strongroom@n && until_true inside strongroom status "${second[@]}" || return
+    reboot_it || return
+    for name in m n; do
+        until_true inside bash -c "strongroom unseal --dir /var/lib/strongroom-$name <$v" || return
+        inside bash -c "grep -l strongroom@$name.service /proc/\$(pgrep -u strongroom-$name -x etcd)/cgroup" || return
+    done
+    until_true says "Two machines don't survive the loss of m" inside strongroom status "${second[@]}" && until_true inside strongroom status "${first[@]}" &&
+        inside strongroom backup "${second[@]}" --region xx-central-1
+}
+
+ended() { none_runs /usr/lib/strongroom/ inside; }
+
+put "$made"
+check "installing.md: a cluster is created" create
+first=$(hsms)
+check "installing.md: the service starts" start
+check "installing.md: the service unseals HSMs" credential
+check "a second HSM joins" second_hsm
+second=$(hsms | grep -v "$first")
+check "the service starts with the machine, and one HSM that refuses the passphrase does not delay the other" eval 'reboot_it && until_true sign && one_refuses'
+check "one HSM that can't start does no harm to the other" broken
+check "logs shows the supervisor's messages" says "supervisor $(property MainPID) .*started" strongroom logs --lines 10000
+check "backups are written where the caller wants them" backups
+check "init hands the deployment to its service, and its backups arrive" init_hands_over
+check "after a new installation, the servers' user can read no secret" closed /var/lib/strongroom-b sr-servers-b /media/b/secret
+check "the servers can create no links" makes_no_links
+check "a certificate that the service can't read is refused" hidden_certificate
+check "a restore hands the deployment to its service" restored_service
+inside systemctl disable --now strongroom@b || true
+inside strongroom stop --dir /var/lib/strongroom-b || true
+check "init and join hand their machines to services, which return after a reboot" machines
+inside systemctl disable --now strongroom@n strongroom@m || true
+check "commands leave starting to the service" by_hand
+check "the service takes over what was started by hand" taken_over
+check "doctor warns if the servers run as the HSMs' user" one_user
+check "upgrading.md: programs go on" upgrade
+check "after an upgrade, the servers' user can read no secret" closed $dir sr-servers /media/vault/secret /run/credentials/strongroom.service/passphrase
+check "removal ends the HSMs" eval 'inside apt-get remove -y strongroom && ended'
+check "reinstallation finds the keys" eval 'inside bash -c "apt-get install -y /srv/packages/strongroom*.deb" && inside systemctl enable --now strongroom && until_true sign'
+check "purging keeps the keys" eval 'inside apt-get purge -y strongroom && ended && inside test -s $dir/strongroom.json'
+rm -rf "$scratch"
+finish

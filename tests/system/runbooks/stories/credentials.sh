@@ -1,0 +1,93 @@
+#!/usr/bin/env bash
+# One machine with a passphrase: routine tasks, and credentials that leak or expire.
+# shellcheck source=tests/system/runbooks/story.sh
+. "$(dirname "$0")/../story.sh"
+set_up passphrase
+
+entry "Rotate keys"
+epoch=$(hsm epoch)
+cp srv/a/kms/identity.sealed identity.old
+block 1
+[ "$(hsm epoch)" -gt "$epoch" ]
+refused differ cmp identity.old srv/a/kms/identity.sealed
+block 2
+[ "$(grep -c 'every 365 days' out)" -eq 2 ]
+block 3
+keys_work
+
+entry "A certificate has expired"
+# An HSM accepts only a valid certificate. So this one lasts a few seconds, and longer if the machine is too slow for that.
+strongroom certificate request --out short.csr
+printf '%s\n' '[ca]' database=index serial=serial policy=names unique_subject=no '[names]' commonName=supplied >ca.conf
+touch index
+for seconds in 3 6 12 24 48 96; do
+    openssl ca -batch -notext -config ca.conf -name ca -md sha256 -rand_serial -preserveDN -outdir . -in short.csr -out short.crt \
+        -cert vault/ca/customerCA.crt -keyfile vault/ca/customerCA.key -passin file:secrets/roots -enddate "$(date -ud "$seconds seconds" +%y%m%d%H%M%SZ)"
+    ! typed strongroom certificate renew-cluster --signed-cert short.crt --trust-anchor vault/ca/customerCA.crt --as alice --as bob || break
+done
+eventually refused "certificate expired" strongroom status
+eventually refused expired signs web
+block 1
+shows '^cluster .* -1$'
+block 2
+eventually block 3
+keys_work
+
+entry "Renew certificates"
+strongroom certificate list --json >dates.old
+cat srv/a/endpoint/*.crt >endpoint.old
+block 1 2 3
+refused differ cmp endpoint.old <(cat srv/a/endpoint/*.crt)
+strongroom certificate list --json | jq -e --slurpfile old dates.old '[.[] | select(.expires | IN($old[0][].expires)) | .certificate] | ., sort == ["endpoint", "endpoint-ca"]'
+
+entry "An admin leaves"
+typed strongroom cluster create-user --name carol --role admin --as alice --approval carol.token
+strongroom iam user create --user carol
+strongroom iam key create --user carol >carol.keys
+block 1 2 3
+shows dave
+lacks carol
+refused password typed strongroom kms servers --as carol
+refused UnrecognizedClient with ./carol.keys decrypts
+typed strongroom kms servers --as dave
+
+entry "An access key leaks"
+with ./web.keys decrypts
+block 1
+shows Decrypt
+block 2
+cp out new.keys
+with ./web.keys decrypts
+KEY=$(grep -o 'AKIA\w*' web.keys) block 3 4
+refused UnrecognizedClient with ./web.keys decrypts
+with ./new.keys decrypts
+
+entry "A passphrase leaks"
+echo hsm-secret-2 >secrets/hsm.new
+block 1
+replace_secret hsm
+block 2
+refused "passphrase is wrong" piped_test secrets/hsm.old
+
+entry "An application's password leaks"
+block 1
+shows Sign
+WEB_PIN=web:$(cat secrets/web) block 2
+signs web
+# This instance logs in once, and signs before and after the old user is deleted.
+coproc instance { /usr/bin/python3 -uc '
+import os, sys, PyKCS11
+library = PyKCS11.PyKCS11Lib()
+library.load(os.environ["STRONGROOM_PKCS11_MODULE"])
+session = library.openSession(library.getSlotList()[0])
+session.login("web2:web2-secret-1")
+key, = session.findObjects([(PyKCS11.CKA_LABEL, "orders")])
+for _ in sys.stdin:
+    print(len(session.sign(key, bytes(32), PyKCS11.Mechanism(PyKCS11.CKM_ECDSA))))'; }
+instance_signs() { echo >&"${instance[1]}" && read -r length <&"${instance[0]}" && [ "$length" -eq 64 ]; }
+instance_signs
+block 3 4
+lacks 'web '
+instance_signs
+signs web2
+refused "password|credentials" signs web

@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# One machine with shares: thieves get its secrets, and then the machine is lost.
+# shellcheck source=tests/system/runbooks/story.sh
+. "$(dirname "$0")/../story.sh"
+set_up shares
+
+entry "An HSM's disk is stolen"
+stolen=$(hsm hsm) epoch=$(hsm epoch)
+HSM=$stolen block 1 2
+lacks "$stolen"
+[ "$(hsm epoch)" -gt "$epoch" ]
+keys_work
+
+entry "A share leaks"
+block 1
+mv shm/shares secrets/shares.new
+cp secrets/shares.new/share-set.json .
+block 2
+replace_secret shares
+block 3
+refused "belongs to|another set" piped_test secrets/shares.old/share-[12]-*
+
+entry "A backup is stolen"
+tls_key() { openssl s_client -connect "$1:2223" </dev/null 2>/dev/null | openssl x509 -noout -pubkey || true; }
+epoch=$(hsm epoch) address=$(hsm address)
+old_hash=$(tls_key "$address" | openssl pkey -pubin -outform DER | sha256sum | cut -c 1-64)
+grep -qi "$old_hash" srv/a/client/*.json
+block 1 2
+[ "$(hsm epoch)" -gt "$epoch" ]
+HASH=$(grep -oE -m 1 '[0-9a-f]{64}' out) ADDRESS=$address block 3
+diff <(tls_key "$address") <(openssl x509 -in next.crt -noout -pubkey)
+cat srv/a/client/*.json >out
+lacks "$old_hash"
+echo bob-secret-2 >secrets/bob.new
+block 4
+refused password typed strongroom kms servers --as bob
+replace_secret bob
+sleep 1 # Backups are sorted by whole seconds, and an automatic one may still have the old password.
+block 5
+keys_work
+
+entry "The whole site is lost"
+strongroom stop
+rm -r srv/a
+hash -r
+block 1 2
+on strongroom
+keys_work
+with ./web.keys decrypts

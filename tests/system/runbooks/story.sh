@@ -1,0 +1,102 @@
+# shellcheck shell=bash
+# The functions of all stories. A story runs in a temporary folder, and ends at the first command that fails.
+set -Eeuo pipefail
+tools=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+PATH=${STRONGROOM_PROGRAMS:-$tools/../../../artifacts/strongroom}:$PATH
+work=$(mktemp -d)
+network=127.$((RANDOM % 14 + 1)).$((RANDOM % 256))
+cd "$work" || exit 1
+mkdir -p secrets backups vault/admins shm srv
+for name in roots hsm admin alice bob carol dave web2; do echo "$name-secret-1" >"secrets/$name"; done
+
+clean_up() {
+    local file
+    for file in "$work"/srv/*/strongroom.json; do strongroom stop --dir "${file%/*}" >/dev/null || true; done
+    for file in "$work"/*.pid; do [ ! -e "$file" ] || kill -KILL "$(cat "$file")" || true; done
+    rm -rf "$work"
+}
+trap clean_up EXIT
+trap 'echo "failed in line $LINENO of ${BASH_SOURCE[0]##*/}: $BASH_COMMAND" >&2' ERR
+
+entry() { heading=$1 && echo "== $1 ($SECONDS s)"; }
+
+# Runs blocks of the entry. Only folders and addresses differ from the page. The last block's output is in the file `out`.
+block() { # NUMBER…
+    local number commands
+    for number; do
+        commands=$("$tools/pages.py" "$heading" "$number" | sed -E "s,/(media|mnt|dev|etc/default)/,$work/,g; s, /srv/, $work/srv/,g; s,10\.0\.0,$network,g") || return
+        typed "$commands" || return
+        echo "$heading $number" >>"${RUN_BLOCKS:-/dev/null}"
+    done
+}
+
+typed() { "$tools/people.py" "$*" | tee out; }
+shows() { grep -qE -- "$1" out; }
+lacks() { ! shows "$1"; }
+replace_secret() { rm -rf "secrets/$1.old" && mv "secrets/$1" "secrets/$1.old" && mv "secrets/$1.new" "secrets/$1"; }
+
+refused() { # CAUSE COMMAND…
+    local status=0
+    "${@:2}" >refusal 2>&1 || status=$?
+    cat refusal
+    [ $status -ne 0 ] && grep -qiE -- "$1" refusal
+}
+
+eventually() {
+    local end=$((SECONDS + ${STORY_PATIENCE:-300}))
+    until "$@" >attempt 2>&1; do
+        [ "$SECONDS" -lt "$end" ] || { cat attempt && return 1; }
+        sleep 0.5
+    done
+}
+
+on() { # MACHINE
+    # shellcheck source=/dev/null
+    . "$work/srv/$1/env"
+    export CLOUDHSM_ROLE=admin CLOUDHSM_PIN=alice:alice-secret-1
+}
+
+as() { CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN=$1:$(cat "secrets/$1") cloudhsm-cli "${@:2}"; }
+hsm() { strongroom status --json | jq -r ".hsms[0].$1" || true; }
+
+# curl needs much less CPU time than the AWS CLI.
+call() { curl -sS --fail-with-body --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:$1" --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" "${@:2}" "$AWS_ENDPOINT_URL"; }
+kms() { call kms -H "X-Amz-Target: TrentService.$1" -H 'Content-Type: application/x-amz-json-1.1' -d "$2"; }
+decrypts() { kms Decrypt "$(cat ciphertext)" | jq -e '., .Plaintext == "b3JkZXJz"'; }
+# shellcheck source=/dev/null
+with() { (. "$1" && "${@:2}"); } # FILE-WITH-VARIABLES COMMAND…
+
+signs() { # USER
+    as "$1" crypto sign ecdsa --key-filter attr.label=orders --hash-function sha256 --data b3JkZXJz | tee answer || return
+    jq -r .data.signature answer | /usr/bin/python3 -c '
+import base64, sys
+raw = base64.b64decode(input())
+print(f"asn1=SEQUENCE:s\n[s]\nr=INTEGER:0x{raw[:32].hex()}\ns=INTEGER:0x{raw[32:].hex()}")' >signature.conf
+    openssl asn1parse -genconf signature.conf -noout -out signature && printf orders | openssl dgst -sha256 -verify orders.pem -signature signature
+}
+
+keys_work() { signs web && eventually decrypts; }
+
+# Creates the machine "a", with a quorum of 2 and one key each in the cluster and in the KMS.
+set_up() { # ROOT-OF-TRUST [OPTION-OF-INIT…]
+    local name key
+    for name in admin alice bob; do openssl genpkey -algorithm ed25519 -out "vault/admins/$name.key"; done
+    strongroom ceremony shares --out secrets/shares --threshold 2 --holders ana,ben,cem
+    cp secrets/shares/share-set.json .
+    jq -n --arg root "$1" '{organisation: "Example", ceremony: "vault/roots", ceremony_passphrase_file: "secrets/roots", ca: "vault/ca", mode: "NON_FIPS",
+        root_of_trust: $root, hsms: ["local"], admins: ["admin", "alice", "bob"], admin_keys: "vault/admins", applications: ["web"], kms: "local",
+        password_files: {admin: "secrets/admin", alice: "secrets/alice", bob: "secrets/bob"}, backups: "backups"}
+        + if $root == "shares" then {share_set: "secrets/shares"} else {} end' >answers.json
+    typed strongroom init --dir srv/a --answers answers.json "${@:2}"
+    on a
+    sed -n 's/^export STRONGROOM_PIN=web://p' srv/a/customer/web.env >secrets/web
+    grep '^export AWS_' srv/a/customer/web.env >web.keys
+    as web key generate-asymmetric-pair ec --curve secp256r1 --public-label orders.pub --private-label orders --private-attributes sign=true >/dev/null
+    as web key generate-file --encoding pem --path orders.pem --filter attr.label=orders.pub
+    key=$(kms CreateKey '{}' | jq .KeyMetadata.KeyId)
+    kms CreateAlias '{"AliasName": "alias/web", "TargetKeyId": '"$key}"
+    kms Encrypt '{"KeyId": "alias/web", "Plaintext": "b3JkZXJz"}' | jq '{CiphertextBlob}' >ciphertext
+}
+
+# Tests the newest backup with all secrets in a pipe.
+piped_test() { cat secrets/{roots,alice,bob,web} "$@" | strongroom backup test --as alice --as bob --user web; } # FILE-THAT-OPENS-IT…

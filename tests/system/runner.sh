@@ -1,0 +1,117 @@
+#!/usr/bin/env bash
+# Tests ./test itself, in a copy of its scripts that has other suites. Needs root.
+set -uo pipefail
+root=$(readlink -f "$(dirname "$0")/../..")
+. "$root/tests/system/debian/check.sh"
+
+# Linux allows only two overlays on each other, and a container's root is already one. So this script leaves the layer that it runs in.
+if [ -n "${STRONGROOM_IN_LAYER:-}" ]; then
+    exec env -u STRONGROOM_IN_LAYER unshare --mount sh -ec 'umount --lazy /var /etc /usr; exec "$0"' "$root/tests/system/runner.sh"
+fi
+unset CI STRONGROOM_SOAK
+clone=$(mktemp -d) && cd "$clone" || exit 1
+trap 'rm -rf "$clone"' EXIT
+mkdir tests tools && cp "$root"/{test,global.json,Strongroom.slnx} . && cp -r "$root"/tools/{test,*.sh,*.txt} tools || exit 1
+
+suites() { printf '%s\n' "$@" >tests/suites.txt; }
+
+ends_with() { # EXIT-CODE TEXT [ARGUMENT…]: the last line of ./test contains the text
+    local code
+    bash test "${@:3}" >output 2>&1
+    code=$?
+    [ "$code" -eq "$1" ] && tail -n 1 output | grep -qF -- "$2" || { echo "exit code $code" && sed 's/^/  | /' output && false; }
+}
+
+while IFS='|' read -r what code totals command; do
+    suites "one quick 1 - $command"
+    check "$what" ends_with "$code" "$totals"
+done <<'END'
+a command without totals is one test|0|1 passed, 0 failed|true
+a command that fails is one test|1|0 passed, 1 failed|false
+totals are added|0|5 passed, 0 failed|echo 2 passed, 0 failed; echo 3 passed, 0 failed
+failed tests count despite exit code 0|1|2 passed, 1 failed|echo 2 passed, 1 failed
+a crash after the totals counts|1|2 passed, 1 failed|echo 2 passed, 0 failed; exit 139
+xunit's summary is read|1|4 passed, 3 failed|echo X Total: 9, Errors: 1, Failed: 2, Skipped: 0, Not Run: 3, Time: 1s
+a filter that finds no test fails|1|0 passed, 1 failed|echo X Total: 0
+END
+
+for skipping in "echo skipped: no reason; exit 77" "echo X Total: 1, Errors: 0, Failed: 0, Skipped: 1, Not Run: 0, Time: 1s"; do
+    suites "one quick 1 - true" "two quick 1 - $skipping"
+    check "a skipped test does not fail" ends_with 0 "1 passed, 0 failed"
+    check "a skipped test fails in CI" eval 'CI=true ends_with 1 "1 passed, 1 failed"'
+done
+
+suites "good build 1 - touch built" "bad build 1 - false" "next build 1 bad true" "one quick 1 good test -e built" "two quick 1 next touch ran"
+check "a name builds only what its suite needs" ends_with 0 "2 passed, 0 failed" one
+check "a suite does not run when its build has failed" eval 'ends_with 1 "2 passed, 1 failed" && [ ! -e ran ]'
+check "an unknown name is refused" ends_with 1 'no suite has "three" in its name' one three
+check "an unknown option is refused" ends_with 1 "unknown option --fast" --fast
+suites "one quick 1 nothing true"
+check "an unknown need is refused" ends_with 1 'one needs "nothing"'
+suites "one fast 1 - true"
+check "an unknown tier is refused" ends_with 1 "the row one is invalid"
+
+suites "one quick 1 - true" "two system 1 - echo 2 passed, 0 failed" "tool build 1 - echo 4 passed, 0 failed" \
+    "three platforms 1 tool echo 8 passed, 0 failed" "four soak 1 - echo 16 passed, 0 failed"
+check "system neither runs the suites for other platforms nor builds for them" ends_with 0 "2 passed, 0 failed" system
+check "platforms runs only its own suites" ends_with 0 "12 passed, 0 failed" platforms
+check "two tiers can be named" ends_with 0 "14 passed, 0 failed" system platforms
+check "a name finds a suite for another platform" ends_with 0 "12 passed, 0 failed" three
+check "--soak runs all tiers" ends_with 0 "31 passed, 0 failed" platforms --soak system
+
+suites "tool build 1 - PATH=$clone/few install_from_conda_forge tool=1 tool" "one quick 1 tool true"
+mkdir few && ln -s "$(command -v mkdir)" few
+check "a program from conda-forge names the missing micromamba" eval 'ends_with 1 "0 passed, 1 failed" && grep -q "micromamba is not on PATH" output'
+rm -r few
+
+git init --quiet && printf '%s\n' artifacts output >.gitignore && git add test
+mkdir -p src/A artifacts/bin/A/release && touch src/A/A.csproj artifacts/bin/A/release/A.dll
+suites "csharp build 1 - true" "short quick 1 - true" "long quick 99 src/A test ! -e artifacts/fail"
+while IFS='|' read -r what code totals change; do
+    check "$what" eval "($change ends_with $code '$totals')"
+done <<'END'
+the first run leaves nothing out|0|3 passed|
+a long suite is left out after a change of other code|0|2 passed|echo >>other.cs;
+a run without a change leaves nothing out|0|3 passed|
+CI leaves nothing out|0|3 passed|echo >>other.cs; CI=true
+a suite runs after its program has changed|0|3 passed|echo >>other.cs; echo >>artifacts/bin/A/release/A.dll;
+a suite runs after a change of data|0|3 passed|echo >>data.txt;
+a suite runs after a change of a mode|0|3 passed|echo >>other.cs; chmod +x data.txt;
+a suite can fail after it has passed|1|1 failed|touch artifacts/fail;
+a suite that has failed is not left out|1|1 failed|echo >>other.cs;
+END
+
+suites "one system 1 root touch /usr/probe-$$ /etc/probe-$$ /var/probe-$$ /run/probe-$$ && ! /usr/sbin/policy-rc.d sshd start"
+check "system tests change only their layer, and can't start services" eval 'ends_with 0 "1 passed, 0 failed" system && ! compgen -G "/*/probe-$$"'
+
+sed -i 's/ system / platforms /' tests/suites.txt
+check "the tests for other platforms use the layer too" eval 'ends_with 0 "1 passed, 0 failed" platforms && ! compgen -G "/*/probe-$$"'
+
+suites "one system 1 root mkdir -p artifacts/bin artifacts/trixie/root"
+chown nobody .
+check "root returns its build output to the clone's owner, but not the Debian systems" \
+    eval 'ends_with 0 "1 passed" system && [ "$(stat -c %U artifacts/{bin,trixie/root,system} | xargs)" = "nobody root root" ]'
+
+# The suite starts a child, a daemon, and a daemon without an environment like an HSM. Each of them holds the lock "alive".
+signal_ends_everything() { # SIGNAL TIER [ARGUMENT]
+    local run reader code
+    rm -f started
+    cp "$(command -v tail)" artifacts
+    suites "one $2 1 - exec 7>alive; flock 7; env -i sleep 600 & setsid sleep 600 & touch \$TMPDIR/f; setsid env -i $clone/artifacts/tail -f \$TMPDIR/f & echo \$TMPDIR >started; wait"
+    env --default-signal=INT bash test "${@:3}" >output 2>&1 & # background jobs inherit an ignored SIGINT
+    run=$!
+    until [ -s started ]; do kill -0 "$run" && sleep 0.1 || return; done
+    tail -f "$(<started)/f" & # a person who reads a log
+    reader=$!
+    until grep -qs tail "/proc/$reader/comm"; do kill -0 "$reader" && sleep 0.1 || return; done
+    kill "-$1" "$run"
+    ! wait "$run" && flock --wait 60 alive true && [ ! -e "$(<started)" ]
+    code=$?
+    kill "$reader"
+    wait "$reader"
+    [ $? -eq 143 ] && return $code
+}
+check "Ctrl-C ends everything that the quick tests started, and nothing else" signal_ends_everything INT quick
+check "SIGTERM does too" signal_ends_everything TERM quick
+check "Ctrl-C ends everything that the system tests started" signal_ends_everything INT system system
+finish
