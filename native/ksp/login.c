@@ -1,5 +1,7 @@
 #include "login.h"
 
+#include <stdio.h>
+
 #include "credentials.h"
 #include "base/pbkdf2.h"
 #include "provider.h"
@@ -115,16 +117,33 @@ static CK_RV log_in(CK_SESSION_HANDLE session) {
   return rv;
 }
 
+struct attempt {
+  CK_SESSION_HANDLE session;
+  CK_RV rv;
+  char cause[256];
+};
+
+static DWORD WINAPI run_attempt(void *argument) {
+  struct attempt *attempt = argument;
+  attempt->rv = log_in(attempt->session);
+  snprintf(attempt->cause, sizeof attempt->cause, "%s", sr_last_cause());
+  return 0;
+}
+
 // The login belongs to the whole process, so it must not use the credentials of a user whom this thread impersonates.
+// A new thread has the process's token. The caller's token is never changed, because restoring it could fail.
 static CK_RV log_in_as_process(CK_SESSION_HANDLE session) {
   HANDLE token;
-  if (!OpenThreadToken(GetCurrentThread(), TOKEN_IMPERSONATE, TRUE, &token))
-    return GetLastError() == ERROR_NO_TOKEN ? log_in(session)
-                                            : sr_refuse(CKR_FUNCTION_FAILED, "the thread's token can't be opened");
-  CK_RV rv = RevertToSelf() ? log_in(session) : sr_refuse(CKR_FUNCTION_FAILED, "the impersonation can't be paused");
-  if (!SetThreadToken(NULL, token)) abort();  // the caller must not continue with the rights of the process
-  CloseHandle(token);
-  return rv;
+  if (OpenThreadToken(GetCurrentThread(), TOKEN_QUERY, TRUE, &token))
+    CloseHandle(token);
+  else if (GetLastError() == ERROR_NO_TOKEN)
+    return log_in(session);
+  struct attempt attempt = {.session = session};
+  HANDLE thread = CreateThread(NULL, 0, run_attempt, &attempt, 0, NULL);
+  if (thread == NULL) return sr_refuse(CKR_HOST_MEMORY, "the thread for the login can't be started");
+  WaitForSingleObject(thread, INFINITE);
+  CloseHandle(thread);
+  return attempt.rv == CKR_OK ? CKR_OK : sr_refuse(attempt.rv, "%s", attempt.cause);
 }
 
 CK_RV login_check(CK_SESSION_HANDLE session) {

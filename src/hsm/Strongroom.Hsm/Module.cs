@@ -345,15 +345,18 @@ public sealed partial class Module : IAsyncDisposable
             .. _parts.Budget.ReadLimits().SelectMany(limit => limit.ToCounters()),
             new Counter("strongroom_live_keys", (ulong)_parts.Live.Count, IsGauge: true),
             .. StoreMembers.Select(member => new Counter(
-                $"strongroom_store_member_up{{member=\"{Label(member.Name, 30)}\",address=\"{Label(member.Address, 50)}\"}}",
+                $"strongroom_store_member_up{{member=\"{Label(member.Name, 30)}\",address=\"{Label(member.Address, 80 - Label(member.Name, 30).Length)}\"}}",
                 member.Trouble is null ? 1UL : 0UL,
                 IsGauge: true
             )),
         ];
 
-    // The text comes from the store. A counter's whole name has at most 128 characters.
-    private static string Label(string text, int longest) =>
-        new([.. text.Where(letter => char.IsAsciiLetterOrDigit(letter) || "-_.:/[]".Contains(letter, StringComparison.Ordinal)).Take(longest)]);
+    // The text comes from the store. A counter's whole name has at most 128 characters. The end tells members apart.
+    private static string Label(string text, int longest)
+    {
+        var plain = string.Concat(text.Where(letter => char.IsAsciiLetterOrDigit(letter) || "-_.:/[]".Contains(letter, StringComparison.Ordinal)));
+        return plain.Length <= longest ? plain : $"{plain[..(longest - 9)]}...{plain[^6..]}";
+    }
 
     private async Task<Exception> WatchAsync()
     {

@@ -6,7 +6,7 @@ public static class InstalledPrograms
     /// <summary>The version of a process that answers without naming its version. All later versions name it.</summary>
     public const string UnreportedVersion = "0.1.0";
 
-    private static readonly string Folder = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
+    internal static readonly string Folder = Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory);
 
     /// <summary>The version of the program that runs now: major.minor.patch.</summary>
     public static string Version { get; } = typeof(InstalledPrograms).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";

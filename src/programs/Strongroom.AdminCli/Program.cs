@@ -18,6 +18,7 @@ using Strongroom.AdminCli.Trail;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
+using Strongroom.Deployment.Processes;
 using Strongroom.Devices.ExternalKeys;
 using Strongroom.Volumes;
 
@@ -30,6 +31,7 @@ if (args is ["external-key-call", .. var call])
 
 KeypadMode.LeaveUnchanged();
 OwnCommand.Program = CalledCommand.Program;
+PrintedLogs.OfProcess = Environment.GetEnvironmentVariable("STRONGROOM_PRINT_LOGS") == "1" ? new(Console.OpenStandardError()) : null;
 var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourself.")
 {
     QuickstartCommand.Create(),

@@ -1,8 +1,12 @@
+using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Wire;
 
@@ -21,16 +25,18 @@ public sealed class RemoteJoining(Layout layout, TimeProvider time)
     /// <summary>On the new machine: writes the application of a running, blank HSM.</summary>
     /// <param name="isRootChosen">Whether a person chose its root of trust. It may then be weaker than that of the cluster's other HSMs.</param>
     /// <returns>The SHA-256 of the file.</returns>
-    public async Task<string> ApplyAsync(HsmRecord hsm, bool isRootChosen, string file, CancellationToken cancel) =>
-        SentFile.Write(
-            file,
-            await ApplyAsync(hsm, cancel) with
-            {
-                UnchosenRootOfTrust = isRootChosen ? null : hsm.RootOfTrust,
-                Directory = layout.Root,
-            },
-            SentJson.Default.SentApplication
-        );
+    public async Task<string> ApplyAsync(HsmRecord hsm, bool isRootChosen, string file, CancellationToken cancel, bool withServers = false)
+    {
+        var (server, key) = withServers ? new KmsFiles(layout).Prepare(hsm) : default;
+        var application = await ApplyAsync(hsm, cancel) with
+        {
+            UnchosenRootOfTrust = isRootChosen ? null : hsm.RootOfTrust,
+            Directory = layout.Root,
+            KmsServer = server,
+            KmsKey = key,
+        };
+        return SentFile.Write(file, application, SentJson.Default.SentApplication);
+    }
 
     /// <summary>On the new machine: returns the application of a running, blank HSM.</summary>
     internal async Task<SentApplication> ApplyAsync(HsmRecord hsm, CancellationToken cancel)
@@ -105,7 +111,29 @@ public sealed class RemoteJoining(Layout layout, TimeProvider time)
         var admission = SentFile.Read(file, sha256, SentJson.Default.SentAdmission);
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == admission.Hsm)
             ?? throw new DeploymentException($"{file} is for {admission.Hsm}, which is not in {layout.Root}. Name the folder of its deployment with --dir.");
-        return (await JoinAsync(hsm, admission, cancel), hsm);
+        var cluster = await JoinAsync(hsm, admission, cancel);
+        if (admission.Endpoint is { } endpoint)
+        {
+            await ClientFiles.WriteMissingAsync(layout, cluster, cancel);
+            var isOnAllAddresses = endpoint.Listens.Address.Equals(IPAddress.Any) || endpoint.Listens.Address.Equals(IPAddress.IPv6Any);
+            CreateServers(hsm, endpoint, isOnAllAddresses ? endpoint.Listens.Address : IPAddress.Parse(hsm.Address));
+            await new Readiness(layout, time).StartAsync(cancel);
+        }
+
+        return (cluster, hsm);
+    }
+
+    /// <summary>On the new machine: puts the enrolled KMS server into use, unless that is done.</summary>
+    /// <param name="model">The endpoint of another machine.</param>
+    internal void CreateServers(HsmRecord hsm, EndpointRecord model, IPAddress address)
+    {
+        if (new KmsFiles(layout) is var kms && kms.Read() is null)
+        {
+            var setup = new EndpointSetup(layout, time);
+            setup.Run(address, model.Port, model.Region);
+            setup.AwaitCertificate();
+            kms.Join(hsm);
+        }
     }
 
     internal async Task<DeployedCluster> JoinAsync(HsmRecord hsm, SentAdmission admission, CancellationToken cancel)

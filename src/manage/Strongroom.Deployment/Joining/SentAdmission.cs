@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.Deployment.Joining;
 
@@ -20,4 +21,7 @@ public sealed record SentAdmission(
 {
     /// <summary>The settings that the new HSM takes from the others. Null if an earlier release wrote the admission.</summary>
     public InheritedSettings? Settings { get; init; }
+
+    /// <summary>The admitting machine's endpoint, if a KMS server was enrolled with the HSM. Otherwise null.</summary>
+    public EndpointRecord? Endpoint { get; init; }
 }

@@ -14,4 +14,10 @@ public sealed record SentApplication(string Cluster, string Hsm, string Address,
 
     /// <summary>DIR on the new HSM's machine, for the command that must be run there next. Null if an earlier release wrote the application.</summary>
     public string? Directory { get; init; }
+
+    /// <summary>The name of the KMS server that joins with the HSM. Null if only the HSM joins.</summary>
+    public string? KmsServer { get; init; }
+
+    /// <summary>The public key of <see cref="KmsServer"/>.</summary>
+    public byte[]? KmsKey { get; init; }
 }

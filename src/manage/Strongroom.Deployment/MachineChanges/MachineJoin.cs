@@ -69,12 +69,9 @@ public sealed class MachineJoin(
 
         list = MachineList.Require(layout);
         await ClientFiles.WriteMissingAsync(layout, list.Cluster, cancel);
-        if (offer.Endpoint is { } endpoint && new KmsFiles(layout) is var kms && kms.Read() is null)
+        if (offer.Endpoint is { } endpoint)
         {
-            var setup = new EndpointSetup(layout, time);
-            setup.Run(IPAddress.Parse(list.Member.Address), endpoint.Port, endpoint.Region);
-            setup.AwaitCertificate();
-            kms.Join(hsm);
+            new RemoteJoining(layout, time).CreateServers(hsm, endpoint, IPAddress.Parse(list.Member.Address));
         }
 
         await progress.StepAsync(

@@ -36,8 +36,11 @@ public static class LogTail
         var position = File.Exists(path) ? new FileInfo(path).Length : 0;
         var rest = "";
         var decoder = Encoding.UTF8.GetDecoder(); // keeps the first bytes of a character until the rest is read
-        while (!cancel.IsCancellationRequested)
+        for (var isLast = false; !isLast; )
         {
+            // One more read follows the cancellation, for the last lines of a program that has ended.
+            isLast = cancel.IsCancellationRequested;
+
             // Get the newest file before reading. So all lines that were appended before the next file began are read.
             var next = newest();
             var read = 0;

@@ -6,7 +6,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Strongroom.Deployment.Processes;
 
-/// <summary>A running process, which any other process may have started. The handle (pidfd_open(2)) never refers to a later process with the same id.</summary>
+/// <summary>
+/// A running process, which any other process may have started. The handle (pidfd_open(2)) never refers to a later process with the same id. Linux before 5.3
+/// and some sandboxes have no such handles. There, the process is recognised by its id and the time of its start.
+/// </summary>
 internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
 {
     private const int Terminate = 15;
@@ -22,22 +25,27 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
-    private ProcessHandle(int id, nint descriptor)
+    private readonly string? _started;
+
+    private ProcessHandle(int id, nint descriptor, string? started = null)
         : base(ownsHandle: true)
     {
-        Id = id;
+        (Id, _started) = (id, started);
         SetHandle(descriptor);
     }
 
     /// <summary>The process id.</summary>
     public int Id { get; }
 
+    /// <summary>The program and its arguments.</summary>
+    public string[] CommandLine => Read(Id, "cmdline").Split('\0');
+
     public bool HasEnded
     {
         get
         {
             var asked = new Poll { Descriptor = (int)handle, Events = Readable };
-            return poll(ref asked, 1, 0) > 0;
+            return IsInvalid ? ReadStart(Id) != _started : poll(ref asked, 1, 0) > 0;
         }
     }
 
@@ -45,7 +53,9 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     public static ProcessHandle? Open(int pid)
     {
         var descriptor = pid > 0 ? syscall(PidfdOpen, pid, 0, 0, 0) : -1;
-        return descriptor < 0 ? null : new ProcessHandle(pid, descriptor);
+        return descriptor >= 0 ? new(pid, descriptor)
+            : ReadStart(pid) is { } started ? new ProcessHandle(pid, -1, started)
+            : null;
     }
 
     /// <summary>The process that listens on a Unix socket; null if none does.</summary>
@@ -102,7 +112,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
             }
 
             bool Is() =>
-                ReadCommandLine(folder) is var line
+                Read(pid, "cmdline") is var line
                 && line.Contains(wanted, StringComparison.Ordinal)
                 && Path.GetFileName(line[..line.IndexOf('\0', StringComparison.Ordinal)]) == program;
         }
@@ -137,17 +147,27 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
 
     private void Send(int signal)
     {
-        if (syscall(PidfdSendSignal, handle, signal, 0, 0) != 0 && Marshal.GetLastPInvokeError() is var error and not NoSuchProcess)
+        var result =
+            !IsInvalid ? syscall(PidfdSendSignal, handle, signal, 0, 0)
+            : HasEnded ? 0
+            : kill(Id, signal);
+        if (result != 0 && Marshal.GetLastPInvokeError() is var error and not NoSuchProcess)
         {
             throw new Win32Exception(error);
         }
     }
 
-    private static string ReadCommandLine(string folder)
+    // Null if the process has ended. The fields of proc_pid_stat(5) follow the program's name, which can contain any character.
+    private static string? ReadStart(int pid) =>
+        Read(pid, "stat") is var text && text[(text.LastIndexOf(')') + 1)..].Split(' ') is { Length: > 20 } fields && fields[1] is not ("Z" or "X")
+            ? fields[20]
+            : null;
+
+    private static string Read(int pid, string file)
     {
         try
         {
-            return File.ReadAllText(Path.Combine(folder, "cmdline"));
+            return File.ReadAllText($"/proc/{pid}/{file}");
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
@@ -157,6 +177,9 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial nint syscall(nint number, nint a, nint b, nint c, nint d);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int kill(int pid, int signal);
 
     [LibraryImport("libc")]
     private static partial int poll(ref Poll descriptors, nuint count, int milliseconds);

@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
 using Strongroom.Deployment.Reporting;
@@ -59,10 +60,16 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         Func<NewHsm> wanted,
         string? file,
         CancellationToken cancel,
-        IReadOnlyList<string>? options = null
+        IReadOnlyList<string>? options = null,
+        bool withServers = false
     )
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        if (withServers && new EndpointFiles(layout).Exist)
+        {
+            throw new RefusalException($"{layout.Root} already has servers.", "Choose an empty --dir, or leave out --with-servers.");
+        }
+
         var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode, time);
         var hsm = await _provisioner.FindUnjoinedAsync(cluster, cancel) ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
         FipsFiles.Require(layout, hsm, options ?? [], OwnCommand.In(layout, "cluster delete", "--cluster", id.Value));
@@ -76,8 +83,10 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
 
         string[] rootOption = root is null ? [] : ["--root-of-trust", root];
         string[] fileOption = file is null ? [] : ["--out", Path.GetFullPath(file)];
-        await _provisioner.StartAsync(hsm, OwnCommand.In(layout, "host enroll", ["--cluster", id.Value, .. rootOption, .. fileOption]), cancel);
+        string[] serversOption = withServers ? ["--with-servers"] : [];
+        var again = OwnCommand.In(layout, "host enroll", ["--cluster", id.Value, .. rootOption, .. fileOption, .. serversOption]);
+        await _provisioner.StartAsync(hsm, again, cancel, unsealsFromPipe: withServers);
         file ??= $"{hsm.Hsm}.application";
-        return (hsm, file, await new RemoteJoining(layout, time).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel));
+        return (hsm, file, await new RemoteJoining(layout, time).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel, withServers));
     }
 }

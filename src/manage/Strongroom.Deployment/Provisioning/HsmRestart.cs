@@ -27,7 +27,9 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
             ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
         await OwnService.RequireAsync(layout, time, cancel);
         await RequireOthersAsync(cluster, hsm, cancel);
-        return await RestartAndUnsealAsync(cluster, hsm, cancel);
+        return await new SupervisorControl(layout, time).TakeOverAsync(cancel) is { } otherVersion
+            ? throw otherVersion
+            : await RestartAndUnsealAsync(cluster, hsm, cancel);
     }
 
     /// <summary>Moves an HSM to another address of this machine, and updates the configuration of the clients here.</summary>

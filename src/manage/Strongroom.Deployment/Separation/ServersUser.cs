@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Separation;
 /// <summary>The user as which the servers and the console run, if it is not DIR's owner.</summary>
 public static class ServersUser
 {
-    /// <summary>The variable in which the service names this user.</summary>
+    /// <summary>The variable in which the service names this user, or gives its id.</summary>
     public const string Variable = "STRONGROOM_SERVERS_USER";
 
     /// <summary>
@@ -20,7 +20,7 @@ public static class ServersUser
     /// <exception cref="DeploymentException">The service names an unknown user.</exception>
     public static uint? Find(Layout layout, string? name) =>
         name is not { Length: > 0 } || FindObstacle(layout) is not null ? null
-        : UnixUser.Named(name) is { } user && user != UnixUser.Own ? user
+        : (uint.TryParse(name, out var id) ? id : UnixUser.Named(name)) is { } user && user != UnixUser.Own ? user
         : throw new DeploymentException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
 
     /// <summary>Warns if the servers of a production deployment run as DIR's owner.</summary>

@@ -173,7 +173,8 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             var isEtcd = etcd.Contains(program);
             var process = new SupervisedProcess(program, time, log);
             var own = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? ends.Etcd : ends.Hsms);
-            _children.Add(program.Name, new Child(process, Task.Run(() => process.RunAsync(own.Token), CancellationToken.None), own, isEtcd));
+            var run = Task.Run(() => PrintedLogs.CopyWhileAsync(program.Name, program.LogFile, () => process.RunAsync(own.Token)), CancellationToken.None);
+            _children.Add(program.Name, new Child(process, run, own, isEtcd));
         }
 
         foreach (var (name, child) in _children.Where(child => !named.Contains(child.Key)).ToArray())

@@ -86,6 +86,43 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
     }
 
+    /// <summary>
+    /// Replaces a supervisor from another folder, because it would restart the HSMs and servers with that folder's programs. The HSMs continue meanwhile.
+    /// </summary>
+    /// <returns>The reason if another version keeps running; otherwise null.</returns>
+    public async Task<RefusalException?> TakeOverAsync(CancellationToken cancel)
+    {
+        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        if (
+            supervisor is null
+            || Path.GetDirectoryName(new FileInfo($"/proc/{supervisor.Id}/exe").LinkTarget) is not { } folder
+            || folder == InstalledPrograms.Folder
+            || await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not [var report, ..]
+        )
+        {
+            return null;
+        }
+
+        var version = report.SenderVersion ?? InstalledPrograms.UnreportedVersion;
+        var remedy =
+            supervisor.Id == 1 ? "Start the container with this version's image."
+            : ServiceUnit.Of(supervisor.Id) is { } service ? $"Install this version into that folder, or change the path in the service {service}."
+            : Version.Parse(version) > Version.Parse(InstalledPrograms.Version) ? "Use the programs in that folder."
+            : !await LeavesItsHsmsAsync(cancel) ? $"Stop it first: {Reporting.OwnCommand.In(layout, "stop")}"
+            : null;
+        if (remedy is not null)
+        {
+            return version == InstalledPrograms.Version
+                ? null
+                : new($"Version {version} in {folder} still runs {layout.Root}, not {InstalledPrograms.Version}.", remedy);
+        }
+
+        supervisor.End();
+        await supervisor.WaitAsync(_time, cancel);
+        await StartAsync(cancel);
+        return null;
+    }
+
     /// <summary>Ends a supervisor that a command has started, so that a service can run DIR. The HSMs continue, and the service takes them over.</summary>
     /// <returns>False if no supervisor runs, if a service has started it, or if its HSMs would end with it.</returns>
     public async Task<bool> YieldToServiceAsync(CancellationToken cancel)

@@ -40,9 +40,16 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
 
     /// <summary>Opens a request, and returns when admins have approved it.</summary>
     /// <param name="waits">False to refuse instead of waiting.</param>
-    public async Task AwaitAsync(string acts, bool waits, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel)
+    public async Task<WirePendingRequest> AwaitAsync(
+        string acts,
+        bool waits,
+        IProgress<ProgressReport> progress,
+        TimeProvider time,
+        CancellationToken cancel,
+        string question = ""
+    )
     {
-        var request = await OpenAsync(acts, "", QuorumService.Cluster, cancel);
+        var request = await OpenAsync(acts, question, QuorumService.Cluster, cancel);
         for (string? shown = null; WaitOf(request) is { } text; shown = text)
         {
             if (!waits)
@@ -58,6 +65,8 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             await Task.Delay(TimeSpan.FromSeconds(1), time, cancel);
             request = await FindAsync(acts, cancel) ?? throw new RefusalException($"Request {request.Number} was rejected, or has expired.", OpenAgain);
         }
+
+        return request;
     }
 
     /// <param name="text">A result of <see cref="WaitOf"/>.</param>

@@ -1,9 +1,11 @@
 using System.Security.Cryptography;
 using Strongroom.AdminCli.Ceremony;
+using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Joining;
+using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -35,6 +37,10 @@ internal static class HostCommand
     {
         Description = "use the FIPS provider that `strongroom fips use` has named",
     };
+    private static readonly Option<bool> WithServers = new("--with-servers")
+    {
+        Description = "also join with an endpoint and a KMS server; admins then approve with `strongroom approve`",
+    };
     private static readonly Option<string?> Out = new("--out") { Description = "file to write (default: named after the HSM)", HelpName = "FILE" };
 
     public static Command Create()
@@ -57,6 +63,7 @@ internal static class HostCommand
                     HsmMembersCommand.RootOfTrust,
                     .. NewHsmOptions.All,
                     MachinesFips,
+                    WithServers,
                     AddressOption.Address,
                     .. StoreOption.Etcd,
                     Out,
@@ -67,7 +74,7 @@ internal static class HostCommand
                 "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
                 "strongroom hsm host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
                 AdmitAsync,
-                [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. AdminCredentialsInput.Options, Out]
+                [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. AdminCredentialsInput.Options, MachineOptions.NoWait, Out]
             ),
             CommandLineOptions.Command(
                 "join",
@@ -110,10 +117,11 @@ internal static class HostCommand
             : FipsFiles.OfMachine(layout) ?? throw new RefusalException("This machine has no FIPS provider.", FipsFiles.HowToName(layout));
         string[] options = [.. NewHsmOptions.Given(parsed), .. ofMachine?.Options ?? []];
         var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
-        var (hsm, file, sha256) = await addition.EnrollAsync(id, root, ReadOptions, parsed.GetValue(Out), cancel, options);
+        var (hsm, file, sha256) = await addition.EnrollAsync(id, root, ReadOptions, parsed.GetValue(Out), cancel, options, parsed.GetValue(WithServers));
         Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
         Screen.Line("Next, copy that file to a machine of the cluster, and there:");
-        Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", "--application", Path.GetFileName(file), "--sha256", sha256, "--as", "admin"));
+        string[] admin = parsed.GetValue(WithServers) ? [] : ["--as", "admin"];
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", ["--application", Path.GetFileName(file), "--sha256", sha256, .. admin]));
         return 0;
 
         NewHsm ReadOptions()
@@ -135,6 +143,40 @@ internal static class HostCommand
     {
         var layout = parsed.Layout();
         var application = RemoteJoining.Read(Path.GetFullPath(parsed.GetValue(Application)!), parsed.GetValue(Sha256)!);
+        var file = parsed.GetValue(Out) ?? $"{HsmId.Parse(application.Hsm)}.admission";
+        var sha256 = await (
+            application.KmsServer is null ? AdmitHsmAsync(parsed, application, file, cancel) : AdmitWithServersAsync(parsed, application, file, cancel)
+        );
+        Screen.Done($"{application.Hsm}, which will serve on {application.Address}, is admitted to {application.Cluster}: {file}");
+        Screen.Line("Next, copy that file to the HSM's machine, and there:");
+        string[] given = ["--admission", Path.GetFileName(file), "--sha256", sha256];
+        Screen.Command(
+            application.Directory is { } there
+                ? string.Join(' ', ["strongroom", "host join", "--dir", ShellWord.Quote(there), .. given.Select(ShellWord.Quote)])
+                : OwnCommand.Elsewhere(layout.Root, "host join", given)
+        );
+        return 0;
+    }
+
+    private static Task<string> AdmitWithServersAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
+    {
+        var admission = new HostAdmission(parsed.Layout(), Screen.Progress, TimeProvider.System) { Waits = !parsed.GetValue(MachineOptions.NoWait) };
+        return RootsOption.All.Concat(AdminCredentialsInput.Options).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } unused
+            ? throw new RefusalException(
+                $"{unused.Name} is not for a machine that joins with its servers.",
+                "Leave it out. The admins use `strongroom approve`."
+            )
+            : admission.RunAsync(application, Path.GetFullPath(file), cancel);
+    }
+
+    private static async Task<string> AdmitHsmAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
+    {
+        if (parsed.GetValue(MachineOptions.NoWait))
+        {
+            throw new RefusalException("--no-wait is only for a machine that joins with its servers.", "Leave it out.");
+        }
+
+        var layout = parsed.Layout();
         var ceremony = RootsOption.Find(parsed, new ClusterControl(layout).Find(application.Cluster).Cluster);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
         var credentials = new List<WireAdminWord>();
@@ -145,8 +187,7 @@ internal static class HostCommand
                 AdminCredentialsInput.Read(parsed, credentials, $"to admit {application.Hsm}");
             }
 
-            var file = parsed.GetValue(Out) ?? $"{HsmId.Parse(application.Hsm)}.admission";
-            var sha256 = await new RemoteJoining(layout, TimeProvider.System).AdmitAsync(
+            return await new RemoteJoining(layout, TimeProvider.System).AdmitAsync(
                 application,
                 ceremony,
                 passphrase,
@@ -154,15 +195,6 @@ internal static class HostCommand
                 Path.GetFullPath(file),
                 cancel
             );
-            Screen.Done($"{application.Hsm}, which will serve on {application.Address}, is admitted to {application.Cluster}: {file}");
-            Screen.Line("Next, copy that file to the HSM's machine, and there:");
-            string[] given = ["--admission", Path.GetFileName(file), "--sha256", sha256];
-            Screen.Command(
-                application.Directory is { } there
-                    ? string.Join(' ', ["strongroom", "host join", "--dir", ShellWord.Quote(there), .. given.Select(ShellWord.Quote)])
-                    : OwnCommand.Elsewhere(layout.Root, "host join", given)
-            );
-            return 0;
         }
         catch (HsmRefusedException refusal) when (credentials.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
         {

@@ -7,14 +7,23 @@ namespace Strongroom.AdminCli.Clusters;
 /// </summary>
 internal static class StoreOption
 {
-    private const string InEtcd = "etcd";
+    private const string InEtcd = "etcd",
+        Variable = "STRONGROOM_DEFAULT_STORE";
 
     public static Option<string> Store { get; } =
         new Option<string>("--store")
         {
-            Description = "where the cluster's records are stored: sqlite for HSMs on one machine, etcd for HSMs on several",
+            Description = "where the cluster's records are stored: sqlite for HSMs on one machine, etcd for HSMs on several; $" + Variable + " if not given",
             HelpName = "sqlite|etcd",
-            DefaultValueFactory = _ => "sqlite",
+            DefaultValueFactory = result =>
+            {
+                if (FromEnvironment is not (null or "sqlite" or InEtcd))
+                {
+                    result.AddError($"{Variable} must be sqlite or etcd.");
+                }
+
+                return FromEnvironment ?? "sqlite";
+            },
         }.AcceptOnlyFromAmong("sqlite", InEtcd);
 
     private static readonly Option<string?> Endpoints = Of(
@@ -31,6 +40,11 @@ internal static class StoreOption
     public static Option[] Etcd => [Endpoints, Ca, Certificate, Key];
 
     public static Option[] All => [Store, .. Etcd];
+
+    private static string? FromEnvironment => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } store ? store : null;
+
+    /// <summary>Whether the option or its variable names a store.</summary>
+    public static bool IsChosen(ParseResult parsed) => parsed.GetResult(Store) is { Implicit: false } || FromEnvironment is not null;
 
     public static bool IsEtcd(ParseResult parsed) => parsed.GetValue(Store) == InEtcd;
 

@@ -96,7 +96,7 @@ internal static class InitCommand
         var (earlier, machine) = (File.Exists(kept) ? InitAnswers.Read(kept) : new(), StoreOption.FindMachine(parsed));
         var named = machine is null ? StoreOption.Find(parsed) : null;
         answers = answers with { Name = parsed.GetValue(Balancer) ?? answers.Name ?? earlier.Name };
-        return parsed.GetResult(StoreOption.Store) is { Implicit: false } ? answers with { Etcd = named, Machine = machine }
+        return StoreOption.IsChosen(parsed) ? answers with { Etcd = named, Machine = machine }
             : answers is { Etcd: not null, Machine: not null }
                 ? throw new RefusalException("The answers have both \"etcd\" and \"machine\".", "Remove \"etcd\" to let Strongroom run etcd.")
             : answers is { Etcd: null, Machine: null } ? answers with { Etcd = earlier.Etcd, Machine = earlier.Machine }
@@ -106,7 +106,7 @@ internal static class InitCommand
     private static void RefuseOtherStore(ParseResult parsed, Layout layout)
     {
         if (
-            parsed.GetResult(StoreOption.Store) is { Implicit: false }
+            StoreOption.IsChosen(parsed)
             && DeploymentFile.Read(layout) is { Clusters: [var cluster, ..], Hsms.Length: > 0 }
             && new ClusterStore(layout, cluster).IsEtcd != StoreOption.IsEtcd(parsed)
         )

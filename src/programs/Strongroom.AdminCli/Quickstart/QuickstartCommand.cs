@@ -156,7 +156,7 @@ internal static class QuickstartCommand
     private static async Task<DeployedCluster> StoreAsync(ParseResult parsed, Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
         var isNew = DeploymentFile.Read(layout).Clusters.Length == 0;
-        var wanted = parsed.GetResult(StoreOption.Store) is { Implicit: false } ? StoreOption.IsEtcd(parsed) : (bool?)null;
+        var wanted = StoreOption.IsChosen(parsed) ? StoreOption.IsEtcd(parsed) : (bool?)null;
         if (!isNew && wanted is { } etcd && etcd != new ClusterStore(layout, cluster).IsEtcd)
         {
             throw new RefusalException(

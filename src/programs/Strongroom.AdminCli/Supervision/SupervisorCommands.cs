@@ -84,10 +84,15 @@ internal static class SupervisorCommands
 
         CreateEndpoint(layout);
         await new SupervisorControl(layout).RenewAsync(cancel);
+        var otherVersion = await new SupervisorControl(layout).TakeOverAsync(cancel);
         await OwnService.RequireAsync(layout, TimeProvider.System, cancel);
         var status = await Screen.StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null);
         StatusCommand.Show(status);
         CertificateCommand.Warn(layout, await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).ReadAsync(status.Hsms, cancel));
+        if (otherVersion is not null)
+        {
+            Screen.Warning($"{otherVersion.Message} {otherVersion.Remedy}");
+        }
 
         // HSMs that wait for a person (sealed, not activated) were started as requested. Only HSMs that fail are an error.
         return status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
@@ -176,9 +181,10 @@ internal static class SupervisorCommands
             Task.WhenAll(service.RunAsync(stop), BackupTest.CleanUpAsync(layout, TimeProvider.System, stop))
         );
 
-        // If a command has started a supervisor, the service ends it and takes over the HSMs. The loop is for a command that starts one at the same time.
+        // If a command has started a supervisor, the service or the container's first process ends it and takes over the HSMs.
+        // The loop is for a command that starts one at the same time.
         var control = new SupervisorControl(layout);
-        var isService = ServiceUnit.Of(Environment.ProcessId) is not null;
+        var isService = Environment.ProcessId == 1 || ServiceUnit.Of(Environment.ProcessId) is not null;
         _ = isService && await control.YieldToServiceAsync(cancel);
         do
         {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.ServiceHost.Development;
 
@@ -28,7 +29,9 @@ internal sealed class FileLog(string path, string category = "") : ILoggerFactor
         {
             lock (Writing)
             {
-                File.AppendAllText(path, $"{DateTime.UtcNow:O} {category}: {formatter(state, exception)} {exception}".TrimEnd() + "\n");
+                var line = $"{DateTime.UtcNow:O} {category}: {formatter(state, exception)} {exception}".TrimEnd();
+                PrintedLogs.OfProcess?.Print("servers", line);
+                File.AppendAllText(path, line + "\n");
             }
         }
         catch (IOException)
