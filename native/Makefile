@@ -3,7 +3,7 @@
 # make test       its tests against mock servers; with STRONGROOM_SYSTEM_TESTS=1 also those that need real time
 # make live       its tests against the HSM that $STRONGROOM_PKCS11_CONFIG names
 # make SAN=address,undefined test (or thread)   the same under sanitizers, in build/SAN
-# make CC=aarch64-linux-gnu-gcc OPENSSL_ROOT=FOLDER OUT=FOLDER   for another processor; OPENSSL_ROOT has its unpacked libssl-dev
+# make CC=aarch64-linux-gnu-gcc OPENSSL_ROOT=FOLDER OUT=FOLDER   for another processor or OpenSSL; OPENSSL_ROOT has an unpacked libssl-dev
 # make valgrind   those of them that run under valgrind in a minute
 # make -f windows.mk   the DLLs for Windows
 CC ?= gcc

@@ -1,8 +1,9 @@
-# Sourced by ./package: which files each package contains. The functions fill the folder $tree with the programs in $built.
+# Sourced by ./package: which files each package contains. The functions fill the folder $tree with the programs in $built,
+# and with the client libraries in $libraries.
 lib=/usr/lib/strongroom
 texts=$work/texts
 client_names=(cloudhsm-cli configure-cli configure-pkcs11 configure-dyn configure-openssl-provider configure-jce)
-mapfile -t manual < <(find CONTRIBUTING.md docs bench/*.md -type f)
+mapfile -t manual < <(find C*.md docs bench/*.md -type f)
 
 # begin NAME: starts an empty package
 begin() { tree=$work/$1 && rm -rf "$tree" && mkdir "$tree"; }
@@ -50,8 +51,8 @@ completions() {
 build_java() {
     local cross=()
     java=artifacts/packages/work/java-$architecture
-    [ "$architecture" = "$native" ] || cross=(CC=aarch64-linux-gnu-gcc LIBRARY=../artifacts/arm64/pkcs11/libstrongroom_pkcs11.so)
-    step "built the JCE provider for $architecture" make -C java "OUT=../$java" "${cross[@]}"
+    [ "$architecture" = "$native" ] || cross=(CC=aarch64-linux-gnu-gcc)
+    step "built the JCE provider for $architecture" make -C java "OUT=../$java" "LIBRARY=../$libraries/libstrongroom_pkcs11.so" "${cross[@]}"
 }
 
 # java_files FOLDER: the jar in FOLDER/java, and a Maven repository with a link to it in FOLDER/maven
@@ -68,9 +69,9 @@ java_files() {
 
 # library_files FOLDER: FOLDER is where the system's OpenSSL has its modules
 library_files() {
-    put 644 "$built/libstrongroom_pkcs11.so" "$lib"
-    put 644 "$built/engines/cloudhsm.so" "$lib/engines"
-    put 644 "$built/providers/cloudhsm.so" "$lib/providers"
+    put 644 "$libraries/libstrongroom_pkcs11.so" "$lib"
+    put 644 "$libraries/cloudhsm.so" "$lib/engines"
+    put 644 "$libraries/provider/cloudhsm.so" "$lib/providers"
     put 644 packaging/strongroom.module /usr/share/p11-kit/modules
     put 644 native/include/strongroom_vendor.h /usr/include
     put 644 native/include/*.h /usr/include/strongroom
@@ -111,9 +112,9 @@ portable_files() {
     put 755 "$built"/{strongroom,strongroom-hsm,cloudhsm-cli} /
     for name in "${client_names[@]:1}"; do link cloudhsm-cli "/$name"; done
     for name in bash zsh fish; do put 644 "$texts/$name"/* "/completions/$name"; done
-    put 644 "$built"/{libstrongroom_pkcs11.so,libe_sqlite3.so} "$texts/copyright" /
-    put 644 "$built/engines/cloudhsm.so" /engines
-    put 644 "$built/providers/cloudhsm.so" /providers
+    put 644 "$libraries/libstrongroom_pkcs11.so" "$built/libe_sqlite3.so" "$texts/copyright" /
+    put 644 "$libraries/cloudhsm.so" /engines
+    put 644 "$libraries/provider/cloudhsm.so" /providers
     java_files ""
     put 755 packaging/prepare-service /
     put 644 packaging/strongroom*.service /systemd

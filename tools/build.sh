@@ -70,13 +70,8 @@ publish_ahead() {
     return "$code"
 }
 
-# The compiler that compiles ahead of time is an optional download.
 publish() {
-    if [ "$compiled" = ahead ]; then
-        publish_ahead && return
-        grep -qE 'error (NU1|NETSDK1094)' "$build_log" || return 1
-    fi
-    msbuild_programs -p:Ahead=false -restore "-m:$(nproc)"
+    if [ "$compiled" = ahead ]; then publish_ahead; else msbuild_programs -p:Ahead=false -restore "-m:$(nproc)"; fi
 }
 
 # Copies the programs and the C libraries into one folder, as they are installed.

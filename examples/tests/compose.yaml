@@ -6,7 +6,7 @@ services:
     volumes: ["./seed.json:/seed.json:ro"]
     ports: ["127.0.0.1:4566:4566"]
     healthcheck:
-      test: [CMD, /usr/lib/strongroom/container-health]
+      test: [CMD, strongroom, ready, --container]
       interval: 1s
   app:
     image: amazon/aws-cli

@@ -17,7 +17,8 @@ build_packages() {
     [[ $suites == *" packages-rpm "* ]] || options+=(--no-rpm)
     [[ " ${groups[*]} " != *" cross "* ]] || options+=(--arm64-libraries)
     [[ $suites != *" packages-arm64-programs "* ]] || options+=(--arm64)
-    tests/system/debian/make-packages.sh "${options[@]}"
+    tests/system/debian/make-packages.sh "${options[@]}" || return
+    [[ " ${groups[*]} " != *" image "* ]] || SOURCE_DATE_EPOCH=$(date +%s) packaging/container artifacts/packages "$(<VERSION)" "$(dpkg --print-architecture)"
 }
 
 # tests/system/windows/installer.sh makes these packages again, and compares them. Most suites wait for the Linux programs, so those get the cores first.
@@ -59,6 +60,7 @@ check_format() {
 
 lint_scripts() {
     shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/system/{deployment,development,runner}.sh tests/system/{runbooks,machines}/{run,stories/*.sh} tests/system/machines/make-released tests/system/custody/persons.sh tests/system/fips/cluster.sh tests/system/Strongroom.Simulation/run \
+        package packaging/{libraries,container,container-start,helm/strongroom/{ceremony,files/start}} tests/system/containers/{engine,image.sh} \
         bench/machine-gaps packaging/windows* tests/system/windows/{wine,*.sh}
 }
 

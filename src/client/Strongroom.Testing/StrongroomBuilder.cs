@@ -19,8 +19,6 @@ public sealed class StrongroomBuilder : ContainerBuilder<StrongroomBuilder, Stro
     private StrongroomBuilder(IContainerConfiguration configuration)
         : base(configuration) => DockerResourceConfiguration = configuration;
 
-    internal IContainerConfiguration Configuration => DockerResourceConfiguration;
-
     protected override IContainerConfiguration DockerResourceConfiguration { get; }
 
     /// <summary>Creates the keys and users of a seed file at each start and reset.</summary>

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# make-packages.sh [OPTION…]: runs ./package for the tests, with a signing key that is deleted afterwards.
+# make-packages.sh [OPTION…]: packs the built programs, with a signing key that is deleted afterwards.
 # Only the long tests use xz, like a release. The others use gzip, which is faster.
 set -euo pipefail
 [ -n "${STRONGROOM_SOAK:-}" ] || export DPKG_DEB_COMPRESSOR_TYPE=gzip
@@ -7,4 +7,4 @@ GNUPGHOME=$(mktemp -d -t sr-gpg-XXXXXX)
 export GNUPGHOME
 trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
 gpg --batch --quiet --passphrase '' --quick-generate-key "Strongroom test key <test@example.com>" ed25519 sign never
-"$(dirname "${BASH_SOURCE[0]}")/../../../package" --repository test@example.com "$@"
+"$(dirname "${BASH_SOURCE[0]}")/../../../packaging/build" --repository test@example.com "$@"

@@ -5,6 +5,7 @@
 
 {{/* As a subchart, it must not take the names of its parent's objects. */}}
 {{- define "strongroom.name" -}}
+{{- if not .Values.replicas }}{{ fail "The values are those of an older chart. Use --reset-then-reuse-values in place of --reuse-values." }}{{ end }}
 {{- $name := contains "strongroom" .Release.Name | ternary .Release.Name (print .Release.Name "-strongroom") }}
 {{- if gt (len $name) 47 }}{{ fail (print "The name " $name " has more than 47 characters. Choose a shorter release name.") }}{{ end }}
 {{- $name }}
@@ -25,13 +26,8 @@ enableServiceLinks: false
 imagePullSecrets: {{ toJson $values.imagePullSecrets }}
 nodeSelector: {{ toJson $values.nodeSelector }}
 tolerations: {{ toJson $values.tolerations }}
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 999
-  runAsGroup: 999
-  fsGroup: 999
-  fsGroupChangePolicy: OnRootMismatch # otherwise each start would make private files readable for the group
-  seccompProfile: { type: RuntimeDefault }
+priorityClassName: {{ quote $values.priorityClassName }}
+securityContext: {{ toJson $values.podSecurityContext }}
 {{- if and $values.topologyKey (not $values.dev.enabled) }}
 affinity:
   podAntiAffinity:
@@ -42,14 +38,31 @@ affinity:
 {{- end }}
 {{- end }}
 
-{{- define "strongroom.containerSecurity" -}}
-{ allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
+{{/* Not empty if the chart runs etcd. */}}
+{{- define "strongroom.runsEtcd" -}}
+{{ if and (not .Values.dev.enabled) (gt (int .Values.replicas) 1) (not .Values.etcd.endpoints) }}true{{ end }}
+{{- end }}
+
+{{/* The members of etcd, separated by commas. Empty if the records are in SQLite. */}}
+{{- define "strongroom.etcdEndpoints" -}}
+{{- $all := .Values.etcd.endpoints }}
+{{- if include "strongroom.runsEtcd" . }}
+{{- range until 3 }}{{ $all = append $all (printf "%s-etcd-%d.%s:2379" (include "strongroom.name" $) . (include "strongroom.etcdDomain" $)) }}{{ end }}
+{{- end }}
+{{- join "," $all }}
+{{- end }}
+
+{{/* Appends the items of a value to a list in YAML. */}}
+{{- define "strongroom.items" -}}
+{{- range . }}
+- {{ toJson . }}
+{{- end }}
 {{- end }}
 
 {{- define "strongroom.set" -}}
 {{- $values := (first .).Values -}}
 serviceName: {{ include "strongroom.name" (first .) }}-{{ last . }}
-replicas: 3
+replicas: {{ eq (last .) "etcd" | ternary 3 $values.replicas }}
 podManagementPolicy: Parallel # the first pod can't become ready alone
 minReadySeconds: 15
 selector:

@@ -22,8 +22,8 @@ spec:
   template:
     metadata:
       labels: {{ include "strongroom.labels" (list . "dev") }}
-      annotations:
-        checksum/seed: {{ sha256sum .Values.dev.seed | quote }} # a new seed replaces the pod
+      # A new seed replaces the pod.
+      annotations: {{ merge (dict "checksum/seed" (sha256sum .Values.dev.seed)) .Values.podAnnotations | toJson }}
     spec:
       {{- include "strongroom.pod" (list . "dev") | nindent 6 }}
       containers:
@@ -41,6 +41,7 @@ spec:
             {{- if .Values.dev.seed }}
             - { name: STRONGROOM_DEV_SEED, value: /etc/chart/seed.yaml }
             {{- end }}
+            {{- include "strongroom.items" .Values.extraEnv | indent 12 }}
           ports:
             - { name: kms, containerPort: 4566 }
           readinessProbe:
@@ -48,11 +49,13 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 5
           resources: {{ toJson .Values.resources }}
-          securityContext: {{ include "strongroom.containerSecurity" . }}
+          securityContext: {{ toJson .Values.securityContext }}
           volumeMounts:
             - { name: tmp, mountPath: /tmp }
             - { name: chart, mountPath: /etc/chart, readOnly: true }
+            {{- include "strongroom.items" .Values.extraVolumeMounts | indent 12 }}
       volumes:
         - { name: tmp, emptyDir: {} }
         - { name: chart, configMap: { name: {{ $name }}-dev } }
+        {{- include "strongroom.items" .Values.extraVolumes | indent 8 }}
 {{- end }}

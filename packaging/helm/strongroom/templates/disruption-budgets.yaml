@@ -1,5 +1,5 @@
 {{- if not .Values.dev.enabled }}
-{{- range list "hsm" "etcd" }}
+{{- range include "strongroom.runsEtcd" . | empty | ternary (list "hsm") (list "hsm" "etcd") }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

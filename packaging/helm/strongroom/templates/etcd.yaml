@@ -1,4 +1,4 @@
-{{- if not .Values.dev.enabled }}
+{{- if include "strongroom.runsEtcd" . }}
 {{- $name := print (include "strongroom.name" .) "-etcd" }}
 {{- $domain := include "strongroom.etcdDomain" . }}
 {{- $members := list }}
@@ -12,6 +12,7 @@ spec:
   template:
     metadata:
       labels: {{ include "strongroom.labels" (list . "etcd") }}
+      annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "strongroom.pod" (list . "etcd") | nindent 6 }}
       containers:
@@ -54,7 +55,7 @@ spec:
             httpGet: { path: /health, port: 2381 }
             timeoutSeconds: 10
           resources: {{ toJson .Values.etcd.resources }}
-          securityContext: {{ include "strongroom.containerSecurity" . }}
+          securityContext: {{ toJson .Values.securityContext }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/etcd }
             - { name: tls, mountPath: /etc/etcd, readOnly: true }

@@ -1,29 +1,11 @@
 {{- if not .Values.dev.enabled }}
 {{- $name := include "strongroom.name" . }}
-{{- $etcd := list }}
-{{- range until 3 }}{{ $etcd = append $etcd (printf "%s-etcd-%d.%s:2379" $name . (include "strongroom.etcdDomain" $)) }}{{ end }}
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: {{ $name }}-hsm
-data:
-  {{- (.Files.Glob "files/*").AsConfig | nindent 2 }}
-  answers.json: |
-    {
-      "organisation": {{ toJson .Values.setup.organisation }},
-      "ceremony": "/media/vault/roots",
-      "ca": "/media/vault/ca",
-      "admin_keys": "/media/vault/admins",
-      "mode": "NON_FIPS",
-      "root_of_trust": "passphrase",
-      "hsm_passphrase_file": "/run/secrets/passphrase",
-      "hsms": ["POD_IP"],
-      "admins": {{ toJson .Values.setup.admins }},
-      "applications": {{ toJson .Values.setup.applications }},
-      "kms": "0.0.0.0",
-      "backups": "none"
-    }
----
+{{- $etcd := include "strongroom.etcdEndpoints" . }}
+{{- $dir := "/var/lib/strongroom/deployment" }}
+{{- $serversUser := int .Values.servers.runAsUser }}
+{{- if and $serversUser (eq $serversUser (int (default .Values.podSecurityContext.runAsUser .Values.securityContext.runAsUser))) }}
+{{- fail "servers.runAsUser must differ from the HSM's user, or be null." }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -33,20 +15,37 @@ spec:
   template:
     metadata:
       labels: {{ include "strongroom.labels" (list . "hsm") }}
+      annotations: {{ merge (dict "kubectl.kubernetes.io/default-container" "strongroom") .Values.podAnnotations | toJson }}
     spec:
       {{- include "strongroom.pod" (list . "hsm") | nindent 6 }}
       terminationGracePeriodSeconds: 90
+      initContainers:
+        # Otherwise Kubernetes would create the folder for the servers' mount, and root would own it.
+        - name: folder
+          image: {{ include "strongroom.image" . }}
+          command: [mkdir, -p, {{ $dir }}]
+          resources: {{ toJson .Values.resources }}
+          securityContext: {{ toJson .Values.securityContext }}
+          volumeMounts:
+            - { name: data, mountPath: /var/lib/strongroom }
       containers:
         - name: strongroom
           image: {{ include "strongroom.image" . }}
           command: [sh, /etc/chart/start]
           env:
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
-            - { name: STRONGROOM_DIR, value: /var/lib/strongroom/deployment }
-            - { name: ETCDCTL_ENDPOINTS, value: {{ join "," $etcd | quote }} }
+            - { name: STRONGROOM_DIR, value: {{ $dir }} }
+            {{- if $serversUser }}
+            - { name: STRONGROOM_SERVERS_USER, value: {{ quote $serversUser }} }
+            {{- end }}
+            {{- if $etcd }}
+            - { name: STRONGROOM_DEFAULT_STORE, value: etcd }
+            - { name: ETCDCTL_ENDPOINTS, value: {{ quote $etcd }} }
             - { name: ETCDCTL_CACERT, value: /etc/etcd/ca.crt }
             - { name: ETCDCTL_CERT, value: /etc/etcd/tls.crt }
             - { name: ETCDCTL_KEY, value: /etc/etcd/tls.key }
+            {{- end }}
+            {{- include "strongroom.items" .Values.extraEnv | indent 12 }}
           ports:
             - { name: hsm, containerPort: 2223 }
             - { name: kms, containerPort: 2226 }
@@ -55,21 +54,54 @@ spec:
           # There is no liveness probe. The supervisor restarts processes that fail, and a restart of the pod would seal the HSM.
           readinessProbe:
             exec:
-              command: [sh, /etc/chart/ready]
+              command: [strongroom, ready]
             timeoutSeconds: 15
           resources: {{ toJson .Values.resources }}
-          securityContext: {{ include "strongroom.containerSecurity" . }}
+          securityContext: {{ toJson .Values.securityContext }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/strongroom }
             - { name: chart, mountPath: /etc/chart, readOnly: true }
-            - { name: etcd, mountPath: /etc/etcd, readOnly: true }
             - { name: passphrase, mountPath: /run/secrets, readOnly: true }
             - { name: vault, mountPath: /media/vault }
             - { name: tmp, mountPath: /tmp }
+            {{- if $etcd }}
+            - { name: etcd, mountPath: /etc/etcd, readOnly: true }
+            {{- end }}
+            {{- if .Values.backups.claim }}
+            - { name: backups, mountPath: /backups }
+            {{- else if .Values.backups.s3.secret }}
+            - { name: backups, mountPath: /etc/backups, readOnly: true }
+            {{- end }}
+            {{- include "strongroom.items" .Values.extraVolumeMounts | indent 12 }}
+        {{- if $serversUser }}
+        # The supervisor starts the servers through this launcher, and prints their logs.
+        - name: servers
+          image: {{ include "strongroom.image" . }}
+          command: [strongroom, serve, --part, launcher]
+          workingDir: /
+          env:
+            - { name: STRONGROOM_DIR, value: {{ $dir }} }
+            {{- include "strongroom.items" .Values.servers.extraEnv | indent 12 }}
+          resources: {{ toJson .Values.servers.resources }}
+          securityContext: {{ set (deepCopy .Values.securityContext) "runAsUser" $serversUser | toJson }}
+          volumeMounts:
+            - { name: data, mountPath: {{ $dir }}, subPath: deployment }
+            - { name: servers-tmp, mountPath: /tmp }
+            {{- include "strongroom.items" .Values.servers.extraVolumeMounts | indent 12 }}
+        {{- end }}
       volumes:
         - { name: chart, configMap: { name: {{ $name }}-hsm } }
-        - { name: etcd, secret: { secretName: {{ $name }}-etcd-client, defaultMode: 288 } } # 0440
-        - { name: passphrase, secret: { secretName: {{ $name }}-passphrase, defaultMode: 288, optional: true } }
-        - { name: vault, emptyDir: { medium: Memory } } # the roots, the CA and the admins' keys must not stay on a disk
+        - { name: passphrase, secret: { secretName: {{ $name }}-passphrase, defaultMode: 288, optional: true } } # 0440
+        - { name: vault, emptyDir: { medium: Memory } } # the CAs and the admins' keys must not stay on a disk
         - { name: tmp, emptyDir: { medium: Memory } }
+        - { name: servers-tmp, emptyDir: { medium: Memory } }
+        {{- if $etcd }}
+        - { name: etcd, secret: { secretName: {{ $name }}-etcd-client, defaultMode: 288 } }
+        {{- end }}
+        {{- if .Values.backups.claim }}
+        - { name: backups, persistentVolumeClaim: { claimName: {{ quote .Values.backups.claim }} } }
+        {{- else if .Values.backups.s3.secret }}
+        - { name: backups, secret: { secretName: {{ quote .Values.backups.s3.secret }}, defaultMode: 288 } }
+        {{- end }}
+        {{- include "strongroom.items" .Values.extraVolumes | indent 8 }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
-{{- range $component := .Values.dev.enabled | ternary (list "dev") (list "hsm" "etcd") }}
+{{- range $component := .Values.dev.enabled | ternary (list "dev") (include "strongroom.runsEtcd" . | empty | ternary (list "hsm") (list "hsm" "etcd")) }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

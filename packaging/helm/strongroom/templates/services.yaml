@@ -3,7 +3,9 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
+  annotations: {{ toJson .Values.service.annotations }}
 spec:
+  type: {{ .Values.service.type }}
 {{- if .Values.dev.enabled }}
   selector: {{ include "strongroom.labels" (list . "dev") }}
   ports:
@@ -13,7 +15,7 @@ spec:
   ports:
     - { name: kms, port: 2226 }
     - { name: kmip, port: 5696 }
-{{- range $component, $port := dict "hsm" 2223 "etcd" 2379 }}
+{{- range $component, $port := include "strongroom.runsEtcd" . | empty | ternary (dict "hsm" 2223) (dict "hsm" 2223 "etcd" 2379) }}
 ---
 # Gives each pod a DNS name. The members of etcd need these names before they are ready.
 apiVersion: v1

@@ -1,0 +1,58 @@
+{{- if not .Values.dev.enabled }}
+{{- $name := include "strongroom.name" . }}
+{{- $root := .Values.rootOfTrust }}
+{{- $s3 := .Values.backups.s3 }}
+{{- $answers := dict "ceremony" "/media/vault/roots" "ca" "/media/vault/ca" "admin_keys" "/media/vault/admins" "hsms" (list "POD_IP") "kms" "0.0.0.0" }}
+{{- $answers = merge $answers .Values.setup (dict "mode" "NON_FIPS" "root_of_trust" $root.kind "name" (printf "%s.%s.svc" $name .Release.Namespace)) }}
+{{- $options := list "--root-of-trust" $root.kind }}
+{{- $hasShares := not (has $root.kind (list "file" "passphrase")) }}
+{{- if ne $root.kind "file" }}{{ $_ := set $answers "hsm_passphrase_file" "/media/vault/unseal" }}{{ end }}
+{{- if $hasShares }}
+{{- $_ := set $answers "share_set" "/media/vault/shares" }}
+{{- $options = concat $options (list "--share-set" "/media/vault/shares") }}
+{{- end }}
+{{- if has $root.kind (list "pkcs11" "kms") }}
+{{- $_ := set $answers "external_key" (required "This root of trust needs rootOfTrust.externalKey." $root.externalKey) }}
+{{- $_ := set $answers "external_key_env" (default "none" $root.externalKeyEnv) }}
+{{- $options = concat $options (list "--external-key" $root.externalKey) }}
+{{- with $root.externalKeyEnv }}{{ $options = concat $options (list "--external-key-env" .) }}{{ end }}
+{{- else if or $root.externalKey $root.externalKeyEnv }}
+{{- fail "rootOfTrust.externalKey and externalKeyEnv are only for the kinds pkcs11 and kms." }}
+{{- end }}
+{{- $repository := list }}
+{{- if and $s3.location .Values.backups.claim }}
+{{- fail "Set either backups.claim or backups.s3.location." }}
+{{- else if $s3.location }}
+{{- $_ := required "Backups in S3 need backups.s3.secret." $s3.secret }}
+{{- $answers = merge $answers (dict "backups" $s3.location "s3_endpoint" $s3.endpoint "s3_region" $s3.region "s3_credentials" "/etc/backups/credentials") }}
+{{- $repository = list "--from" $s3.location "--s3-region" $s3.region "--s3-credentials" "/etc/backups/credentials" }}
+{{- if ne $s3.endpoint "amazon" }}{{ $repository = concat $repository (list "--s3-endpoint" $s3.endpoint) }}{{ end }}
+{{- else if .Values.backups.claim }}
+{{- $_ := set $answers "backups" "/backups" }}
+{{- $repository = list "--from" "/backups" }}
+{{- else }}
+{{- $_ := set $answers "backups" "none" }}
+{{- end }}
+{{- $etcd := include "strongroom.etcdEndpoints" . }}
+{{- $store := empty $etcd | ternary "SQLite" (include "strongroom.runsEtcd" . | empty | ternary "an existing etcd" "the chart's etcd") }}
+{{- with lookup "v1" "ConfigMap" .Release.Namespace (print $name "-hsm") }}
+{{- $before := default "the chart's etcd" .data.store }}
+{{- if ne $before $store }}{{ fail (printf "The records are in %s, but these values name %s. Restore a backup into a new release." $before $store) }}{{ end }}
+{{- end }}
+# The pods read `start` and `answers.json`. The script `ceremony` reads the other keys.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-hsm
+data:
+  {{- (.Files.Glob "files/*").AsConfig | nindent 2 }}
+  answers.json: {{ toPrettyJson $answers | quote }}
+  store: {{ quote $store }}
+  etcd: {{ quote $etcd }}
+  replicas: {{ quote .Values.replicas }}
+  root: {{ quote $root.kind }}
+  rootOptions: {{ join "\n" $options | quote }}
+  holders: {{ join "," $root.holders | quote }}
+  threshold: {{ ternary $root.threshold 0 $hasShares | quote }}
+  repositoryOptions: {{ join "\n" $repository | quote }}
+{{- end }}
