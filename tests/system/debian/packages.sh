@@ -33,7 +33,7 @@ removed() {
 
 ended() { none_runs /usr/lib/strongroom/; }
 
-from_repository() { (cd "$1" && bash -euxc "$(commands start/installing "Install from an apt repository" 1)"); }
+from_repository() { (cd "$1" && bash -euxc "$(commands reference/packages "Install from an apt repository" 1)"); }
 
 changed_repository() { # somebody without the key has changed the list of packages
     cp -r "$made/repository" /tmp/repository && sed -i 's/^Origin: .*/Origin: Other/' /tmp/repository/dists/stable/{In,}Release || return

@@ -56,7 +56,7 @@ END_OF_FILE
 }
 
 create() {
-    typing "$secret" "$(commands start/installing "Run it as a service" 1)" | tee "$scratch/created" && activate && sign
+    typing "$secret" "$(commands reference/packages "Run it as a service" 1)" | tee "$scratch/created" && activate && sign
 }
 
 second_hsm() { # with a passphrase of its own, which the service's credential does not have
@@ -65,7 +65,7 @@ second_hsm() { # with a passphrase of its own, which the service's credential do
 }
 
 start() {
-    typing "$secret" "$(commands start/installing "Run it as a service" 2)" && is_active &&
+    typing "$secret" "$(commands reference/packages "Run it as a service" 2)" && is_active &&
         until_true says "$first is active" state && sign
 }
 

@@ -24,7 +24,7 @@ internal static class HostCommand
         HelpName = "CLUSTER",
         Required = true,
     };
-    private static readonly Option<string?> Hsm = new("--hsm") { Description = "id of the new HSM (default: a random id)", HelpName = "HSM" };
+    private static readonly Option<string?> Hsm = new("--hsm") { Description = "HSM id; a new HSM gets a random one by default", HelpName = "HSM" };
     private static readonly Option<string> Application = FileOf("--application", "what `host enroll` wrote on the new machine");
     private static readonly Option<string> Admission = FileOf("--admission", "what `host admit` wrote on a machine of the cluster");
     private static readonly Option<string> Sha256 = new("--sha256")
