@@ -53,8 +53,8 @@ public sealed partial class ManualLinkTests
     [Fact]
     public void Every_test_that_the_threat_model_names_exists()
     {
-        var rules = File.ReadAllText(Path.Combine(Repository.Folder, "docs", "security/threat-model.md")).Split("## Rules", 2)[1];
-        var promises = rules + File.ReadAllText(Path.Combine(Repository.Folder, "docs", "security/promises.md"));
+        var rules = File.ReadAllText(Path.Combine(Repository.Folder, "docs", "internals/promises.md")).Split("## Rules", 2)[1];
+        var promises = rules + File.ReadAllText(Path.Combine(Repository.Folder, "docs", "internals/promises.md"));
         var named = TestName().Matches(promises).Select(match => match.Groups[1].Value).Distinct().ToArray();
         string[] folders = [Path.Combine(Repository.Folder, "tests"), Path.Combine(Repository.Folder, "native", "tests")];
         var sources = string.Concat(
