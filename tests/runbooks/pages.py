@@ -7,7 +7,7 @@ from pathlib import Path
 pages = Path(__file__).resolve().parents[2] / "docs" / "operate"
 entries = {
     entry.partition("\n")[0]: re.findall(r"^ *```\w*\n(.*?)^ *```$", entry, re.M | re.S)
-    for page in ("routine.md", "incidents.md")
+    for page in ("routine.md", "cluster-key.md", "incidents.md")
     for entry in (pages / page).read_text("utf-8").split("\n## ")[1:]
 }
 if sys.argv[1:]:

@@ -3,7 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
-/// <summary>Shares under a password and on a smart card, with the commands of docs/operate/roots-of-trust.md. A token of SoftHSM is the card.</summary>
+/// <summary>Shares under a password and on a smart card, with the commands of docs/reference/unsealing.md. A token of SoftHSM is the card.</summary>
 public sealed class ProtectedSharesTests : IDisposable
 {
     private const string Password = "the password of cem\n";
@@ -23,7 +23,7 @@ public sealed class ProtectedSharesTests : IDisposable
     [Fact]
     public void Hsm_is_unsealed_by_a_share_under_a_password_and_a_share_on_a_card()
     {
-        var card = ManualPage.Examples("operate/roots-of-trust.md", "Keep a share on a smart card");
+        var card = ManualPage.Examples("reference/unsealing.md", "Keep a share on a smart card");
         Shell($"pkcs11-tool --module $CARD --pin {SoftHsmToken.Pin} --keypairgen --key-type rsa:2048 --id 03\n{card[0].Text}").MustSucceed();
         using (var ceremony = Terminal("strongroom ceremony shares --out shares --threshold 2 --holders cem=password,dora=card:dora.der"))
         {
