@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Strongroom.Architecture.Tests;
 
-/// <summary>docs/operate/troubleshooting.md explains messages; each must still be one that a program prints.</summary>
+/// <summary>docs/reference/messages.md explains messages; each must still be one that a program prints.</summary>
 public sealed partial class TroubleshootingTests
 {
     private static readonly Lazy<string> Sources = new(() =>
@@ -17,7 +17,7 @@ public sealed partial class TroubleshootingTests
 
     public static TheoryData<string> Messages =>
         [
-            .. File.ReadLines(Path.Combine(Repository.Folder, "docs", "operate/troubleshooting.md"))
+            .. File.ReadLines(Path.Combine(Repository.Folder, "docs", "reference/messages.md"))
                 .Select(line => FirstColumn().Match(line))
                 .Where(row => row.Success)
                 .Select(row => row.Groups[1].Value),
