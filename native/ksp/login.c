@@ -5,6 +5,7 @@
 #include "credentials.h"
 #include "base/pbkdf2.h"
 #include "provider.h"
+#include "strongroom_vendor.h"
 #include "turn.h"
 
 enum { REFUSALS = 16, HASH_SIZE = 32, HASH_ROUNDS = 1000 };
@@ -91,7 +92,7 @@ static CK_RV try_once(CK_SESSION_HANDLE session, char *pin, int size, const BYTE
     return sr_refuse(CKR_PIN_INCORRECT,
                      "the HSM has refused this PIN before. It is not tried again, because five wrong attempts lock the "
                      "user. Run set_cloudhsm_credentials.exe with the right password");
-  CK_RV rv = C_Login(session, CKU_USER, (CK_UTF8CHAR_PTR)pin, size);
+  CK_RV rv = C_Login(session, CKU_SR_UNATTENDED_USER, (CK_UTF8CHAR_PTR)pin, size);
   if (rv == CKR_PIN_INCORRECT) {
     add(&saved, hash);
     if (!save_refusals(&saved)) add(&unsaved, hash);

@@ -9,6 +9,7 @@
 #include "errors.h"
 #include "base/log.h"
 #include "pool.h"
+#include "strongroom_vendor.h"
 
 enum { KEPT_SESSIONS = 64, PIN_SIZE = 257 };
 
@@ -78,7 +79,7 @@ static CK_RV log_in_with(CK_SESSION_HANDLE session, const char *pin, bool insist
   struct attempt attempt;
   switch (attempt_begin(&attempt, info.slotDescription, pin, insist)) {
     case ATTEMPT_PERMITTED:
-      rv = C_Login(session, CKU_USER, (CK_UTF8CHAR_PTR)pin, strlen(pin));
+      rv = C_Login(session, CKU_SR_UNATTENDED_USER, (CK_UTF8CHAR_PTR)pin, strlen(pin));
       if (rv == CKR_OK) accept_pin(pin);  // before the next thread's attempt can find the login
       attempt_end(&attempt, rv == CKR_PIN_INCORRECT);
       break;

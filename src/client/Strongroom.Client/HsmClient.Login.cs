@@ -34,6 +34,12 @@ public sealed partial class HsmClient
         var pin = PinOf(user, password);
         try
         {
+            var type = IsOfKeyStore ? UserType.UnattendedUser : UserType.User;
+            await SendAsync<LoginRequest, LoginReply>(new((ulong)type, pin), CancellationToken.None, number).InContext();
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserTypeInvalid)
+        {
+            // HSMs before 0.8.0 don't know the type with which all replicas count as one attempt.
             await SendAsync<LoginRequest, LoginReply>(new((ulong)UserType.User, pin), CancellationToken.None, number).InContext();
         }
         finally

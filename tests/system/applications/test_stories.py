@@ -112,6 +112,16 @@ def test_second_user_of_a_login_ends_without_harm(programs: Programs) -> None:
     programs.expect("sign", "ok")
 
 
+def test_replicas_with_an_old_password_dont_lock_their_user(programs: Programs, tmp_path: Path) -> None:
+    (tmp_path / "old").write_text("an-old-password")
+    for _ in range(6):
+        command = [*programs.processes[".NET"].args[:-1], tmp_path / "old"]
+        ended = subprocess.run(command, env=programs.deployment.variables, input="", capture_output=True, text=True, cwd=tmp_path)
+        assert "CKR_PIN_INCORRECT" in ended.stderr
+    assert not programs.locked()
+    programs.expect("second-user", "ok")
+
+
 def test_no_call_fails_while_the_hsms_restart_or_hang_in_turn(programs: Programs) -> None:
     programs.expect("busy 200", "ok")
     try:

@@ -117,7 +117,7 @@ public static class Doctor
                 ? new DoctorFinding($"{hsm.Hsm} serves at {hsm.Address}")
                 : new DoctorFinding(
                     $"{hsm.Hsm} is {hsm.State.ToText()}{(hsm.Cause.Length > 0 ? $": {hsm.Cause}" : "")}",
-                    NextCommand.For(status.Directory, hsm) is { Length: > 0 } command ? command : "docs/operate/troubleshooting.md explains the message.",
+                    NextCommand.For(status.Directory, hsm) is { Length: > 0 } command ? command : "docs/reference/messages.md explains the message.",
                     IsFault: true
                 )
                 {
@@ -257,7 +257,7 @@ public static class Doctor
         {
             yield return kms.IsServing
                 ? new DoctorFinding($"the KMS serves: {kms.Text}")
-                : new DoctorFinding($"the KMS does not serve: {kms.Text}", "docs/operate/troubleshooting.md explains the message.", IsFault: true)
+                : new DoctorFinding($"the KMS does not serve: {kms.Text}", "docs/reference/messages.md explains the message.", IsFault: true)
                 {
                     Summary = "The KMS does not serve.",
                 };

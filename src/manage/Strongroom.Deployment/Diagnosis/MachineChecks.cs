@@ -43,7 +43,7 @@ internal static unsafe partial class MachineChecks
             ? new DoctorFinding($"an HSM may lock its keys in memory (limit: {soft} bytes)")
             : new DoctorFinding(
                 $"only {soft} bytes of memory may be locked; an HSM needs {LockedMemory}",
-                "ulimit -l unlimited, or LimitMEMLOCK=infinity in the service's unit",
+                "ulimit -l unlimited, or LimitMEMLOCK=infinity in the service's unit, or --ulimit memlock=-1 for a container",
                 IsFault: true
             );
     }

@@ -127,7 +127,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Hsms = Split(text) }
         )
         {
-            Default = _ => $"{InitAnswers.Local} {InitAnswers.Local}",
+            Default = answers => answers.Machine is null ? $"{InitAnswers.Local} {InitAnswers.Local}" : null,
             Fault = text =>
                 Split(text) is not { Length: >= 1 and <= ClusterLimits.MaxHsms } addresses ? $"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs."
                 : addresses.FirstOrDefault(address => !IsAddress(address)) is { } wrong ? $"{wrong} is neither an IP address nor '{InitAnswers.Local}'."
@@ -179,7 +179,7 @@ internal static partial class InitQuestions
             (answers, text) => answers with { Kms = text }
         )
         {
-            Default = _ => InitAnswers.Local,
+            Default = answers => answers is { Machine: not null, Hsms: [var address, ..] } ? address : InitAnswers.Local,
             Fault = text => text == InitAnswers.None || IsAddress(text) ? null : $"{text} is neither an IP address nor 'local' or 'none'.",
         },
         new(

@@ -92,7 +92,7 @@ internal static class HealthCommand
             .Where(answer => answer.EarlierGcm is { Complete: false } or { Keys: > 0 })
             .Select(answer =>
                 answer.EarlierGcm!.Value.Complete
-                    ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {answer.EarlierGcm.Value.Keys} of the present keys, the last time on {Day(DateTimeOffset.FromUnixTimeSeconds((long)answer.EarlierGcm.Value.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/operate/upgrading.md"
+                    ? $"{answer.Health.Hsm}: an earlier release encrypted or wrapped by CKM_AES_GCM with {answer.EarlierGcm.Value.Keys} of the present keys, the last time on {Day(DateTimeOffset.FromUnixTimeSeconds((long)answer.EarlierGcm.Value.Last))}. If the program passed an IV of 12 zero bytes, as programs written for CloudHSM do, these messages can be compared and forged. The audit log does not record IVs, and knows nothing of uses before its first event. How to check and replace the keys: docs/security/advisories.md"
                     : $"{answer.Health.Hsm} is still looking in its audit log for keys that an earlier release used with CKM_AES_GCM. Ask again in some minutes"
             );
 

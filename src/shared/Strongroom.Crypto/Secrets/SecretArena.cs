@@ -198,7 +198,7 @@ public static unsafe partial class SecretArena
         }
 
         var softLimit = limit[0] == ulong.MaxValue ? "unlimited" : $"{limit[0] >> 10} KiB";
-        return $"RLIMIT_MEMLOCK is {softLimit}; it must be at least {Size >> 10} KiB (ulimit -l, or LimitMEMLOCK= of the service).";
+        return $"RLIMIT_MEMLOCK is {softLimit}; it must be at least {Size >> 10} KiB (ulimit -l, LimitMEMLOCK= of a service, or --ulimit memlock= of a container).";
     }
 
     [LibraryImport("libc", SetLastError = true)]
