@@ -2,6 +2,7 @@ using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Stores;
+using Strongroom.Kms.Throttling;
 using Strongroom.Kms.Trail;
 using Strongroom.Trail;
 

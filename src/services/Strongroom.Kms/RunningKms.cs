@@ -10,6 +10,7 @@ using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Materials;
 using Strongroom.Kms.Stores;
+using Strongroom.Kms.Throttling;
 using Strongroom.Kms.Trail;
 using Strongroom.Kms.Work;
 using Strongroom.Trail;

@@ -5,6 +5,7 @@ using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.KeyTokens.Ciphertexts;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Operations;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Development;

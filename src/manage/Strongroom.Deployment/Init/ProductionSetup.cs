@@ -6,6 +6,7 @@ using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;

@@ -8,25 +8,25 @@ internal static class CeremonyCommand
 {
     private static readonly Option<string> Out = new("--out")
     {
-        Description = "folder for the two roots",
+        Description = "folder for the two identity CAs",
         HelpName = "FOLDER",
         Required = true,
     };
     private static readonly Option<string> Organisation = new("--organisation")
     {
-        Description = "O= of the roots' names",
+        Description = "O= of the identity CAs' names",
         HelpName = "NAME",
         DefaultValueFactory = _ => "Strongroom",
     };
-    private static readonly Option<bool> NoPassphrase = new("--no-passphrase") { Description = "leave the roots' keys unencrypted (development)" };
+    private static readonly Option<bool> NoPassphrase = new("--no-passphrase") { Description = "leave the identity CAs' keys unencrypted (development)" };
     private static readonly Option<string?> PassphraseFile = new("--passphrase-file")
     {
-        Description = "file whose first line is the roots' passphrase (default: ask, or read standard input)",
+        Description = "file whose first line is the passphrase of the identity CAs (default: ask, or read standard input)",
         HelpName = "FILE",
     };
     private static readonly Option<string> Folder = new("--ceremony")
     {
-        Description = "folder of the two roots",
+        Description = "folder of the two identity CAs",
         HelpName = "FOLDER",
         Required = true,
     };
@@ -44,7 +44,7 @@ internal static class CeremonyCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("ceremony", "Make the two roots of the HSMs' identities, certify HSMs under them, and create key shares.")
+            new Command("ceremony", "Make the two identity CAs (roots), certify HSMs under them, and create key shares.")
             {
                 MakeRoots,
                 Certify,
@@ -68,7 +68,7 @@ internal static class CeremonyCommand
     private static Command Certify =>
         CommandLineOptions.Command(
             "certify",
-            "Certify an HSM's identity key under both roots.",
+            "Certify an HSM's identity key under both identity CAs.",
             "strongroom ceremony certify --ceremony /media/vault/roots --hsm .strongroom/hsms/hsm-abcdefghijk",
             CertifyAsync,
             Folder,

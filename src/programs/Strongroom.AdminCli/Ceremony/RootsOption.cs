@@ -8,12 +8,12 @@ internal static class RootsOption
 {
     private static readonly Option<string?> Folder = new("--ceremony")
     {
-        Description = "folder of the two roots (default: DIR/ceremony, or the folder used when the cluster's HSMs were created)",
+        Description = "folder of the two identity CAs (default: DIR/ceremony, or the folder used when the cluster's HSMs were created)",
         HelpName = "FOLDER",
     };
     private static readonly Option<string?> PassphraseFile = new("--ceremony-passphrase-file")
     {
-        Description = "file whose first line is the roots' passphrase (default: ask, or read standard input)",
+        Description = "file whose first line is the passphrase of the identity CAs (default: ask, or read standard input)",
         HelpName = "FILE",
     };
 

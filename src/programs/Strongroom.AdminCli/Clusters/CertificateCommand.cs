@@ -61,14 +61,14 @@ internal static class CertificateCommand
             ),
             CommandLineOptions.Command(
                 "renew-hsms",
-                "Certify the identities of this machine's HSMs again under the ceremony's roots. The HSMs keep serving.",
+                "Certify the identities of this machine's HSMs again under the identity CAs. The HSMs keep serving.",
                 "strongroom certificate renew-hsms --ceremony /media/vault/roots",
                 RenewHsmsAsync,
                 [.. common, Hsm, .. RootsOption.All]
             ),
             CommandLineOptions.Command(
                 "renew-roots",
-                "Extend the ceremony's two roots by 20 years from today. Their keys stay the same.",
+                "Extend the two identity CAs by 20 years from today. Their keys stay the same.",
                 "strongroom certificate renew-roots --ceremony /media/vault/roots",
                 RenewRootsAsync,
                 [.. common, .. RootsOption.All]

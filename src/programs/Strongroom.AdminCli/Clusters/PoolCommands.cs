@@ -25,7 +25,7 @@ internal static class PoolCommands
     public static Command Add() =>
         CommandLineOptions.Command(
             "add",
-            "Let the CloudHSM API create HSMs on another machine: CreateHsm for this zone then uses that machine. Works for clusters in etcd whose HSMs have no passphrase. Strongroom must be installed there, and this user must be allowed to run it.",
+            "Let the CloudHSM API create HSMs on another machine: CreateHsm for this zone then uses that machine. Works for clusters in etcd whose HSMs have the root of trust file. Strongroom must be installed there, and this user must be allowed to run it.",
             "strongroom hsm host add --zone b --address 10.0.0.12 --reach \"ssh strongroom@10.0.0.12\" --etcd-ca /etc/etcd/ca.crt --etcd-cert /etc/etcd/hsm-host.crt --etcd-key /etc/etcd/hsm-host.key",
             async (parsed, cancel) =>
             {

@@ -22,7 +22,7 @@ internal static class SettingCommand
                 "how soon every HSM refuses a revoked key, password or share: 1s to 1d. HSMs also keep serving this long while the store is unavailable",
             HelpName = "TIME",
         },
-        Switch("--auto-join", "whether HSMs that are certified under the cluster's roots can join and get its keys without an admin's approval"),
+        Switch("--auto-join", "whether HSMs that are certified under the cluster's identity CAs can join and get its keys without an admin's approval"),
         new("--kms-retention")
         {
             Description =

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Strongroom.CloudHsmApi.Backups.Retention;
 using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.Deployment.Backups.Creation;

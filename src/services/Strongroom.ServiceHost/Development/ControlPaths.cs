@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.ServiceHost.Development;

@@ -2,6 +2,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.KeyTokens.Ciphertexts;
 using Strongroom.Hsm.Objects;
 
 namespace Strongroom.Hsm.Tests.KeyTokens;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Ceremony;
 
-namespace Strongroom.Deployment.Endpoint;
+namespace Strongroom.Deployment.Certificates;
 
 /// <summary>The customer's own CA, which signs the certificates of clusters. It consists of customerCA.crt and customerCA.key in a folder.</summary>
 public sealed class CustomerAuthority(string folder)

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Files;
 
-namespace Strongroom.CloudHsmApi.Work;
+namespace Strongroom.CloudHsmApi.Backups.Retention;
 
 /// <summary>The only place that decides when one of the API's backups is deleted. Each decision is made again with the current records, in the change that carries it out.</summary>
 internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSteps regions, TimeProvider time, PassedTime passed, ILogger log)

@@ -1,6 +1,6 @@
 using Strongroom.Hsm.Keys;
 
-namespace Strongroom.Hsm.KeyTokens;
+namespace Strongroom.Hsm.KeyTokens.Ciphertexts;
 
 /// <summary>
 /// A ciphertext of a symmetric KMS key: format 1 (1 byte), key id (17), material id (32), salt (32), IV (12), the data encrypted with

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Strongroom.Kms;
+namespace Strongroom.Kms.Throttling;
 
 /// <summary>
 /// Limits how many calls per second an account can make, by operation. Each account and operation has a bucket that fills at the
