@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Client.Connections;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Client;
 

@@ -2,7 +2,6 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Init;

@@ -20,7 +20,8 @@ kubectl() {
         "exec -i") podman exec -i "$3.strongroom" "${@:5}" ;;
         exec*) podman exec "$2.strongroom" "${@:4}" ;;
         *) command kubectl "$@" ;;
-    esac && [[ -z ${INTERRUPT:-} || $* != *"$INTERRUPT"* ]]
+    esac || return
+    [[ -z ${INTERRUPT:-} || $* != *"$INTERRUPT"* ]] || { echo "connection lost" >&2 && return 1; }
 }
 export -f kubectl
 in_pod() { kubectl exec "$1" -- "${@:2}"; }
@@ -158,7 +159,7 @@ helm install strongroom2 "$CHART" --set "image=$IMAGE,replicas=2,etcd.endpoints=
 mkdir second single && cd second
 start_pods strongroom2-hsm-{0,1}
 for command in "strongroom init" "approve" "cat /tmp/admission" "host join"; do
-    ! INTERRUPT=$command ceremony --name strongroom2 create || fail "The ceremony has ignored the failure of $command."
+    INTERRUPT=$command refused "connection lost" ceremony --name strongroom2 create
     kill_pods strongroom2-hsm-1
     start_pods strongroom2-hsm-1
 done

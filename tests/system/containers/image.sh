@@ -39,7 +39,7 @@ first_start() {
 
 # The HSM and the endpoint share this network. 0x11ec is the number of X25519MLKEM768.
 agrees_on_ml_kem() { # PORT SCRIPT
-    "$root/tests/system/containers/tls_groups.py" "$1" podman exec strongroom bash -ec ". ./env; $2" >groups && [ "$(sort -u groups | tee /dev/stderr)" = 0x11ec ]
+    "$root/tests/system/containers/tls_groups.py" "$1" podman exec strongroom bash -ec ". ./env; $2" >groups && cat groups && [ "$(sort -u groups)" = 0x11ec ]
 }
 
 repairs_modes() {

@@ -71,7 +71,10 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         }
 
         var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode, time);
-        var hsm = await _provisioner.FindUnjoinedAsync(cluster, cancel) ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
+
+        // After a restart of the machine, the HSM of an earlier run is down.
+        var begun = cluster.Mode == DeployedCluster.UnknownMode ? Array.Find(new ClusterControl(layout).Hsms(cluster), one => !layout.HasJoined(one.Id)) : null;
+        var hsm = begun ?? await _provisioner.FindUnjoinedAsync(cluster, cancel) ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
         FipsFiles.Require(layout, hsm, options ?? [], OwnCommand.In(layout, "cluster delete", "--cluster", id.Value));
         if (root is not null && root != hsm.RootOfTrust)
         {

@@ -152,6 +152,14 @@ public sealed class KmipMigration
         var isNew = (await _target.CallAsync(secrets, Operation.Locate, KmipAttribute.Read(id).Write(_target.Version))).All(UniqueIdentifier) is [];
         if (isNew && _report.IsDryRun)
         {
+            foreach (var name in attributes.All.Where(one => one.Value.Tag == Name))
+            {
+                if ((await _target.CallAsync(secrets, Operation.Locate, name.Write(_target.Version))).All(UniqueIdentifier) is [var owner, ..])
+                {
+                    return new(MoveOutcome.Moved, $"the target may refuse it, because {owner.Text} has the same name there", NeedsOriginal: true);
+                }
+            }
+
             return new(MoveOutcome.Moved, "keeps its identifier");
         }
 
@@ -168,13 +176,18 @@ public sealed class KmipMigration
 
         // Get Attributes without names omits some attributes, and Get changes Fresh.
         var (copied, _) = await ReadAttributesAsync(_target, id, secrets);
+        if (!copied.Names.ToHashSet().SetEquals(attributes.Names))
+        {
+            return MoveResult.Failed("the copy has other names, so a search by name would find another key. Correct them with `strongroom kmip rename`");
+        }
+
         string[] differing =
         [
             .. attributes
                 .All.Where(one => one.Value.Tag == State || !(one.IsOfServer || one.Value.Tag is Fresh or Sensitive or Extractable or OriginalCreationDate))
                 .Where(one => !copied.All.Any(other => other.Name == one.Name && other.Value.Includes(one.Value)))
                 .Select(one => one.Name)
-                .Union(copied.Names.Except(attributes.Names).Select(_ => nameof(Name))),
+                .Distinct(),
         ];
         var outcome = isNew ? MoveOutcome.Moved : MoveOutcome.Present;
         return differing is []

@@ -34,6 +34,11 @@ internal static class KmipCommand
     };
     private static readonly Option<string?> Scope = new("--scope") { Description = "only the objects of this scope", HelpName = "SCOPE" };
     private static readonly Option<bool> Destroyed = new("--destroyed") { Description = "only destroyed objects, which can still be restored" };
+    private static readonly Option<string?> ScopeOfId = new("--scope")
+    {
+        Description = "the object's scope; needed if several scopes have this id",
+        HelpName = "SCOPE",
+    };
     private static readonly Option<string> Id = new("--id")
     {
         Description = "the object's id, as `kmip list-objects` shows it",
@@ -77,10 +82,18 @@ internal static class KmipCommand
                 CommandLineOptions.Json
             ),
             Of("list-objects", "List the keys and secrets of KMIP clients.", "--scope mysql", ListAsync, Scope, Destroyed, CommandLineOptions.Json),
-            Of("rename", "Replace the names of an object.", "--id ID --name master", RenameAsync, Id, NewNames),
-            Of("revoke", "Deactivate an object. Clients can still fetch it to read their data.", "--id ID --compromised", RevokeAsync, Id, Compromised),
-            Of("destroy", "Destroy an object. It can be restored for 30 days.", "--id ID", DestroyAsync, Id, Force),
-            Of("restore", "Undo the destruction of an object.", "--id ID --activate", RestoreAsync, Id, Activate, AllowGet, WithoutTakenNames),
+            Of("rename", "Replace the names of an object.", "--id ID --name master", RenameAsync, Id, ScopeOfId, NewNames),
+            Of(
+                "revoke",
+                "Deactivate an object. Clients can still fetch it to read their data.",
+                "--id ID --compromised",
+                RevokeAsync,
+                Id,
+                ScopeOfId,
+                Compromised
+            ),
+            Of("destroy", "Destroy an object. It can be restored for 30 days.", "--id ID", DestroyAsync, Id, ScopeOfId, Force),
+            Of("restore", "Undo the destruction of an object.", "--id ID --activate", RestoreAsync, Id, ScopeOfId, Activate, AllowGet, WithoutTakenNames),
         ];
         Array.ForEach(commands, group.Add);
         return ExampleHelp.Add(group, "strongroom kmip serve");
@@ -164,7 +177,16 @@ internal static class KmipCommand
     private static async Task RenameAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
         var names = Members.Array(parsed.GetValue(NewNames)!.Select(name => (JsonNode)name));
-        var renamed = await kms.CallJsonAsync("RenameKmipObject", new() { ["ObjectId"] = parsed.GetValue(Id), ["Names"] = names }, cancel);
+        var renamed = await kms.CallJsonAsync(
+            "RenameKmipObject",
+            new()
+            {
+                ["ObjectId"] = parsed.GetValue(Id),
+                ["Scope"] = parsed.GetValue(ScopeOfId),
+                ["Names"] = names,
+            },
+            cancel
+        );
         Screen.Done($"{renamed["ObjectId"]} of the scope {renamed["Scope"]} has these names: {Names(renamed, "Names").Text}");
     }
 
@@ -172,7 +194,12 @@ internal static class KmipCommand
     {
         var revoked = await kms.CallJsonAsync(
             "RevokeKmipObject",
-            new() { ["ObjectId"] = parsed.GetValue(Id), ["Compromised"] = parsed.GetValue(Compromised) },
+            new()
+            {
+                ["ObjectId"] = parsed.GetValue(Id),
+                ["Scope"] = parsed.GetValue(ScopeOfId),
+                ["Compromised"] = parsed.GetValue(Compromised),
+            },
             cancel
         );
         Screen.Done($"{revoked["ObjectId"]} of the scope {revoked["Scope"]} is {revoked["State"]}. Clients can still fetch it, so let them rotate their key");
@@ -180,9 +207,18 @@ internal static class KmipCommand
 
     private static async Task DestroyAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
-        var destroyed = await kms.CallJsonAsync("DestroyKmipObject", new() { ["ObjectId"] = parsed.GetValue(Id), ["Force"] = parsed.GetValue(Force) }, cancel);
+        var destroyed = await kms.CallJsonAsync(
+            "DestroyKmipObject",
+            new()
+            {
+                ["ObjectId"] = parsed.GetValue(Id),
+                ["Scope"] = parsed.GetValue(ScopeOfId),
+                ["Force"] = parsed.GetValue(Force),
+            },
+            cancel
+        );
         Screen.Done($"{destroyed["ObjectId"]} of the scope {destroyed["Scope"]} is destroyed. You can undo this until {Time(destroyed["DeletionDate"]).Text}:");
-        Screen.Command(OwnCommand.In(parsed.Layout(), "kmip restore", "--id", destroyed.Text("ObjectId")));
+        Screen.Command(OwnCommand.In(parsed.Layout(), "kmip restore", "--id", destroyed.Text("ObjectId"), "--scope", destroyed.Text("Scope")));
     }
 
     private static async Task RestoreAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
@@ -192,6 +228,7 @@ internal static class KmipCommand
             new()
             {
                 ["ObjectId"] = parsed.GetValue(Id),
+                ["Scope"] = parsed.GetValue(ScopeOfId),
                 ["Activate"] = parsed.GetValue(Activate),
                 ["AllowGet"] = parsed.GetValue(AllowGet),
                 ["KeepNames"] = !parsed.GetValue(WithoutTakenNames),
@@ -223,7 +260,7 @@ internal static class KmipCommand
         if (restored.Text("State") is "Deactivated" or "Compromised")
         {
             Screen.Line("Some clients accept only active keys. To undo the revocation too:");
-            Screen.Command(OwnCommand.In(parsed.Layout(), "kmip restore", "--id", restored.Text("ObjectId"), "--activate"));
+            Screen.Command(OwnCommand.In(parsed.Layout(), "kmip restore", "--id", restored.Text("ObjectId"), "--activate", "--scope", restored.Text("Scope")));
         }
     }
 }

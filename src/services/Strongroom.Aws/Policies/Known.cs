@@ -22,4 +22,7 @@ public enum Known
 
     /// <summary>The alias by which the call names its key, or that it uses none.</summary>
     Alias = 16,
+
+    /// <summary>The whole encryption context.</summary>
+    EncryptionContext = 32,
 }

@@ -77,6 +77,7 @@ internal static class UnknownValues
         OfCaller.Contains(key)
         || (known.HasFlag(Known.Session) && key.Equals("aws:userid", StringComparison.OrdinalIgnoreCase))
         || (known.HasFlag(Known.Alias) && key.Equals("kms:RequestAlias", StringComparison.OrdinalIgnoreCase))
+        || (known.HasFlag(Known.EncryptionContext) && key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase))
         || ConditionKeys.IsAlwaysAbsent(key)
         || (known.HasFlag(Known.Origin) && OfOrigin.Contains(key))
         || (known.HasFlag(Known.Resource) && (OfKey.Contains(key) || key.StartsWith("aws:ResourceTag/", StringComparison.OrdinalIgnoreCase)));

@@ -156,9 +156,11 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     }
 
     /// <summary>Whether a denial certainly keeps a KMIP client from an operation. See <see cref="RequireForKmip"/>.</summary>
-    public bool IsDeniedToKmip(AwsCall call, string operation, KeyView view, Outlook outlook)
+    /// <param name="context">That of one object. Null stands for any object of any scope.</param>
+    public bool IsDeniedToKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context)
     {
-        SetConditions(call, operation, view.Key.Record, null, null, view.Aliases);
+        var outlook = new Outlook(KeyPermissions.Facts | Known.Session | (context is null ? Known.None : Known.EncryptionContext), $"kms:{operation}");
+        SetConditions(call, operation, view.Key.Record, context, null, view.Aliases);
         var request = new PolicyRequest(OperationRule.Of(operation).Action, view.Key.Arn, call.Rights.Context);
         return call.Rights.Forecast(request.Action, request.Resource, outlook) == Decision.Denied
             || view.Key.Policy.For(outlook).Decide(call.Caller, request).IsDenied;

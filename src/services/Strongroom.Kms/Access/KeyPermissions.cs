@@ -108,7 +108,7 @@ internal sealed class KeyPermissions
             : Array.Empty<string>()
             let call = CallOf(new(client.Account, client.UserArn, client.UserId))
             let outlook = new Outlook(Facts | Known.Session, $"kms:{operation}")
-            where !_access.IsDeniedToKmip(call, operation, _view, outlook)
+            where !_access.IsDeniedToKmip(call, operation, _view, null)
             let denials = OpenConditions(call, outlook).SelectMany(source => source).Where(IsDenial)
             let words = string.Join("; ", denials.Prepend($"only for the KMIP objects of the scope {client.Scope}, as the user's policies allow"))
             select new KeyPermission(Shown(client.UserArn), $"The KMIP client {client.Name}", operation, words, client.Name + words);

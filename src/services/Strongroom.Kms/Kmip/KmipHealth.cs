@@ -7,6 +7,8 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>Finds out whether databases would get their keys. A database itself notices a fault only at its next start.</summary>
 internal sealed class KmipHealth(KmsState state, KeyAccess access, MissingObjects missing)
 {
+    private const int MaxTriedObjects = 100;
+
     /// <param name="users">Null if the server has no users. Permissions are then not checked.</param>
     public Trouble? FindTrouble(UserCalls? users) =>
         (missing.Cause ?? state.Kmip.Clients.GroupBy(client => client.Place).SelectMany(scope => CausesIn(scope, users)).FirstOrDefault()) is { } cause
@@ -31,7 +33,7 @@ internal sealed class KmipHealth(KmsState state, KeyAccess access, MissingObject
         }
     }
 
-    // False only if it is certain. One client without this permission can be intended.
+    // False only if the client can read none of the newest objects. One client or one object without this permission can be intended.
     private bool MayRead(KmipClient client, KnownKey key, UserCalls users)
     {
         var call = users.Begin(
@@ -42,6 +44,9 @@ internal sealed class KmipHealth(KmsState state, KeyAccess access, MissingObject
         );
         return client.HasUser(call)
             && Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => call.Rights.Forecast(action, "*", Known.Session) == Decision.Allowed)
-            && !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), new Outlook(KeyPermissions.Facts | Known.Session, "kms:Decrypt"));
+            && state
+                .Kmip.In(client.Place)
+                .Take(MaxTriedObjects)
+                .Any(one => !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), ObjectEncryption.ContextOf(one.Scope, one.Id)));
     }
 }

@@ -16,6 +16,14 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     // A data key encrypts only one message.
     private static readonly byte[] Nonce = new byte[Aead.NonceSize];
 
+    public static EncryptionContext ContextOf(KmipScope scope, string id) =>
+        EncryptionContext.Read(
+            new JsonObject
+            {
+                ["EncryptionContext"] = new JsonObject { ["kmip:scope"] = scope.Name, ["kmip:object"] = id },
+            }
+        );
+
     public async Task<ReadOnlyMemory<byte>> GenerateAsync(KmipCall call, string id, int length, CancellationToken cancel)
     {
         var (key, context) = Require(call.Call, call.Client.Place, "GenerateDataKey", call.Client.Key, id);
@@ -69,6 +77,14 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
         return moved;
     }
 
+    /// <summary>Encrypts and decrypts an object that is never stored.</summary>
+    public async Task TryKeyAsync(AwsCall call, KmipScope scope, string key, string id, CancellationToken cancel)
+    {
+        using var secrets = new KmipBatch();
+        var content = Ttlv.Of(KmipTag.OpaqueObject, Ttlv.Of(KmipTag.UniqueIdentifier, id));
+        await OpenAsync(call, await SealAsync(call, new(scope, id, default, key, [], []), content, secrets, cancel), secrets, cancel);
+    }
+
     private async Task<KmipObject> SealAsync(AwsCall call, KmipObject stored, Ttlv content, KmipBatch secrets, CancellationToken cancel)
     {
         var (key, context) = Require(call, stored.Scope, "GenerateDataKey", stored.Key, stored.Id);
@@ -99,12 +115,7 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
 
     private (KeyFleet.Sealed Key, byte[] Context) Require(AwsCall call, KmipScope scope, string operation, string keyId, string id)
     {
-        var context = EncryptionContext.Read(
-            new JsonObject
-            {
-                ["EncryptionContext"] = new JsonObject { ["kmip:scope"] = scope.Name, ["kmip:object"] = id },
-            }
-        );
+        var context = ContextOf(scope, id);
         var use = call with { Operation = operation, Rights = call.Rights.ForOtherResource() };
         var key = access.RequireForKmip(use, keyId, context);
         uses.Note(use, key);

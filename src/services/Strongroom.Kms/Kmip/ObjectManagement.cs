@@ -167,12 +167,16 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     private static Ttlv NameOf(string name) => Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, 1));
 
     // Returns the request's object, if the caller has the operation's permission for its scope.
-    private static KmipObject Find(AwsCall call, Func<string, KmipObject?> byId)
+    private KmipObject Find(AwsCall call, Func<string, KmipObject?> byId)
     {
-        var id = call.Input.Text("ObjectId");
-        var own = byId(id) is { } found && found.Scope == KmipScope.Of(call, found.Scope.Name) ? found : null;
+        var (id, named) = (call.Input.Text("ObjectId"), call.Input.OptionalText("Scope"));
+        var found = byId((named is null ? null : index.Object(KmipScope.Of(call, named), id)?.Id) ?? id);
+        var own = found is not null && found.Scope == KmipScope.Of(call, named ?? found.Scope.Name) ? found : null;
         KmipAccess.RequireOperator(call, own?.Scope);
-        return own ?? throw KmsErrors.NotFound($"There is no KMIP object {id} in {call.Region}.");
+        return own is null ? throw KmsErrors.NotFound($"There is no KMIP object {id} in {(named is null ? call.Region : $"the scope {named}")}.")
+            : named is null && index.Scopes.Any(other => other != own.Scope && other == KmipScope.Of(call, other.Name) && index.Object(other, id) is not null)
+                ? throw KmsErrors.Invalid($"Several scopes have an object with the identifier {id}. Name the scope with --scope.")
+            : own;
     }
 
     private async Task<KmipObject> ChangeAsync(AwsCall call, Action<KmipObject, AttributeSet> change, CancellationToken cancel)

@@ -65,6 +65,11 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
     private void RequireNew(ChangeSet set, KmipObject made, string keyOfScope)
     {
         missing.RequireNot(made.Scope, made.Identifier);
+        if (set.KmipObject(made.Id) is { } other && other.Scope != made.Scope)
+        {
+            throw Refusals.Of(Reason.GeneralFailure, "Another import of this identifier ran at the same time. Repeat the request.");
+        }
+
         if ((set.KmipObject(made.Id) ?? set.State.Kmip.Object(made.Scope, made.Identifier)) is not null)
         {
             throw Refusals.Of(

@@ -1,4 +1,3 @@
-using Strongroom.Aws.Policies;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Machines;
 
@@ -35,14 +34,12 @@ internal sealed class ScopeManagement(
         KmipAccess.RequireOperator(call, scope);
         await records.LookAsync();
         var key = RequireKeys(call, scope);
-        if (after is null && Index.KeysOf(scope).Any(other => other != key.Id))
+        if (after is null && Index.KeysOf(scope).Any(other => other != key.Id) && Index.ClientsOf(scope).Any())
         {
-            if (ClientsToMove(scope, key).FirstOrDefault(client => IsDenied(call, client, key.Id) && !IsDenied(call, client, client.Key)) is { } locked)
-            {
-                throw KmsErrors.Invalid(
-                    $"The client {locked.Name} would lose its objects, because a policy denies it {key.Arn}. Change that policy, or revoke the client."
-                );
-            }
+            var newId = Guid.NewGuid().ToString();
+            RequireAccess(call, scope, key, "Decrypt", Index.In(scope).Take(ObjectsOfCall).Select(one => (one.Id, (string?)one.Key)).Append((newId, null)));
+            RequireAccess(call, scope, key, "GenerateDataKey", [(newId, null)]);
+            await encryption.TryKeyAsync(call, scope, key.Id, newId, cancel);
 
             // The old key's policy no longer restricts the clients afterwards.
             await rights.RequireAsync($"move the KMIP scope {scope.Name} to {key.Arn}", cancel);
@@ -50,6 +47,7 @@ internal sealed class ScopeManagement(
         }
 
         KmipObject[] page = [.. Index.In(scope, after).Where(one => one.Key != key.Id).Take(ObjectsOfCall)];
+        RequireAccess(call, scope, key, "Decrypt", page.Select(one => (one.Id, (string?)one.Key)));
         foreach (var some in page.Chunk(ObjectsOfCommit))
         {
             List<KmipObject> moved = [];
@@ -95,12 +93,24 @@ internal sealed class ScopeManagement(
         : missing.Cause is { } cause ? throw new AwsException("KMSInvalidStateException", $"An object might stay under the old key: {cause}.")
         : access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
 
-    private bool IsDenied(AwsCall call, KmipClient client, string keyId)
+    // No client may lose an operation that it has under an object's present key. An object without a key stands for the client's next one.
+    private void RequireAccess(AwsCall call, KmipScope scope, KeyRecord key, string operation, IEnumerable<(string Id, string? Key)> objects)
     {
-        var user = new Caller(client.Account, client.UserArn, client.UserId);
-        var use = call with { Operation = "Decrypt", Input = [], Caller = user, Rights = call.Rights.Of(user) };
-        return records.State.Key(new KeyName(client.Region, keyId)) is { } key
-            && access.IsDeniedToKmip(use, "Decrypt", KeyView.Of(records.State, key), new Outlook(KeyPermissions.Facts | Known.Session, "kms:Decrypt"));
+        foreach (var client in Index.ClientsOf(scope))
+        {
+            var user = new Caller(client.Account, client.UserArn, client.UserId);
+            var use = call with { Operation = operation, Input = [], Caller = user, Rights = call.Rights.Of(user) };
+            if (objects.Any(one => IsDenied(one.Id, key.Id) && !IsDenied(one.Id, one.Key ?? client.Key)))
+            {
+                throw KmsErrors.Invalid(
+                    $"The client {client.Name} would lose its objects, because a policy denies it kms:{operation} with {key.Arn}. Change that policy, or revoke the client."
+                );
+            }
+
+            bool IsDenied(string id, string keyId) =>
+                records.State.Key(new KeyName(scope.Region, keyId)) is { } known
+                && access.IsDeniedToKmip(use, operation, KeyView.Of(records.State, known), ObjectEncryption.ContextOf(scope, id));
+        }
     }
 
     private IEnumerable<KmipClient> ClientsToMove(KmipScope scope, KeyRecord key) => Index.ClientsOf(scope).Where(client => client.Key != key.Id);

@@ -125,6 +125,8 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ti
         return (present ?? one).Deletion is not null ? $"{one.Id} is destroyed. To undo that, run: strongroom kmip restore --id {one.Id}"
             : lost is not [] ? $"{one.Id} has lost these names, because other objects have them now: {string.Join(", ", lost)}"
             : present is not null ? $"{one.Id} was not missing, and is unchanged."
+            : set.State.Kmip.KeysOf(one.Scope).Any(other => other != one.Key)
+                ? $"{one.Id} needs the scope's earlier KMS key {one.Key}. Enable that key, and repeat: strongroom kmip move-scope"
             : null;
     }
 

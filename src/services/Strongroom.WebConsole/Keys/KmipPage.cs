@@ -57,6 +57,7 @@ internal static class KmipPage
             new()
             {
                 ["ObjectId"] = visit.Id,
+                ["Scope"] = visit["item"] is { Length: > 0 } scope ? scope : null,
                 ["Activate"] = visit.IsSet("activate"),
                 ["KeepNames"] = true,
             }
@@ -107,7 +108,7 @@ internal static class KmipPage
         var restore = Form.Dialog(
             "Restore",
             "Restore this object?",
-            To("kmip/restore", id),
+            To("kmip/restore", ("id", id), ("item", one.Text("Scope"))),
             Hint($"Clients of the scope {one.Text("Scope")} can then fetch it again."),
             Field.Check("Also activate it, even if it was revoked", "activate")
         );

@@ -97,7 +97,9 @@ public sealed class FailedSyncTests : IDisposable
         using var hsm = new OwnHsm(_own);
         hsm.WaitFor("active");
         var library = _scratch["failing.so"];
-        Programs.Run("cc", ["-shared", "-fPIC", "-O1", "-o", library, Path.Combine(Programs.Repository, "tests", "support", "faults", "failing.c"), "-ldl"]).MustSucceed();
+        Programs
+            .Run("cc", ["-shared", "-fPIC", "-O1", "-o", library, Path.Combine(Programs.Repository, "tests", "support", "faults", "failing.c"), "-ldl"])
+            .MustSucceed();
         var cli = new CloudHsmCli.CommandLine(_own);
         var faulty = new Dictionary<string, string> { ["LD_PRELOAD"] = library, ["FAILING_ONCE"] = Order };
 

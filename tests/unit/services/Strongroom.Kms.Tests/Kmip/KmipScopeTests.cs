@@ -59,18 +59,59 @@ public sealed class KmipScopeTests : IAsyncLifetime
         Assert.Equal("", Trouble);
     }
 
-    [Fact]
-    public async Task Scope_does_not_move_to_a_key_that_its_clients_may_not_use()
+    [Theory]
+    [InlineData("Decrypt", """{"ArnLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/CLIENT"}}""", "ValidationException")]
+    [InlineData("Decrypt", """{"StringNotEquals":{"kms:EncryptionContext:kmip:scope":"another"}}""", "ValidationException")]
+    [InlineData("Decrypt", """{"StringEquals":{"kms:EncryptionContext:kmip:object":"OBJECT"}}""", "ValidationException")]
+    [InlineData("Decrypt", """{"StringNotEquals":{"kms:EncryptionContext:kmip:object":"OBJECT"}}""", "ValidationException")]
+    [InlineData("Decrypt", """{"ForAnyValue:StringEquals":{"kms:EncryptionContextKeys":"kmip:scope"}}""", "ValidationException")]
+    [InlineData("GenerateDataKey", """{"ArnLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/CLIENT"}}""", "ValidationException")]
+    [InlineData("Decrypt", """{"NotIpAddress":{"aws:SourceIp":"198.51.100.7"}}""", "AccessDeniedException")]
+    public async Task Scope_does_not_move_to_a_key_that_its_clients_may_not_use(string action, string condition, string refusal)
     {
         using var user = await KmipUser.CreateAsync(_world);
         var (id, key) = (await user.RegisterAsync(), await _world.KeyAsync());
-        var policy = $$"""
-            {"Statement":[{"Effect":"Allow","Principal":"*","Action":"kms:*","Resource":"*"},
-            {"Effect":"Deny","Principal":"*","Action":"kms:Decrypt","Resource":"*","Condition":{"ArnLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/{{user.Name}}"} } }]}
-            """;
-        _ = (await _world.CallAsync("PutKeyPolicy", new() { ["KeyId"] = key, ["Policy"] = policy })).Ok;
-        Assert.Equal("ValidationException", (await _world.CallAsync("MoveKmipScope", new() { ["Scope"] = user.Name, ["KeyId"] = key })).Result);
+        await DenyAsync(key, action, condition.Replace("CLIENT", user.Name, StringComparison.Ordinal).Replace("OBJECT", id.Text, StringComparison.Ordinal));
+        Assert.Equal(refusal, (await _world.CallAsync("MoveKmipScope", new() { ["Scope"] = user.Name, ["KeyId"] = key })).Result);
         Assert.Equal(Secret, await user.GetAsync(id));
+        Assert.Equal(Secret, await user.GetAsync(await user.RegisterAsync()));
+    }
+
+    [Theory]
+    [InlineData("StringEquals", true)]
+    [InlineData("StringNotEquals", false)]
+    public async Task Status_applies_conditions_on_the_scope(string comparison, bool isReported)
+    {
+        using var user = await KmipUser.CreateAsync(_world);
+        await user.RegisterAsync();
+        await DenyAsync(user.Key, "Decrypt", $$"""{"{{comparison}}":{"kms:EncryptionContext:kmip:scope":"{{user.Name}}"} }""");
+        Assert.Equal(isReported, Trouble.Contains(user.Name, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("DestroyKmipObject")]
+    [InlineData("RevokeKmipObject")]
+    [InlineData("RenameKmipObject")]
+    [InlineData("RestoreKmipObject")]
+    public async Task Identifier_of_two_scopes_needs_the_scope(string operation)
+    {
+        using KmipUser first = await KmipUser.CreateAsync(_world),
+            second = await KmipUser.CreateAsync(_world);
+        await first.ExpectAsync("OK", Operation.Import, Imported("1", Secret));
+        await second.ExpectAsync("OK", Operation.Import, Imported("1", Secret));
+        var request = new JsonObject
+        {
+            ["ObjectId"] = "1",
+            ["Force"] = true,
+            ["Compromised"] = true,
+            ["Names"] = new JsonArray("new"),
+        };
+        Assert.Equal("ValidationException", (await _world.CallAsync(operation, request)).Result);
+        foreach (var scope in (string[])[second.Name, first.Name])
+        {
+            request["Scope"] = scope;
+            Assert.Equal(scope, (string?)(await _world.CallAsync(operation, request)).Ok["Scope"]);
+        }
     }
 
     [Fact]
@@ -119,5 +160,14 @@ public sealed class KmipScopeTests : IAsyncLifetime
         }
 
         Assert.Contains("kmip-objects/lost", Trouble, StringComparison.Ordinal);
+    }
+
+    private async Task DenyAsync(string key, string action, string condition)
+    {
+        var policy = $$"""
+            {"Statement":[{"Effect":"Allow","Principal":"*","Action":"kms:*","Resource":"*"},
+            {"Effect":"Deny","Principal":"*","Action":"kms:{{action}}","Resource":"*","Condition":{{condition}} }]}
+            """;
+        _ = (await _world.CallAsync("PutKeyPolicy", new() { ["KeyId"] = key, ["Policy"] = policy })).Ok;
     }
 }
