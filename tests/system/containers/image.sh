@@ -58,7 +58,7 @@ unseals() {
 }
 
 publishes_a_port() {
-    page use/tests 'run ' >dev.log 2>&1 &
+    page use/tests 'run --rm' >dev.log 2>&1 &
     eventually curl -fsS http://127.0.0.1:4566/_strongroom/health && eventually grep -E '^hsm-\w+  ' dev.log && podman stop --all && wait $!
 }
 
