@@ -15,6 +15,9 @@ sdk() { DOTNET_EnableWriteXorExecute=0 DOTNET_gcConcurrent=0 DOTNET_ThreadPool_U
 say() { printf '%s\n' "strongroom: $*" >&2; }
 fail() { say "$@"; exit 1; }
 
+# The commit's hash ends with -dirty if files were changed since.
+source_commit() { git -C "$root" describe --always --dirty --abbrev=40 --exclude '*' 2>/dev/null || echo unknown; }
+
 require_sdk() {
     if ! command -v dotnet >/dev/null; then
         say "the .NET 10 SDK is not installed, or not on PATH."

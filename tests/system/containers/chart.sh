@@ -99,6 +99,7 @@ encrypt "${hsms[1]}"
 decrypts "${hsms[@]}"
 ls vault/{roots,ca,admins}/* clients/{app.env,customerCA.crt}
 ceremony create
+(mkdir empty && cd empty && refused "not created in this folder" ceremony create)
 refused "has a cluster" ceremony restore
 refused "production cluster" helm upgrade strongroom "$CHART" --reuse-values --set dev.enabled=true
 refused "The records are in" helm upgrade strongroom "$CHART" --reuse-values --set replicas=1
@@ -128,7 +129,7 @@ for pod in "${hsms[@]}"; do
 done
 podman run --rm --user 0 --dns $DNS --dns-search cluster.local --volume "$work/clients:/clients:ro" --workdir /clients "$IMAGE" bash -ec "
     $(grep -o 'configure-pkcs11 [^`]*' "$repository/docs/operate/helm.md" | sed "s/NAMESPACE/$NAMESPACE/")"'
-    eval "$(grep STRONGROOM_PIN= app.env)"
+    . ./app.env
     pkcs11-tool --module /usr/lib/strongroom/libstrongroom_pkcs11.so --login --pin env:STRONGROOM_PIN --keypairgen --key-type EC:prime256v1'
 
 HSM=$(ls "$ENGINE/claims/data-${hsms[0]}/deployment/hsms")
@@ -172,6 +173,10 @@ say "One pod with shares and one user (after $SECONDS s)"
 cd ../single
 helm install strongroom3 "$CHART" --set "image=$IMAGE,replicas=1,rootOfTrust.kind=shares,servers.runAsUser=null,podSecurityContext.runAsUser=1000660000"
 start_pods strongroom3-hsm-0
+INTERRUPT="strongroom init" refused "connection lost" ceremony --name strongroom3 create
+mv vault/admins/bob.key .
+refused "bob.key is missing" ceremony --name strongroom3 create
+mv bob.key vault/admins
 ceremony --name strongroom3 create
 encrypt strongroom3-hsm-0
 kill_pods strongroom3-hsm-0

@@ -35,6 +35,7 @@ spec:
           env:
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: STRONGROOM_DIR, value: {{ $dir }} }
+            - { name: CREDENTIALS_DIRECTORY, value: /etc/credentials } # platforms add their own mounts below /run/secrets
             {{- if $serversUser }}
             - { name: STRONGROOM_SERVERS_USER, value: {{ quote $serversUser }} }
             {{- end }}
@@ -61,7 +62,7 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /var/lib/strongroom }
             - { name: chart, mountPath: /etc/chart, readOnly: true }
-            - { name: passphrase, mountPath: /run/secrets, readOnly: true }
+            - { name: passphrase, mountPath: /etc/credentials, readOnly: true }
             - { name: vault, mountPath: /media/vault }
             - { name: tmp, mountPath: /tmp }
             {{- if $etcd }}

@@ -49,6 +49,17 @@ data:
   answers.json: {{ toPrettyJson $answers | quote }}
   store: {{ quote $store }}
   etcd: {{ quote $etcd }}
+  etcdState: {{ .Values.etcd.initialClusterState }}
+  files: |
+    roots/owner-root.key
+    roots/manufacturer-root.key
+    ca/customerCA.key
+    {{- range .Values.setup.admins }}
+    admins/{{ . }}.key
+    {{- end }}
+    {{- if $repository }}
+    backups.key
+    {{- end }}
   replicas: {{ quote .Values.replicas }}
   root: {{ quote $root.kind }}
   rootOptions: {{ join "\n" $options | quote }}

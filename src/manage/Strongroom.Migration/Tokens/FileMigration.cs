@@ -41,7 +41,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             var (key, isMoved) = (keys[Convert.ToHexString(publicKey)].FirstOrDefault(), _names.TryGetValue(Convert.ToHexString(publicKey), out var names));
             var (label, id) = isMoved
                 ? names
-                : (options.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false)), KeyImporter.IdOf(publicKey));
+                : await FindNamesAsync(publicKey)
+                    ?? (options.Prefix + (key?.Label ?? certificate.GetNameInfo(X509NameType.SimpleName, false)), KeyImporter.IdOf(publicKey));
             report.Add(
                 "certificate",
                 label,
@@ -116,14 +117,33 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         var stored = TokenObject.Read(token, handle);
         var hasId = stored.Attributes[Id] is not [] || report.IsDryRun || TryGiveId(stored, id);
         _names[name] = (LabelOf(handle), stored.Attributes[Id] is [_, ..] own ? own : id);
+        var missing = (stored with { Attributes = UsesOf(key) }).UsesMissingIn(stored).ToArray();
         string[] details =
         [
             $"verified by {(signs ? "a signature" : "its public key")}{OtherLabel(handle, label)}",
-            .. (stored with { Attributes = UsesOf(key) }).UsesMissingIn(stored).Select(use => $"it does not permit {use}"),
+            .. missing.Select(use => $"it does not permit {use}"),
             .. clear.Notes,
             $"{(hasId ? "" : "the HSM refuses to give it the ")}id {Convert.ToHexStringLower(_names[name].Id)}",
         ];
-        return new(found is null ? MoveOutcome.Moved : MoveOutcome.Present, string.Join("; ", details));
+        return new(
+            found is null ? MoveOutcome.Moved : MoveOutcome.Present,
+            string.Join("; ", details),
+            NeedsOriginal: missing.Contains(key.Type == Ckk.EcMontgomery ? Derive : Sign)
+        );
+    }
+
+    // Returns the label and the id of a private key that an earlier command has stored.
+    private async Task<(string Label, byte[] Id)?> FindNamesAsync(byte[] publicKey)
+    {
+        if (await KeyImporter.FindPrivateKeyAsync(_target, publicKey) is not { } handle)
+        {
+            return null;
+        }
+
+        var (stored, id) = (TokenObject.Read(token, handle), KeyImporter.IdOf(publicKey));
+        return stored.Attributes[Id] is [_, ..] own ? (LabelOf(handle), own)
+            : report.IsDryRun || TryGiveId(stored, id) ? (LabelOf(handle), id)
+            : null;
     }
 
     // `key import` sets no id, but Java finds a key's certificate only by it.

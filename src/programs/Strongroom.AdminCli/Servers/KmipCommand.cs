@@ -202,7 +202,9 @@ internal static class KmipCommand
             },
             cancel
         );
-        Screen.Done($"{revoked["ObjectId"]} of the scope {revoked["Scope"]} is {revoked["State"]}. Clients can still fetch it, so let them rotate their key");
+        Screen.Done(
+            $"{revoked["ObjectId"]} of the scope {revoked["Scope"]} is {revoked["State"]}. Revoking does not stop Get, so let its clients rotate their key"
+        );
     }
 
     private static async Task DestroyAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
@@ -237,7 +239,7 @@ internal static class KmipCommand
         );
         if (!restored.Flag("ForbidsGet"))
         {
-            Screen.Done($"{restored["ObjectId"]} is available in the scope {restored["Scope"]}, with the state {restored["State"]}");
+            Screen.Done($"{restored["ObjectId"]} is restored in the scope {restored["Scope"]}, with the state {restored["State"]}");
         }
         else if (parsed.GetValue(AllowGet))
         {

@@ -101,14 +101,16 @@ internal static class ImportKeyCommands
 
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
-        var stored = await new KeyImporter(new SessionTarget(session, cluster.Login!.Name, call.Cancel), key).StoreAsync(template, publicTemplate);
+        var importer = new KeyImporter(new SessionTarget(session, cluster.Login!.Name, call.Cancel), key);
+        var stored = await importer.StoreAsync(template, publicTemplate);
         var answer = new JsonObject { ["key"] = await KeyView.ReadAsync(session, stored.Key, call.Cancel) };
         if (stored.PublicKey is { } publicKey)
         {
             answer["public_key"] = await KeyView.ReadAsync(session, publicKey, call.Cancel);
         }
 
-        if ((stored.IsNew ? key.Notes : ["the HSM already had this key with this label", .. key.Notes]) is [_, ..] notes)
+        string[] ofKey = [.. key.Notes, .. await importer.DescribeOthersAsync(stored.Key)];
+        if ((stored.IsNew ? ofKey : ["the HSM already had this key with this label", .. ofKey]) is [_, ..] notes)
         {
             answer["notes"] = new JsonArray([.. notes.Select(note => JsonValue.Create(note))]);
         }

@@ -18,9 +18,12 @@ public sealed class UnknownCallers(string user, string region)
     {
         foreach (var key in record.Users.SelectMany(one => one.Keys))
         {
-            _issued.TryAdd(key.Id, true);
+            _issued.TryAdd(Unquoted(key.Id), true);
         }
     }
+
+    // Scripts easily leave quotes or blanks around an access key.
+    private static string Unquoted(string id) => string.Concat(id.Where(char.IsAsciiLetterOrDigit));
 
     /// <summary>Returns null if the request must be checked as usual. That includes disabled access keys and expired sessions.</summary>
     internal (Credential Credential, string Region)? Admit(HttpRequest http, bool mayBePresigned, KnownIdentities known, SessionTokens sessions)
@@ -32,7 +35,7 @@ public sealed class UnknownCallers(string user, string region)
         Note(known.Record);
         var users = known.Record.Users;
         var isKnown =
-            (signed is not null && (UniqueId.IsIssued(signed.AccessKeyId) || _issued.ContainsKey(signed.AccessKeyId)))
+            (signed is not null && Unquoted(signed.AccessKeyId) is var id && (UniqueId.IsIssued(id) || _issued.ContainsKey(id)))
             || ((signed?.Token ?? http.Headers["X-Amz-Security-Token"].FirstOrDefault()) is { } token && sessions.IsIssued(token));
         var keys = users.Where(one => one.Account == known.Record.Accounts[0] && one.Name == user).SelectMany(one => one.Keys);
         return !isKnown && keys.Select(key => known.FindKey(key.Id)).FirstOrDefault(found => found is not null) is { } credential

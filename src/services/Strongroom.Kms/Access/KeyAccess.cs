@@ -157,13 +157,26 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
     /// <summary>Whether a denial certainly keeps a KMIP client from an operation. See <see cref="RequireForKmip"/>.</summary>
     /// <param name="context">That of one object. Null stands for any object of any scope.</param>
-    public bool IsDeniedToKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context)
+    public bool IsDeniedToKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context) =>
+        ForecastKmip(call, operation, view, context) is null;
+
+    /// <summary>Returns the denials that depend on the call, such as on its address. Returns null if a denial is certain.</summary>
+    public IEnumerable<string>? ForecastKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context)
     {
         var outlook = new Outlook(KeyPermissions.Facts | Known.Session | (context is null ? Known.None : Known.EncryptionContext), $"kms:{operation}");
         SetConditions(call, operation, view.Key.Record, context, null, view.Aliases);
         var request = new PolicyRequest(OperationRule.Of(operation).Action, view.Key.Arn, call.Rights.Context);
-        return call.Rights.Forecast(request.Action, request.Resource, outlook) == Decision.Denied
-            || view.Key.Policy.For(outlook).Decide(call.Caller, request).IsDenied;
+        return
+            call.Rights.Forecast(request.Action, request.Resource, outlook) == Decision.Denied
+            || view.Key.Policy.For(outlook).Decide(call.Caller, request).IsDenied
+            ? null
+            :
+            [
+                .. call
+                    .Rights.DescribeOpen(outlook, request)
+                    .Concat(view.Key.Policy.DescribeOpen(call.Caller, outlook, request))
+                    .Where(KeyPermissions.IsDenial),
+            ];
     }
 
     private string? Refuse(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias)

@@ -114,7 +114,7 @@ internal sealed class KeyPermissions
             select new KeyPermission(Shown(client.UserArn), $"The KMIP client {client.Name}", operation, words, client.Name + words);
     }
 
-    private static bool IsDenial(string words) => words.StartsWith("not ", StringComparison.Ordinal);
+    public static bool IsDenial(string words) => words.StartsWith("not ", StringComparison.Ordinal);
 
     private KeyPermission? Find(Caller caller, OperationRule rule, Known known)
     {

@@ -76,7 +76,10 @@ internal static class KmipAccess
         call.Call.Rights.Require($"kmip:{operation}", call.Client.Place.ArnOf(id));
         return found is null ? throw Refusals.Of(Reason.ItemNotFound, $"The scope {call.Client.Scope} has no object {id}.")
             : found.Deletion is null || operation is Operation.GetAttributes or Operation.GetAttributeList or Operation.Revoke ? found
-            : throw Refusals.Of(Reason.ObjectDestroyed, $"The object was destroyed. An operator can undo this: strongroom kmip restore --id {found.Id}");
+            : throw Refusals.Of(
+                Reason.ObjectDestroyed,
+                $"The object was destroyed. An operator can undo this: strongroom kmip restore --id {found.Id} --scope {found.Scope.Name}"
+            );
     }
 
     /// <summary>Checks again in a transaction. Returns the newest version of the request's object.</summary>

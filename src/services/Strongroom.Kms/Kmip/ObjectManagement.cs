@@ -16,14 +16,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             throw KmsErrors.Invalid($"{name} is one of PyKMIP's default names, which are not unique. Choose another one.");
         }
 
-        if (index.Named(client.Place, name) is [var newest, ..] namesakes && Array.TrueForAll(namesakes, one => one.Deletion is not null))
-        {
-            throw new AwsException(
-                "AlreadyExistsException",
-                $"The destroyed object {newest.Id} had this name, and data may still need it. Restore it, or choose another name."
-            );
-        }
-
+        RequireNoDestroyedOwner(client.Place, name);
         Ttlv[] kind =
         [
             Ttlv.Of(KmipTag.ObjectType, ObjectType.SymmetricKey),
@@ -84,9 +77,14 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         Show(
             await ChangeAsync(
                 call,
-                (_, attributes) =>
+                (old, attributes) =>
                 {
                     var names = call.Input.Texts("Names");
+                    foreach (var added in names.Except(old.Names))
+                    {
+                        RequireNoDestroyedOwner(old.Scope, added);
+                    }
+
                     attributes.RemoveNames([.. attributes.Names.Except(names)]);
                     attributes.Include([.. names.Except(attributes.Names).Select(NameOf).Select(KmipAttribute.Read)]);
                 },
@@ -165,6 +163,17 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     private static JsonArray Texts(string[] texts) => Members.Array(texts.Select(text => (JsonNode)text));
 
     private static Ttlv NameOf(string name) => Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, 1));
+
+    private void RequireNoDestroyedOwner(KmipScope scope, string name)
+    {
+        if (index.Named(scope, name) is [var newest, ..] namesakes && Array.TrueForAll(namesakes, one => one.Deletion is not null))
+        {
+            throw new AwsException(
+                "AlreadyExistsException",
+                $"The destroyed object {newest.Id} had this name, and data may still need it. Restore it, or choose another name. To free the name, rename that object."
+            );
+        }
+    }
 
     // Returns the request's object, if the caller has the operation's permission for its scope.
     private KmipObject Find(AwsCall call, Func<string, KmipObject?> byId)

@@ -16,6 +16,7 @@ internal sealed class ScopeManagement(
     // Five of the largest objects fit into a transaction.
     private const int ObjectsOfCommit = 5,
         ObjectsOfCall = 50,
+        ObjectsCheckedFirst = 5000,
         ClientsOfCommit = 100;
 
     private KmipIndex Index => records.State.Kmip;
@@ -37,8 +38,15 @@ internal sealed class ScopeManagement(
         if (after is null && Index.KeysOf(scope).Any(other => other != key.Id) && Index.ClientsOf(scope).Any())
         {
             var newId = Guid.NewGuid().ToString();
-            RequireAccess(call, scope, key, "Decrypt", Index.In(scope).Take(ObjectsOfCall).Select(one => (one.Id, (string?)one.Key)).Append((newId, null)));
+            RequireAccess(
+                call,
+                scope,
+                key,
+                "Decrypt",
+                Index.In(scope).Take(ObjectsCheckedFirst).Select(one => (one.Id, (string?)one.Key)).Append((newId, null))
+            );
             RequireAccess(call, scope, key, "GenerateDataKey", [(newId, null)]);
+            RequireAccess(call, scope, key, "GenerateDataKeyPair", [(newId, null)]);
             await encryption.TryKeyAsync(call, scope, key.Id, newId, cancel);
 
             // The old key's policy no longer restricts the clients afterwards.
@@ -93,23 +101,30 @@ internal sealed class ScopeManagement(
         : missing.Cause is { } cause ? throw new AwsException("KMSInvalidStateException", $"An object might stay under the old key: {cause}.")
         : access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
 
-    // No client may lose an operation that it has under an object's present key. An object without a key stands for the client's next one.
+    // No client may risk losing an operation that it has under an object's present key. An object without a key stands for the client's next one.
     private void RequireAccess(AwsCall call, KmipScope scope, KeyRecord key, string operation, IEnumerable<(string Id, string? Key)> objects)
     {
         foreach (var client in Index.ClientsOf(scope))
         {
             var user = new Caller(client.Account, client.UserArn, client.UserId);
             var use = call with { Operation = operation, Input = [], Caller = user, Rights = call.Rights.Of(user) };
-            if (objects.Any(one => IsDenied(one.Id, key.Id) && !IsDenied(one.Id, one.Key ?? client.Key)))
+            foreach (var (id, present) in objects)
             {
-                throw KmsErrors.Invalid(
-                    $"The client {client.Name} would lose its objects, because a policy denies it kms:{operation} with {key.Arn}. Change that policy, or revoke the client."
-                );
+                if (Forecast(id, present ?? client.Key) is { } before && Forecast(id, key.Id)?.Except(before).ToArray() is var added and not [])
+                {
+                    var cause = added is null
+                        ? $"a policy denies it kms:{operation} with {key.Arn}. Change that policy, or revoke the client"
+                        : $"it may use {key.Arn}, but {added[0]}. Add this denial only after the move, or first to the old key too";
+                    throw KmsErrors.Invalid(
+                        $"The client {client.Name} could lose its objects, because {cause}. The scope's keys now: {string.Join(", ", Index.KeysOf(scope))}."
+                    );
+                }
             }
 
-            bool IsDenied(string id, string keyId) =>
+            IEnumerable<string>? Forecast(string id, string keyId) =>
                 records.State.Key(new KeyName(scope.Region, keyId)) is { } known
-                && access.IsDeniedToKmip(use, operation, KeyView.Of(records.State, known), ObjectEncryption.ContextOf(scope, id));
+                    ? access.ForecastKmip(use, operation, KeyView.Of(records.State, known), ObjectEncryption.ContextOf(scope, id))
+                    : [];
         }
     }
 

@@ -16,6 +16,19 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     /// <summary>An id for a key pair and its certificates.</summary>
     public static byte[] IdOf(byte[] publicKey) => SHA256.HashData(publicKey)[..IdLength];
 
+    /// <summary>Returns a stored private key that belongs to a certificate's public key, or null.</summary>
+    public static async Task<ulong?> FindPrivateKeyAsync(IImportTarget target, byte[] publicKey)
+    {
+        try
+        {
+            return await target.FindAsync([Number(Cka.Class, Cko.PrivateKey), .. PublicKeyDer.AttributesOf(publicKey)]) is [var first, ..] ? first : null;
+        }
+        catch (Exception unknown) when (unknown is KeyFileException || KeyFileReader.IsDamage(unknown))
+        {
+            return null; // the HSM has no keys of this algorithm
+        }
+    }
+
     /// <summary>Returns the stored key, or null. Secret keys are not recognized, because their check values are too short to prove equality.</summary>
     /// <exception cref="KeyFileException">The stored key lacks a required attribute.</exception>
     public Task<ulong?> FindAsync(ImportTemplate wanted) => FindAsync(key.Class, wanted);
@@ -51,6 +64,31 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         }
 
         async Task<WireAttribute> NameAsync(ulong type) => found is { } stored ? new(type, await target.ReadAsync(stored, type)) : wanted[type];
+    }
+
+    /// <summary>Names the stored keys that make an imported private key ambiguous, or that are copies of it with their own attributes.</summary>
+    public async Task<List<string>> DescribeOthersAsync(ulong stored)
+    {
+        List<string> notes = [];
+        if (key.PublicKey is null)
+        {
+            return notes;
+        }
+
+        WireAttribute[] ofClass = [Number(Cka.Class, key.Class), new(Cka.Token, new byte[] { 1 })];
+        var copies = await target.FindAsync([.. ofClass, .. _values]);
+        foreach (var copy in copies.Where(copy => copy != stored))
+        {
+            var label = System.Text.Encoding.UTF8.GetString(await target.ReadAsync(copy, Cka.Label));
+            notes.Add($"the HSM also has this key as {label}{(await target.ReadAsync(copy, Cka.Extractable) is [not 0] ? ", which is extractable" : "")}");
+        }
+
+        if ((await target.FindAsync([.. ofClass, new(Cka.Label, await target.ReadAsync(stored, Cka.Label))])).Except(copies).Any())
+        {
+            notes.Add("another private key has this label, so programs that search by it can get either. Rename or delete one");
+        }
+
+        return notes;
     }
 
     internal static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));

@@ -42,15 +42,16 @@ public sealed class StrongroomProcessTests
         var user = await strongroom.Server.PutUserAsync("app", """{"Statement":{"Effect":"Allow","Action":"kms:CreateKey","Resource":"*"}}""", Cancel);
         Assert.Equal("InvalidSignatureException", await CreateAsync("wrong"));
         Assert.Null(await CreateAsync(user.SecretAccessKey));
+        Assert.Equal("UnrecognizedClientException", await CreateAsync(user.SecretAccessKey, quote: "'"));
         await Assert.ThrowsAsync<HttpRequestException>(() => strongroom.Server.PutUserAsync("app", "{", Cancel));
         await strongroom.Server.PutUserAsync("app", cancel: Cancel);
         Assert.Equal("AccessDeniedException", await CreateAsync(user.SecretAccessKey));
         await strongroom.Server.ResetAsync(Cancel);
         Assert.Equal("UnrecognizedClientException", await CreateAsync(user.SecretAccessKey));
 
-        async Task<string?> CreateAsync(string secret)
+        async Task<string?> CreateAsync(string secret, string quote = "")
         {
-            using var kms = Connect(strongroom, user.AccessKeyId, secret);
+            using var kms = Connect(strongroom, quote + user.AccessKeyId + quote, secret);
             return ((AmazonKeyManagementServiceException?)await Record.ExceptionAsync(() => kms.CreateKeyAsync(new(), Cancel)))?.ErrorCode;
         }
     }

@@ -66,7 +66,10 @@ public sealed class KmipScopeTests : IAsyncLifetime
     [InlineData("Decrypt", """{"StringNotEquals":{"kms:EncryptionContext:kmip:object":"OBJECT"}}""", "ValidationException")]
     [InlineData("Decrypt", """{"ForAnyValue:StringEquals":{"kms:EncryptionContextKeys":"kmip:scope"}}""", "ValidationException")]
     [InlineData("GenerateDataKey", """{"ArnLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/CLIENT"}}""", "ValidationException")]
-    [InlineData("Decrypt", """{"NotIpAddress":{"aws:SourceIp":"198.51.100.7"}}""", "AccessDeniedException")]
+    [InlineData("Decrypt", """{"NotIpAddress":{"aws:SourceIp":"127.0.0.1"}}""", "ValidationException")]
+    [InlineData("Decrypt", """{"DateGreaterThan":{"aws:CurrentTime":"2020-01-01T00:00:00Z"}}""", "ValidationException")]
+    [InlineData("GenerateDataKeyPair", """{"ArnLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/CLIENT"}}""", "ValidationException")]
+    [InlineData("Decrypt", """{"ArnNotLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/CLIENT"}}""", "AccessDeniedException")]
     public async Task Scope_does_not_move_to_a_key_that_its_clients_may_not_use(string action, string condition, string refusal)
     {
         using var user = await KmipUser.CreateAsync(_world);
@@ -112,6 +115,28 @@ public sealed class KmipScopeTests : IAsyncLifetime
             request["Scope"] = scope;
             Assert.Equal(scope, (string?)(await _world.CallAsync(operation, request)).Ok["Scope"]);
         }
+    }
+
+    [Fact]
+    public async Task Scope_moves_if_both_keys_have_the_same_conditional_denial()
+    {
+        using var user = await KmipUser.CreateAsync(_world);
+        var (id, key) = (await user.RegisterAsync(), await _world.KeyAsync());
+        await Task.WhenAll(new[] { user.Key, key }.Select(one => DenyAsync(one, "Decrypt", """{"IpAddress":{"aws:SourceIp":"198.51.100.7"}}""")));
+        Assert.Null((await _world.CallAsync("MoveKmipScope", new() { ["Scope"] = user.Name, ["KeyId"] = key })).Ok["After"]);
+        Assert.Equal(Secret, await user.GetAsync(id));
+    }
+
+    [Fact]
+    public async Task Destroyed_object_keeps_its_name_until_it_is_renamed()
+    {
+        using var user = await KmipUser.CreateAsync(_world);
+        var (destroyed, other) = (await user.RegisterAsync(Named("master")), await user.RegisterAsync());
+        await user.ExpectAsync("OK", Operation.Destroy, destroyed);
+        var rename = new JsonObject { ["ObjectId"] = other.Text, ["Names"] = new JsonArray("master") };
+        Assert.Equal("AlreadyExistsException", (await _world.CallAsync("RenameKmipObject", rename)).Result);
+        _ = (await _world.CallAsync("RenameKmipObject", new() { ["ObjectId"] = destroyed.Text, ["Names"] = new JsonArray("former") })).Ok;
+        _ = (await _world.CallAsync("RenameKmipObject", rename)).Ok;
     }
 
     [Fact]
