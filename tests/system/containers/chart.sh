@@ -73,12 +73,12 @@ helm lint --strict "$CHART" --set image=$IMAGE
 refused "image is missing" render --set image=
 refused enable render --set dev.enable=true
 refused boolean render --set-string dev.enabled=false
-for value in {clusterDomain,topologyKey,storageClass,nodeSelector.a,etcd.image,'setup.admins[0]','setup.applications[0]'}=chosen \
+for value in {clusterDomain,topologyKey,storageClass,nodeSelector.a,etcd.image,'setup.admins[0]=admin,setup.admins[1]','setup.applications[0]'}=chosen \
     {'imagePullSecrets[0].name','tolerations[0].key','networkPolicy.'{clients,monitoring}'[0].podSelector.matchLabels.a'}=chosen \
     {priorityClassName,podAnnotations.a,service.annotations.a,{podS,s}ecurityContext.seLinuxOptions.user,'extraVolumes[0].name'}=chosen \
     {,servers.}extra{Env,VolumeMounts}'[0].name'=chosen servers.resources.limits.memory=77Gi service.type=NodePort \
     {,etcd.}{storage,resources.limits.memory}=77Gi etcd.initialClusterState=existing; do
-    shows "${value#*=}" render --set "$value" >/dev/null
+    shows "${value##*=}" render --set "$value" >/dev/null
 done
 [[ $(render --set-json 'networkPolicy.clients=[]') != *"port: kms"* ]] || fail "An empty list of clients opens the KMS."
 [[ $(render --set networkPolicy.enabled=false) != *NetworkPolicy* ]] || fail "The network policies can't be turned off."
@@ -145,6 +145,7 @@ kill_pods "${hsms[@]}" "${members[@]}"
 rm -r "$ENGINE"/claims/data-*
 start_pods "${members[@]}" "${hsms[@]}"
 refused "earlier cluster" ceremony create
+refused "keeps waiting" ceremony restore --dry-run
 step "Restore after the loss of all volumes"
 decrypts "${hsms[@]}"
 

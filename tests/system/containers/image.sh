@@ -21,7 +21,7 @@ start() { podman run --detach --replace --name strongroom "$@"; }
 is_healthy() { eventually inside "${health[@]}" || { logs . && return 1; }; }
 stops() { podman stop --time 60 strongroom && [ "$(podman wait strongroom)" = 0 ] && podman rm --volumes strongroom; }
 
-is_for_docker() { [ "$(skopeo inspect --config "docker-archive:$archive:$IMAGE" | jq -r .config.User)" = strongroom ]; }
+is_for_docker() { [ "$(skopeo inspect --config "docker-archive:$archive:$IMAGE" | jq -r .config.User)" = 999:999 ]; }
 
 # The client libraries get their OpenSSL from the security archive too, and the list of parts names it.
 has_updates() {
@@ -47,7 +47,7 @@ repairs_modes() {
 }
 
 refuses_an_empty_volume() {
-    echo 'a long passphrase' >FILE && podman volume rm --force keys && page start/installing 'secret create' &&
+    echo 'a long passphrase' >FILE && page start/installing 'secret create' &&
         page start/installing 'run .*--secret' && [ "$(podman wait strongroom)" = 1 ] && logs 'has no cluster' && podman rm strongroom
 }
 
@@ -55,6 +55,12 @@ unseals() {
     page start/installing 'run --rm' -c 'strongroom ceremony create --no-passphrase --out ceremony &&
         ! strongroom cluster create --root-of-trust passphrase && strongroom stop' <FILE &&
         page start/installing 'run .*--secret' && eventually inside sh -c 'strongroom status | grep -w blank' && refused 'is blank' inside "${health[@]}" && stops
+}
+
+unseals_later() {
+    mkdir -m 755 later && start --volume production:/var/lib/strongroom --volume ./later:/run/secrets "$IMAGE" &&
+        eventually inside sh -c 'strongroom ready | grep "is sealed"' && install -m 644 FILE later/passphrase &&
+        eventually inside sh -c 'strongroom ready | grep "is blank"' && stops
 }
 
 publishes_a_port() {
@@ -97,7 +103,10 @@ for words in --help version 'cloudhsm-cli --version'; do
     check "it runs $words" eval 'podman run --rm "$IMAGE" $words 2>errors >/dev/null && ! grep . errors'
 done
 check "with a secret, it creates no cluster" refuses_an_empty_volume
+mkdir -m 700 closed
+check "nor with secrets that it can't read" refused "can't read the secrets" podman run --rm --volume ./closed:/run/secrets "$IMAGE"
 check "a secret unseals the HSM" unseals
+check "so does a secret that arrives later" unseals_later
 
 check "development mode serves at the published port" publishes_a_port
 check "it runs as root" development --user 0 "$IMAGE" dev

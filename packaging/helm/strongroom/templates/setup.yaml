@@ -7,7 +7,9 @@
 {{- $options := list "--root-of-trust" $root.kind }}
 {{- $hasShares := not (has $root.kind (list "file" "passphrase")) }}
 {{- if ne $root.kind "file" }}{{ $_ := set $answers "hsm_passphrase_file" "/media/vault/unseal" }}{{ end }}
+{{- if not (has "admin" .Values.setup.admins) }}{{ fail "setup.admins must contain admin." }}{{ end }}
 {{- if $hasShares }}
+{{- if gt (int $root.threshold) (len $root.holders) }}{{ fail "rootOfTrust.threshold is above the number of holders." }}{{ end }}
 {{- $_ := set $answers "share_set" "/media/vault/shares" }}
 {{- $options = concat $options (list "--share-set" "/media/vault/shares") }}
 {{- end }}

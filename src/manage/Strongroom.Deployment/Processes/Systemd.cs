@@ -16,6 +16,8 @@ public sealed class Systemd(Func<string, string?> variable)
     /// <summary>Whether systemd wants to receive the service's state.</summary>
     public bool Listens => variable("NOTIFY_SOCKET") is { Length: > 0 };
 
+    public bool HasCredentialFolder => variable("CREDENTIALS_DIRECTORY") is { Length: > 0 };
+
     /// <summary>Tells systemd that the service is ready, with a text that describes its state.</summary>
     public void NotifyReady(string status)
     {

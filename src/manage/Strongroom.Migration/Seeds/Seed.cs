@@ -10,6 +10,9 @@ namespace Strongroom.Migration.Seeds;
 /// <summary>A checked seed file: the KMS keys, HSM users and HSM keys of a deployment for tests.</summary>
 public sealed class Seed
 {
+    public const string KeepsExisting =
+        "Note: keys and roles that existed before keep their policies, tags, states and newer material, even if the seed differs.";
+
     // The servers may be starting.
     private static readonly KmsRetries Retries = KmsRetries.Transient with { Attempts = 8, FirstPause = TimeSpan.FromMilliseconds(250) };
 

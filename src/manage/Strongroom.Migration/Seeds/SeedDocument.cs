@@ -32,6 +32,7 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
         try
         {
             var tree = (isJson ? SavedJson.ParseNode(text) : YamlTree.Parse(text)) as JsonObject ?? [];
+            RefuseEmptyPolicies(tree);
             RefuseEmptyMaterial(tree);
             RefuseEmptyMaterial(tree["hsm"] as JsonObject);
             return LocalSeedKeys.AreIn(tree)
@@ -60,6 +61,18 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
             if ((key.ContainsKey("material") || key.ContainsKey("private_key")) && (key["material"] ?? key["private_key"]) is null)
             {
                 throw new FormatException($"key '{key["label"] ?? key["id"]}': its material is empty. To generate the key, remove that member");
+            }
+        }
+    }
+
+    // The defaults allow more than the missing policy would.
+    private static void RefuseEmptyPolicies(JsonObject tree)
+    {
+        foreach (var entry in new[] { tree["keys"], tree["roles"] }.OfType<JsonArray>().SelectMany(list => list.OfType<JsonObject>()))
+        {
+            if (entry.FirstOrDefault(member => member is { Key: "policy" or "trust", Value: null }).Key is { } empty)
+            {
+                throw new FormatException($"'{entry["name"] ?? entry["id"]}': its {empty} is empty. To use the default, remove that member");
             }
         }
     }

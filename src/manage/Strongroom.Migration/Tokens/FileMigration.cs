@@ -128,7 +128,7 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         return new(
             found is null ? MoveOutcome.Moved : MoveOutcome.Present,
             string.Join("; ", details),
-            NeedsOriginal: missing.Contains(key.Type == Ckk.EcMontgomery ? Derive : Sign)
+            NeedsOriginal: !hasId || missing.Any(use => (key.Type, use) != (Ckk.Ec, Derive))
         );
     }
 
@@ -171,9 +171,14 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
     private MoveResult Move(string label, byte[] id, X509Certificate2 certificate)
     {
         var template = ObjectAttributes.Of(Ck.Class.Certificate).Allow(Token).Set(Id, id).Set(Value, certificate.RawData);
-        if (token.Find(template) is [var stored, ..])
+        var copies = token.Find(template);
+        var isAmbiguous = WithLabel(Ck.Class.PrivateKey) is not [] && WithLabel(Ck.Class.Certificate).Except(copies).Any();
+        var detail =
+            certificate.Subject
+            + (isAmbiguous ? "; a key's other certificate has this label too, so programs can get either. Delete the one that you don't need" : "");
+        if (copies is [var stored, ..])
         {
-            return new(MoveOutcome.Present, certificate.Subject + OtherLabel(stored, label));
+            return new(MoveOutcome.Present, detail + OtherLabel(stored, label), NeedsOriginal: isAmbiguous);
         }
 
         var serial = new AsnWriter(AsnEncodingRules.DER);
@@ -184,6 +189,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             token.Create(template.Set(Subject, certificate.SubjectName.RawData).Set(Issuer, certificate.IssuerName.RawData));
         }
 
-        return new(MoveOutcome.Moved, certificate.Subject);
+        return new(MoveOutcome.Moved, detail, NeedsOriginal: isAmbiguous);
+
+        List<ulong> WithLabel(Ck.Class kind) => token.Find(ObjectAttributes.Of(kind).Allow(Token).Set(Label, label));
     }
 }

@@ -172,6 +172,11 @@ internal static class DevCommand
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal);
         using var folder = OpenFolder(parsed);
+        if (seed is not null && DeploymentFile.Read(folder.Layout).Hsms is not [])
+        {
+            await Console.Error.WriteLineAsync($"{Seed.KeepsExisting} To apply the whole seed, add --reset.");
+        }
+
         try
         {
             await new DevelopmentServer(folder, seed).RunAsync(address, ports, OnReady, stop.Token);

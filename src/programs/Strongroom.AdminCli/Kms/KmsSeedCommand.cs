@@ -33,6 +33,7 @@ internal static class KmsSeedCommand
             Screen.Done($"the HSM has all users and keys of {path}");
         }
 
+        Screen.Note(Seed.KeepsExisting);
         return 0;
     }
 

@@ -54,7 +54,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
         var reader = new StatusReader(layout);
         var credential = systemd.Credential(Passphrase);
         var (began, told) = (Environment.TickCount64, "");
-        if (systemd.Listens || credential is not null)
+        if (systemd.Listens || systemd.HasCredentialFolder)
         {
             // The supervisor must keep the HSMs running, whatever fails here.
             await Background.RepeatAsync(Interval, TimeProvider.System, CheckAsync, _ => true, cause => LookFailed(log, cause), stop);
@@ -62,6 +62,13 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
 
         async Task CheckAsync(CancellationToken cancel)
         {
+            // Kubernetes can deliver a secret after the start.
+            credential = systemd.Credential(Passphrase);
+            if (credential is null && !systemd.Listens)
+            {
+                return;
+            }
+
             var status = await reader.ReadHsmsAsync(cancel);
             foreach (var hsm in status.Hsms.Where(hsm => credential is not null && hsm.State == HsmRunState.Sealed && MayTry(hsm)))
             {

@@ -114,10 +114,11 @@ internal sealed class KeySeeding(
             throw KmsErrors.Limit($"An account has at most {KeyCreation.MaxKeys} keys in a region.");
         }
 
+        // The order decides which material encrypts. Rotations add materials at the end.
         var old = isNew ? key : State.Written(key.Name) ?? throw KmsErrors.Invalid($"The KMS has this id without a replica in {key.Region}.");
         if (
             (old.Account, old.Spec, old.Usage) != (key.Account, key.Spec, key.Usage)
-            || key.Materials.ExceptBy(old.Materials.Select(one => one.Id), one => one.Id).Any()
+            || !key.Materials.Select(one => one.Id).SequenceEqual(old.Materials.Take(key.Materials.Length).Select(one => one.Id))
         )
         {
             throw KmsErrors.Invalid("The KMS has this id with another account, spec, usage or material. Use another id, or a new deployment.");

@@ -46,6 +46,7 @@ internal sealed class KmipHealth(KmsState state, KeyAccess access, MissingObject
             && Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => call.Rights.Forecast(action, "*", Known.Session) == Decision.Allowed)
             && state
                 .Kmip.In(client.Place)
+                .Where(one => one.Deletion is null && one.Key == key.Record.Id)
                 .Take(MaxTriedObjects)
                 .Any(one => !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), ObjectEncryption.ContextOf(one.Scope, one.Id)));
     }

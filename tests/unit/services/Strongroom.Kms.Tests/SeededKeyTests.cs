@@ -33,6 +33,11 @@ public sealed class SeededKeyTests(KmsWorld world) : IClassFixture<KmsWorld>
         var named = await world.CallAsync("GetPublicKey", new JsonObject { ["KeyId"] = world.Arn("0xSigner") });
         Assert.Equal(world.Arn("0d3bb18c-84bb-69f2-cc8d-41d0c21b60c5"), named.Ok.Text("KeyId"));
         Assert.Contains(
+            "or material",
+            await world.SeedAsync(key with { Material = Material, OlderMaterials = [new string('e', 64), key.Material!] }),
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
             "another account, spec, usage or material",
             await world.SeedAsync(key with { Material = new string('d', 64) }),
             StringComparison.Ordinal

@@ -20,6 +20,8 @@ public sealed class SeedDocumentTests
     [InlineData("", "1 to 1000 keys")]
     [InlineData("keys: [~]", "1 to 1000 keys")]
     [InlineData("keys: [{id: a, material: }]", "material is empty")]
+    [InlineData("keys: [{id: a, policy: }]", "policy is empty")]
+    [InlineData("roles: [{name: a, trust: }]", "trust is empty")]
     [InlineData("keys: [{}]", "\"id\" must")]
     [InlineData("""{"keys":[],"keys":[]}""", "twice")]
     [InlineData("keys: [{id: a}, {id: a}]", "two keys have this id")]
