@@ -3,7 +3,6 @@ using Strongroom.Audit;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Provisioning;
