@@ -95,6 +95,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
         if (
             supervisor is null
+            || supervisor.Id == Environment.ProcessId
             || Path.GetDirectoryName(new FileInfo($"/proc/{supervisor.Id}/exe").LinkTarget) is not { } folder
             || folder == InstalledPrograms.Folder
             || await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not [var report, ..]
