@@ -63,7 +63,7 @@ internal static class ClientScripts
     // Installed once for all test runs, because installing needs the network.
     private static string InstallPackages()
     {
-        var folder = Path.GetFullPath(Path.Combine(Sources(), "../../artifacts/npm"));
+        var folder = Path.Combine(Repository.Folder, "artifacts", "npm");
         Directory.CreateDirectory(folder);
         using var alone = TakeTurn(folder + ".lock");
         foreach (var source in Directory.EnumerateFiles(Sources()))
@@ -87,7 +87,7 @@ internal static class ClientScripts
 
     private static string UnpackBotocore()
     {
-        var folder = Path.GetFullPath(Path.Combine(Sources(), "../../artifacts/botocore"));
+        var folder = Path.Combine(Repository.Folder, "artifacts", "botocore");
         using var alone = TakeTurn(folder + ".lock");
         Run(Path.Combine(Sources(), "new-botocore.sh"), [folder]);
         return folder;

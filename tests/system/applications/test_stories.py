@@ -117,7 +117,7 @@ def test_replicas_with_an_old_password_dont_lock_their_user(programs: Programs, 
     for _ in range(6):
         command = [*programs.processes[".NET"].args[:-1], tmp_path / "old"]
         ended = subprocess.run(command, env=programs.deployment.variables, input="", capture_output=True, text=True, cwd=tmp_path)
-        assert "CKR_PIN_INCORRECT" in ended.stderr
+        assert "the password is wrong" in ended.stderr
     assert not programs.locked()
     programs.expect("second-user", "ok")
 

@@ -317,11 +317,12 @@ public sealed class ImportExportTests : IDisposable
         var program = Path.Combine(Path.GetDirectoryName(CommandLine.Executable)!, "strongroom");
         foreach (var migrates in (bool[])[migratesFirst, !migratesFirst, migratesFirst])
         {
-            (
-                migrates
-                    ? Programs.Run(program, ["migrate", "files", file, "--label", _label, "--not-extractable"], _deployment.Variables)
-                    : Programs.Run(CommandLine.Executable, [.. import, "extractable=false"], _deployment.Variables)
-            ).MustSucceed();
+            var done = migrates
+                ? Programs.Run(program, ["migrate", "files", file, "--label", _label, "--not-extractable"], _deployment.Variables)
+                : Programs.Run(CommandLine.Executable, [.. import, "extractable=false"], _deployment.Variables);
+
+            // This import permits no use, so the migration must say that the file is still needed.
+            Assert.True(done.ExitCode == (migrates && !migratesFirst ? 2 : 0), done.Output + done.Errors);
             Assert.Equal(2, CountKeys());
         }
 
