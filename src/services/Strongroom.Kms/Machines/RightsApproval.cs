@@ -63,11 +63,10 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         {
             return (true, refusal.Cause);
         }
-        catch (Exception silent)
-            when (silent is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException or OperationCanceledException
-                && !cancel.IsCancellationRequested
-            )
+        catch (Exception silent) when (silent is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException or OperationCanceledException)
         {
+            // A withdrawn server is stopped while the HSM refuses it. That refusal must not count as the failure of a loop.
+            cancel.ThrowIfCancellationRequested();
             return default; // HSMs of earlier releases refuse too. The setting can't be on while they are members.
         }
     }
