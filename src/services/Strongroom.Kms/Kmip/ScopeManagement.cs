@@ -35,7 +35,7 @@ internal sealed class ScopeManagement(
         KmipAccess.RequireOperator(call, scope);
         await records.LookAsync();
         var key = RequireKeys(call, scope);
-        if (after is null && Index.KeysOf(scope).Any(other => other != key.Id) && Index.ClientsOf(scope).Any())
+        if (after is null && Index.KeysOf(scope).Any(other => other != key.Id))
         {
             var newId = Guid.NewGuid().ToString();
             RequireAccess(
