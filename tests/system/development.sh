@@ -126,6 +126,7 @@ check "the example for pytest and a project for SoftHSM pass, without locked mem
     without_locked_memory dev --pin 1234 --label tests -- "${pytest[@]}" "$root/examples/tests" "$projects"
 check "a project for LocalStack works" sh "$projects/localstack/init.sh"
 check "other services keep their endpoint, and commands get SIGPIPE" own_endpoints
+check "a command keeps the machine's CAs" env -u SSL_CERT_DIR SSL_CERT_FILE=mine strongroom dev -- sh -c '[ "$SSL_CERT_FILE ${SSL_CERT_DIR-unset}" = "mine unset" ]'
 check "it can't be a key partner" eval 'echo password >password && refused "development mode" strongroom kms partner address --dir "$dir" --file address --as-password-file password'
 check "the lines for SoftHSM's users work" manual "From SoftHSM"
 check "the lines for LocalStack's users work" manual "From LocalStack"

@@ -8,6 +8,10 @@ using Strongroom.Store;
 
 // strongroom-hsm runs one HSM. Exit status: 0 if it stopped as requested; 1 if a request was refused (unseal, restore); 2 if it can't run
 // in the way it was started; 3 if it failed while it ran; 4 if restore --at-least was given a damaged or older backup.
+MachineCas.Defer();
+
+// Without this, the OpenSSL of RHEL 9 refuses the SHA-1 mechanisms that the HSM lists. The cluster's mode decides whether they are allowed.
+NativeEnvironment.Set("OPENSSL_ENABLE_SHA1_SIGNATURES", "1");
 KeypadMode.LeaveUnchanged();
 return await RunAsync(args, isStep: false);
 

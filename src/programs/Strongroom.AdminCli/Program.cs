@@ -29,6 +29,12 @@ if (args is ["external-key-call", .. var call])
     return 0;
 }
 
+// `migrate` can load another vendor's library, which may look for the machine's CAs itself. The console keeps one handler, which must see new CAs.
+if (!args.Contains("migrate") && args is not [ConsoleProgram.Name, "run", ..])
+{
+    MachineCas.Defer();
+}
+
 KeypadMode.LeaveUnchanged();
 OwnCommand.Program = CalledCommand.Program;
 PrintedLogs.OfProcess = Environment.GetEnvironmentVariable("STRONGROOM_PRINT_LOGS") == "1" ? new(Console.OpenStandardError()) : null;

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-using System.Runtime.Versioning;
 using Strongroom.CloudHsmCli.Configuration;
 using Strongroom.CloudHsmCli.Terminal;
 using Strongroom.Files;
@@ -10,7 +8,7 @@ namespace Strongroom.CloudHsmCli;
 /// One executable with the names of CloudHSM's tools: cloudhsm-cli, configure-cli, configure-pkcs11, configure-dyn,
 /// configure-openssl-provider, configure-jce and configure-ksp.
 /// </summary>
-internal static partial class Program
+internal static class Program
 {
     private static async Task<int> Main(string[] args)
     {
@@ -47,17 +45,9 @@ internal static partial class Program
             _ => CommandsAsync(args),
         };
 
-    // This program trusts only the customer's CA. Without these variables, the runtime would first read all root certificates of the
-    // machine, which takes three quarters of a command's CPU time. They are OpenSSL's variables for the location of root certificates
-    // (X509_get_default_cert_dir_env).
     private static Task<int> CommandsAsync(string[] args)
     {
-        if (OperatingSystem.IsLinux())
-        {
-            _ = SetVariable("SSL_CERT_DIR", "/dev/null", 1);
-            _ = SetVariable("SSL_CERT_FILE", "/dev/null", 1);
-        }
-
+        MachineCas.Defer();
         if (Console.IsInputRedirected)
         {
             // The console's default reader would treat a byte-order mark as the first letter of the first command or password.
@@ -67,14 +57,10 @@ internal static partial class Program
         return CommandLineRun.RunAsync(args);
     }
 
-    // Sets a variable in the environment of the process, which libcrypto reads. The runtime only changes its own copy.
-    [SupportedOSPlatform("linux")]
-    [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int SetVariable(string name, string value, int overwrite);
-
-    // Returns the name by which the program was called. On Linux the names are links, and the runtime provides only their target.
+    // Returns the name by which the program was called. On Linux the names are links, and the runtime provides only their target. An emulator can
+    // put its own words before that name.
     private static string CalledAs() =>
         OperatingSystem.IsWindows()
             ? Path.GetFileNameWithoutExtension(Environment.ProcessPath!).ToLowerInvariant()
-            : Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0')[0]);
+            : Path.GetFileName(File.ReadAllText("/proc/self/cmdline").Split('\0')[^(Environment.GetCommandLineArgs().Length + 1)]);
 }

@@ -91,7 +91,9 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
         return new()
         {
             CertificateChainPolicy = policy,
-            ClientCertificateContext = SslStreamCertificateContext.Create(own, chain, offline: true),
+            ClientCertificateContext = policy.CustomTrustStore.Any(ca => ca.Subject == own.Issuer && ca.Issuer == ca.Subject)
+                ? SslStreamCertificateContext.Create(own, chain, offline: true)
+                : MachineCas.ContextOf(own, chain),
             ApplicationProtocols = [SslApplicationProtocol.Http2],
         };
     }

@@ -21,7 +21,7 @@ internal static class IssuerClient
         var address = new Uri(provider.Url.TrimEnd('/') + "/.well-known/openid-configuration");
         using var handler = new Outgoing().CreateHandler();
         handler.UseProxy = !address.IsLoopback;
-        handler.SslOptions.CertificateChainPolicy = provider.Authorities is { } pem ? PrivateCa.Policy(pem) : null;
+        handler.SslOptions.CertificateChainPolicy = provider.Authorities is { } pem ? PrivateCa.Policy(pem) : MachineCas.Policy();
         handler.SslOptions.RemoteCertificateValidationCallback = provider.Thumbprints is []
             ? null
             : (_, _, chain, errors) =>

@@ -12,6 +12,6 @@ public static class ClientCertificateFiles
     {
         var chain = new X509Certificate2Collection();
         chain.ImportFromPemFile(certificate);
-        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(certificate, key), chain, offline: true);
+        return Files.MachineCas.ContextOf(X509Certificate2.CreateFromPemFile(certificate, key), chain);
     }
 }

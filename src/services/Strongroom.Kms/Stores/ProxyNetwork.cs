@@ -21,6 +21,8 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
 
     internal SocketsHttpHandler CreateHandler()
     {
+        // Reading the CAs could take all the time that the first request has.
+        _ = Authorities is null ? MachineCas.Policy() : null;
         var handler = new Outgoing
         {
             ReadTls = ReadTls,

@@ -82,11 +82,7 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
     {
         var handler = new Outgoing().CreateHandler();
         handler.UseProxy = !new Uri(settings.Issuer).IsLoopback;
-        if (settings.Authorities is { } authorities)
-        {
-            handler.SslOptions.CertificateChainPolicy = PrivateCa.Policy(authorities);
-        }
-
+        handler.SslOptions.CertificateChainPolicy = settings.Authorities is { } pem ? PrivateCa.Policy(pem) : MachineCas.Policy();
         return handler;
     }
 

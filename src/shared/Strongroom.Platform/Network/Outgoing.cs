@@ -75,6 +75,11 @@ public sealed class Outgoing
             var options = ReadTls?.Invoke() ?? new();
             options.TargetHost ??= place.Host.Trim('[', ']');
 
+            if (options.RemoteCertificateValidationCallback is null)
+            {
+                options.CertificateChainPolicy ??= MachineCas.Policy();
+            }
+
             // A resumed session would keep the old certificates.
             options.AllowTlsResume = false;
             await InTimeAsync(deadline => stream.AuthenticateAsClientAsync(options, deadline), "TLS handshake", cancel).ConfigureAwait(false);

@@ -6,6 +6,17 @@ namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 [Collection(typeof(SharedDeployment))]
 public sealed class TrustTests(QuickstartDeployment deployment)
 {
+    [Theory]
+    [InlineData("SSL_CERT_FILE", "client/endpoint-ca.crt", true)]
+    [InlineData("SSL_CERT_DIR", "client", true)]
+    [InlineData("SSL_CERT_FILE", "ceremony/owner-root.crt", false)]
+    public void Command_without_a_CA_trusts_those_of_the_machine(string variable, string path, bool isTrusted)
+    {
+        var environment = new Dictionary<string, string>(deployment.Variables) { ["AWS_CA_BUNDLE"] = "", [variable] = Path.Combine(deployment.Dir, path) };
+        var done = Programs.Run(Path.Combine(deployment.Dir, "bin", "strongroom"), ["kmip", "list-clients"], environment);
+        Assert.True(done.ExitCode == 0 == isTrusted, done.Output + done.Errors);
+    }
+
     [Fact]
     public void CLI_does_not_read_the_root_certificates_of_the_system()
     {
@@ -20,6 +31,7 @@ public sealed class TrustTests(QuickstartDeployment deployment)
         watcher.EnableRaisingEvents = true;
 
         Assert.False(IsReadBy(CommandLine.Executable, "user", "list"));
+        Assert.False(IsReadBy(Path.Combine(deployment.Dir, "bin", "strongroom"), "kmip", "list-clients"));
 
         // This program does read them, since it may have to call the CloudHSM API. So the watcher works.
         Assert.True(

@@ -4,6 +4,7 @@ using Strongroom.Faults;
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
 /// <summary>The commands of docs/operate/roots-of-trust.md, on a cluster that begins with a key in a file.</summary>
+[Trait("Suite", "stories")]
 public sealed class RootOfTrustTests : IDisposable
 {
     private readonly SimulatedTpm _tpm = new();

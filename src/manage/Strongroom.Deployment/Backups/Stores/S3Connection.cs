@@ -18,7 +18,7 @@ internal sealed class S3Connection : HttpClientFactory, IDisposable
         var credentials = ReadCredentials(store.Credentials!);
         var handler = new Outgoing().CreateHandler();
         handler.UseProxy = true;
-        handler.SslOptions.CertificateChainPolicy = store.S3Authorities is { } pem ? PrivateCa.Policy(pem) : null;
+        handler.SslOptions.CertificateChainPolicy = store.S3Authorities is { } pem ? PrivateCa.Policy(pem) : MachineCas.Policy();
         _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan }; // TimedRegionStore has the deadline.
         var configuration = new AmazonS3Config
         {

@@ -41,6 +41,7 @@ public sealed class RootOfTrustTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.Computing)]
     public async Task After_any_changed_bit_the_passphrase_no_longer_opens_the_HSM()
     {
         var trust = RootOfTrust.Of(RootOfTrustKind.Passphrase, _folder.Path, "hsm-testtesttes");

@@ -1,0 +1,107 @@
+using System.Net.Security;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Strongroom.Files;
+
+/// <summary>
+/// The CAs that this machine trusts. On Linux, .NET parses all of them before it checks its first certificate, even under a private CA. That takes
+/// longer than most commands. So our programs hide them from .NET, and read them only for a connection that needs them.
+/// </summary>
+public static partial class MachineCas
+{
+    private const string FileVariable = "SSL_CERT_FILE",
+        FolderVariable = "SSL_CERT_DIR";
+
+    private static bool _isDeferred;
+
+    // Any thread may replace this. Two threads that read the same files get equal results.
+    private static volatile Tuple<(string, DateTime)[], X509Certificate2[]>? _last;
+
+    /// <summary>Call this before the program starts a thread. Afterwards, a connection trusts the machine's CAs only through <see cref="Policy"/>.</summary>
+    public static void Defer()
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            NativeEnvironment.Set(FileVariable, "/dev/null");
+            NativeEnvironment.Set(FolderVariable, "/dev/null");
+            _isDeferred = true;
+        }
+    }
+
+    /// <summary>Returns the policy for a server with a public certificate. Null stands for .NET's default.</summary>
+    public static X509ChainPolicy? Policy() =>
+        _isDeferred
+            ? Read(
+                Environment.GetEnvironmentVariable(FileVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_file())!,
+                Environment.GetEnvironmentVariable(FolderVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_dir())!
+            )
+            : null;
+
+    /// <summary>Prepares a certificate for TLS. If its file has no chain, the machine's intermediate CAs complete it, as they do by default in .NET.</summary>
+    /// <param name="chain">All certificates of the file.</param>
+    public static SslStreamCertificateContext ContextOf(X509Certificate2 own, X509Certificate2Collection chain)
+    {
+        // The CAs that Strongroom creates have no intermediates.
+        var mayLackIssuer =
+            chain.Count == 1 && own.GetNameInfo(X509NameType.SimpleName, forIssuer: true).Split(' ', '-')[0] is not ("Strongroom" or "Quickstart");
+        return SslStreamCertificateContext.Create(own, (mayLackIssuer ? Policy()?.CustomTrustStore : null) ?? chain, offline: true);
+    }
+
+    /// <param name="folders">Separated by colons.</param>
+    internal static X509ChainPolicy Read(string bundle, string folders)
+    {
+        var files = folders.Split(':').SelectMany(folder => OrNone(() => Directory.GetFiles(folder))).Append(bundle).Where(File.Exists);
+        (string Path, DateTime)[] versions = [.. files.SelectMany(file => OrNone(() => new[] { VersionOf(file) })).Distinct()];
+        if (_last is not { } last || !last.Item1.SequenceEqual(versions))
+        {
+            var blocks = versions.SelectMany(file => OrNone(() => BlocksOf(File.ReadAllText(file.Path)))).Distinct();
+            _last = last = new(versions, [.. blocks.SelectMany(block => OrNone(() => new[] { X509Certificate2.CreateFromPem(block) }))]);
+        }
+
+        var policy = PrivateCa.Policy("");
+        policy.CustomTrustStore.AddRange(last.Item2);
+        return policy;
+    }
+
+    private static (string, DateTime) VersionOf(string path)
+    {
+        // Most of these files are links. An open file has the time of the link's target.
+        using var file = File.OpenHandle(path, share: FileShare.ReadWrite);
+        return (path, File.GetLastWriteTimeUtc(file));
+    }
+
+    private static string[] BlocksOf(ReadOnlySpan<char> text)
+    {
+        List<string> blocks = [];
+        for (; PemEncoding.TryFind(text, out var found); text = text[found.Location.End..])
+        {
+            if (text[found.Label] is "CERTIFICATE")
+            {
+                blocks.Add(text[found.Location].ToString());
+            }
+        }
+
+        return [.. blocks];
+    }
+
+    // One unreadable file must not hide the other CAs.
+    private static T[] OrNone<T>(Func<T[]> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException or CryptographicException)
+        {
+            return [];
+        }
+    }
+
+    [LibraryImport("libcrypto.so.3")]
+    private static partial nint X509_get_default_cert_file();
+
+    [LibraryImport("libcrypto.so.3")]
+    private static partial nint X509_get_default_cert_dir();
+}
