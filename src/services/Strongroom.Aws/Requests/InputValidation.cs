@@ -103,7 +103,7 @@ internal sealed class InputValidation
     {
         List<string>? violated = null;
         var text = shape.Kind == ShapeKind.String ? value.GetValue<string>() : "";
-        if (shape.WholePattern is { } pattern && !pattern.IsMatch(text))
+        if (shape.WholePattern is { } pattern && !pattern.Value.IsMatch(text))
         {
             (violated ??= []).Add(Pattern(shape));
         }

@@ -72,7 +72,7 @@ internal static class ServiceModelReader
             Pattern = pattern,
             WholePattern = pattern is null
                 ? null
-                : new Regex($@"\A(?:{pattern})\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking | RegexOptions.Singleline),
+                : new(() => new Regex($@"\A(?:{pattern})\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking | RegexOptions.Singleline)),
             Values = Strings(shape, "enum"),
             Required = Strings(shape, "required"),
             IsSensitive = Has(shape, "sensitive"),

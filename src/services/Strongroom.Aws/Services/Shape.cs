@@ -42,5 +42,6 @@ public sealed class Shape
     public bool IsFault { get; internal init; }
 
     /// <summary><see cref="Pattern"/>, compiled to match whole strings. Its run time is linear in the string's length.</summary>
-    internal Regex? WholePattern { get; init; }
+    /// <remarks>Building all of them would delay the start of each server.</remarks>
+    internal Lazy<Regex>? WholePattern { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
+using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Development;
@@ -62,6 +63,8 @@ internal sealed class DevelopmentRun : IAsyncDisposable
 
     public async Task StartAsync(IPEndPoint endpoint, Seed? seed, CancellationToken cancel)
     {
+        // The setup leaves one core idle.
+        _ = Task.Run(() => (ServiceModel.Kms, ServiceModel.CloudHsm), cancel);
         var cluster = await new DevelopmentSetup(Layout, TimeProvider.System).RunAsync(endpoint, cancel);
 
         _servers = Task.Run(RunServersAsync, CancellationToken.None);
@@ -77,9 +80,6 @@ internal sealed class DevelopmentRun : IAsyncDisposable
 
         _reset = Values.IsComplete ? null : new QuickReset(Layout, cluster, Kms, Values.Pin);
         await SeedAsync(seed, cancel);
-
-        // Without this, the garbage of the setup would stay in memory for as long as a usual test run takes.
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
     }
 
     /// <inheritdoc cref="QuickReset.TryAsync"/>

@@ -8,7 +8,7 @@ namespace Strongroom.Files;
 /// <param name="time">The clock. Null for the system's.</param>
 public readonly struct PollTimer(TimeSpan limit, TimeProvider? time = null)
 {
-    private const double MinPauseMilliseconds = 20;
+    private const double MinPauseMilliseconds = 5;
     private const double MaxPauseMilliseconds = 250;
 
     private readonly long _began = (time ?? TimeProvider.System).GetTimestamp();
