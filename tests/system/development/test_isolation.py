@@ -40,6 +40,15 @@ def test_issued_credentials_are_never_the_admin() -> None:
     assert not iam.list_roles()["Roles"]
 
 
+def test_user_without_a_policy_loses_its_managed_policies() -> None:
+    iam = client("iam")
+    post("/_strongroom/users/shrinking")
+    policy = iam.create_policy(PolicyName="all", PolicyDocument='{"Version":"2012-10-17","Statement":{"Effect":"Allow","Action":"kms:*","Resource":"*"}}')
+    iam.attach_user_policy(UserName="shrinking", PolicyArn=policy["Policy"]["Arn"])
+    post("/_strongroom/users/shrinking")
+    assert not iam.list_attached_user_policies(UserName="shrinking")["AttachedPolicies"]
+
+
 @pytest.mark.parametrize("path", ["/_strongroom/state/reset", "/_localstack/state/reset", "/moto-api/reset"])
 @pytest.mark.parametrize("days", [6.9, 7])
 def test_id_and_clock_are_new_after_a_reset(path: str, days: float) -> None:

@@ -26,7 +26,7 @@ public sealed partial class FileWriterTests
         // Files for people and for clients.
         "AdminApprovals ApplicationAccess ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClientFiles ClusterAdmins",
         "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder KmipEnrolment ProductionSetup SentFile ShellEnvironment UnfinishedRoots",
-        "AppCredentials Bundle BundleInstallation HostAdmission",
+        "AppCredentials Bundle BundleInstallation HostAdmission KmsSeeding",
         // Repairs and checks that this machine's KMS server has begun. Commands use its socket.
         "DamagedRecords KeyCheck OlderRecords SetAsideRecords",
         // The settings that the console has loaded. Use a socket for new messages between processes.

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Kms.Maintenance;
 
@@ -22,6 +23,15 @@ public static class KmsSeeding
         return new ClusterControl(layout).Find(made.Cluster);
     }
 
+    /// <summary>Lists HSM keys with chosen material, before they are created. The list is a file, because only their owners can see such keys.</summary>
+    public static void NoteHsmKeys(Layout layout, IEnumerable<string> labels)
+    {
+        if (labels.Select(Printable.Text).ToArray() is [_, ..] added && !DevelopmentMode.IsOn(layout))
+        {
+            PrivateFile.Write(HsmKeysFile(layout), string.Concat(ReadHsmKeys(layout).Union(added).Select(label => label + "\n")));
+        }
+    }
+
     /// <param name="report">The KMS's answer to a check of its policies. Null if it does not run.</param>
     internal static IEnumerable<DoctorFinding> FindSeededKeys(Layout layout, MaintenanceReport? report)
     {
@@ -29,6 +39,14 @@ public static class KmsSeeding
         foreach (var arn in report?.SeededKeys ?? [])
         {
             yield return new($"{arn} comes from a seed file, so its material is not secret", Remedy);
+        }
+
+        foreach (var label in ReadHsmKeys(layout))
+        {
+            yield return new(
+                $"the HSM key {label} comes from a seed file, so its material is not secret",
+                $"{Remedy} Then remove its line from {HsmKeysFile(layout)}."
+            );
         }
 
         if (new KmsFiles(layout).SeedFile is var file && File.Exists(file))
@@ -43,4 +61,9 @@ public static class KmsSeeding
         var cluster = clusters.Find(kms.Cluster);
         return clusters.Hsms(cluster) is not [] && clusters.RootOfTrust(cluster) == "file";
     }
+
+    private static string HsmKeysFile(Layout layout) => Path.Combine(layout.Root, "seeded-hsm-keys");
+
+    private static string[] ReadHsmKeys(Layout layout) =>
+        File.Exists(HsmKeysFile(layout)) ? Array.FindAll(File.ReadAllLines(HsmKeysFile(layout)), line => line is not "") : [];
 }

@@ -10,8 +10,7 @@ namespace Strongroom.Migration.Seeds;
 /// <summary>A checked seed file: the KMS keys, HSM users and HSM keys of a deployment for tests.</summary>
 public sealed class Seed
 {
-    public const string KeepsExisting =
-        "Note: keys and roles that existed before keep their policies, tags, states and newer material, even if the seed differs.";
+    public const string KeepsExisting = "Note: existing keys get only the aliases, tags and policies that the seed names. Nothing is deleted.";
 
     // The servers may be starting.
     private static readonly KmsRetries Retries = KmsRetries.Transient with { Attempts = 8, FirstPause = TimeSpan.FromMilliseconds(250) };
@@ -25,9 +24,13 @@ public sealed class Seed
     public delegate Task SendKey(User user, string region, JsonObject request);
 
     public IEnumerable<string> Warnings =>
-        from key in _document.Keys ?? []
-        where key.Id != key.StoredId()
-        select $"Note: the id '{key.Id}' is not a UUID in lower case, so most answers call this key {key.StoredId()}.";
+        _document
+            .Unread.Select(place => $"Warning: {_path}: {place} is ignored. Check its spelling and its indentation.")
+            .Concat(
+                from key in _document.Keys ?? []
+                where key.Id != key.StoredId()
+                select $"Note: the id '{key.Id}' is not a UUID in lower case, so most answers call this key {key.StoredId()}."
+            );
 
     public int KmsKeyCount => _document.Keys?.Length ?? 0;
 
@@ -68,6 +71,7 @@ public sealed class Seed
             );
         }
 
+        KmsSeeding.NoteHsmKeys(layout, (_document.Hsm?.Keys ?? []).Where(key => (key.Material ?? key.PrivateKey) is not null).Select(key => key.Label));
         await SeedHsmAsync(checkOnly: false);
 
         Task SeedHsmAsync(bool checkOnly) =>

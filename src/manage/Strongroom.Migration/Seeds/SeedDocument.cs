@@ -9,6 +9,9 @@ namespace Strongroom.Migration.Seeds;
 /// <summary>The content of a seed file. docs/reference/seeds.md describes it.</summary>
 internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null, SeedRole[]? Roles = null)
 {
+    /// <summary>See <see cref="UnreadMembers"/>.</summary>
+    internal string[] Unread { get; init; } = [];
+
     /// <summary>Reads and checks JSON or YAML, in Strongroom's layout or in those of local-kms.</summary>
     /// <exception cref="FormatException">The message says what is wrong.</exception>
     public static SeedDocument Parse(string text)
@@ -39,6 +42,7 @@ internal sealed record SeedDocument(SeedKey[]? Keys = null, HsmSeed? Hsm = null,
                 ? Bind(new JsonObject { ["hsm"] = tree["hsm"]?.DeepClone(), ["roles"] = tree["roles"]?.DeepClone() }.ToJsonString()) with
                 {
                     Keys = LocalSeedKeys.Read(tree),
+                    Unread = [.. UnreadMembers.In(tree)],
                 }
                 : Bind(isJson ? text : tree.ToJsonString());
         }

@@ -5,17 +5,15 @@ internal sealed record SeedRole(string Name, string? Account = null, string? Pat
 {
     private const int SessionSeconds = 3600;
 
-    /// <summary>Adds the role, unless it exists.</summary>
+    /// <summary>Adds the role, or gives the existing one the seed's policies.</summary>
     public IdentityRecord AddTo(IdentityRecord all)
     {
         var account = all.Account(Account);
-        if (all.AllRoles().Any(role => role.Account == account && role.Name == Name))
-        {
-            return all;
-        }
-
         var trust = Trust?.ToString() ?? $$"""{"Statement":[{"Effect":"Allow","Principal":{"AWS":"{{account}}"},"Action":"sts:AssumeRole"}]}""";
-        all = all.WithRole(account, Name, trust, SessionSeconds, TimeProvider.System.GetUtcNow(), Path ?? "/");
-        return Policy is null ? all : all.WithPolicies(all.FindRole(account, Name), IdentityChanges.Add([], new("seed", Policy.ToString()), Name));
+        all = Array.Find(all.AllRoles(), role => role.Account == account && role.Name == Name) is { } old
+            ? all.WithTrust(old, Trust?.ToString(), maxSession: null)
+            : all.WithRole(account, Name, trust, SessionSeconds, TimeProvider.System.GetUtcNow(), Path ?? "/");
+        var present = all.FindRole(account, Name);
+        return Policy is null ? all : all.WithPolicies(present, IdentityChanges.Add(present.Policies, new("seed", Policy.ToString()), Name));
     }
 }

@@ -26,6 +26,11 @@ internal static class KmsSeedCommand
     {
         var (layout, path) = (parsed.Layout(), parsed.GetValue(SeedFile)!);
         var seed = await Seed.ReadAsync(path, cancel);
+        foreach (var warning in seed.Warnings)
+        {
+            await Console.Error.WriteLineAsync(warning);
+        }
+
         await seed.ApplyAsync(layout, () => Credentials(layout), cancel);
         Screen.Done($"the KMS has all keys of {path}: {seed.KmsKeyCount}");
         if (seed.HasHsmSection)

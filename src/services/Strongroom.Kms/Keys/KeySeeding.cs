@@ -4,7 +4,7 @@ using Strongroom.Kms.Seeds;
 
 namespace Strongroom.Kms.Keys;
 
-/// <summary>SeedKey, which AWS does not have: creates one key of a seed file in the caller's account, unless it exists, and points its aliases to it.</summary>
+/// <summary>SeedKey, which AWS does not have: creates one key of a seed file in the caller's account. An existing key gets the seed's aliases, policy and tags.</summary>
 /// <param name="takesSeeds">See <see cref="KmsSetup.TakesSeeds"/>.</param>
 internal sealed class KeySeeding(
     RecordStore records,
@@ -43,6 +43,12 @@ internal sealed class KeySeeding(
         }
 
         Array.ForEach(regions, region => Check(key with { Region = region }, isNew));
+        foreach (var region in isNew ? [] : regions)
+        {
+            Update(call, State.Written(new KeyName(region, key.Id))!, key);
+        }
+
+        // The check omits the policy's principals, because its roles may not exist yet.
         if (call.Input.Flag("CheckOnly"))
         {
             return [];
@@ -54,11 +60,11 @@ internal sealed class KeySeeding(
         }
 
         var copies = Array.ConvertAll(regions, region => KeyPolicies.Apply(call, key with { Region = region }));
-        await records.ChangeInTurnAsync(key.Id, set => Put(set, copies, aliases, isNew), cancel);
+        await records.ChangeInTurnAsync(key.Id, set => Put(call, set, copies, aliases, isNew), cancel);
         return [];
     }
 
-    private static bool Put(ChangeSet set, KeyRecord[] copies, AliasRecord[] aliases, bool isNew)
+    private bool Put(AwsCall call, ChangeSet set, KeyRecord[] copies, AliasRecord[] aliases, bool isNew)
     {
         foreach (var key in copies)
         {
@@ -71,14 +77,40 @@ internal sealed class KeySeeding(
             {
                 throw KmsErrors.Invalid("This key has just been deleted.");
             }
-            else if (key.IsSeeded && !old.IsSeeded)
+            else if (Update(call, old, key) is var updated && updated != old)
             {
-                set.Put(old with { IsSeeded = true });
+                set.Put(updated);
             }
         }
 
         Array.ForEach(aliases, set.Put);
         return true;
+    }
+
+    // Otherwise a test would run under the policy of an earlier seed.
+    private KeyRecord Update(AwsCall call, KeyRecord old, KeyRecord seeded)
+    {
+        var updated = old with { IsSeeded = old.IsSeeded || seeded.IsSeeded };
+        var hasNewPrincipal = seeded.PrincipalIds?.Except(old.PrincipalIds ?? []).Any() == true; // such as a role that was created again
+        if (call.Input.OptionalText("Policy") is { } policy && (policy != old.Policy || hasNewPrincipal))
+        {
+            Require("PutKeyPolicy");
+            updated = updated with { Policy = policy, PrincipalIds = seeded.PrincipalIds };
+        }
+
+        if (seeded.Tags.Except(old.Tags).Any())
+        {
+            Require("TagResource");
+            updated = updated with { Tags = TagRules.Merge(old.Tags, seeded.Tags) };
+        }
+
+        return updated;
+
+        void Require(string operation)
+        {
+            call.Rights.Context["aws:RequestedRegion"] = [old.Region];
+            access.Authorise(call, operation, old.Service is null ? State.Key(old.Name)! : throw KmsErrors.Managed(old.Arn), context: null);
+        }
     }
 
     // The caller also needs the permissions of the operations that this one replaces.

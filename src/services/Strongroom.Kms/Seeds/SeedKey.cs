@@ -42,7 +42,6 @@ public sealed partial record SeedKey(
     public string StoredId() => KmsKeyReference.IdOfName(Id);
 
     /// <summary>Returns the input of the operation SeedKey. The secrets are members of their own, so that the log omits only them.</summary>
-    /// <param name="checkOnly">The check omits the policy, because its roles may not exist yet.</param>
     public JsonObject ToRequest(bool checkOnly) =>
         Members.Compact(
             new JsonObject
@@ -61,7 +60,7 @@ public sealed partial record SeedKey(
                 [nameof(Material)] = Material,
                 [nameof(PrivateKey)] = PrivateKey,
                 [nameof(OlderMaterials)] = Members.Array((OlderMaterials ?? []).Select(older => (JsonNode)older)),
-                [nameof(Policy)] = checkOnly ? null : Policy?.ToString(),
+                [nameof(Policy)] = Policy?.ToString(),
                 ["BypassPolicyLockoutSafetyCheck"] = Policy is not null,
                 [nameof(Tags)] = Members.Array((Tags ?? []).Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value ?? "" })),
                 ["CheckOnly"] = checkOnly,

@@ -133,7 +133,7 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
         await WriteAsync(http, new JsonObject { ["time"] = run.Clock.GetUtcNow() });
     }
 
-    // Creates the user if it is missing, and replaces its policies by the body. A repeated request returns the same access key.
+    // Creates the user if it is missing, and replaces all its permissions by the body. A repeated request returns the same access key.
     private async Task PutUserAsync(HttpContext http, string name)
     {
         if (name.Equals(EndpointFiles.Administrator, StringComparison.OrdinalIgnoreCase))
@@ -149,7 +149,11 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
             {
                 all = all.Users.Any(one => one.Account == account && one.Name == name) ? all : all.WithUser(account, name, now);
                 all = all.Find(account, name).Keys.Length > 0 ? all : all.WithKey(all.Find(account, name), UniqueId.AccessKey(now));
-                all = all.WithPolicies(all.Find(account, name), []);
+
+                // This also takes the user out of its groups.
+                var old = all.Find(account, name);
+                all = all.WithoutUser(old);
+                all = all with { Users = [.. all.Users, old with { Policies = [], Attached = null }] };
                 return policy.Length == 0 ? all : all.WithPolicy(all.Find(account, name), new UserPolicy("test", policy));
             })
             .Find(account, name);

@@ -90,6 +90,26 @@ public sealed class SeededKeyTests(KmsWorld world) : IClassFixture<KmsWorld>
     }
 
     [Fact]
+    public async Task Changed_seed_updates_policy_and_tags_only_if_the_present_policy_allows_it()
+    {
+        var (key, request) = (new SeedKey("changed", Tags: new() { ["team"] = "red" }), new JsonObject { ["KeyId"] = "changed", ["Plaintext"] = "aGk=" });
+        Assert.Equal("ok", await world.SeedAsync(key));
+        key = key with
+        {
+            Tags = new() { ["team"] = "blue" },
+            Policy = Allowing("kms:ListResourceTags"),
+        };
+        Assert.Equal("ok", await world.SeedAsync(key));
+        Assert.Equal("ok", await world.SeedAsync(key));
+        Assert.Contains("kms:PutKeyPolicy", await world.SeedAsync(key with { Policy = Allowing("kms:*") }), StringComparison.Ordinal);
+        Assert.Contains("kms:TagResource", await world.SeedAsync(key with { Tags = new() { ["team"] = "red" } }), StringComparison.Ordinal);
+        Assert.Equal("AccessDeniedException", (await world.CallAsync("Encrypt", request)).Result);
+        Assert.Equal("blue", (string?)(await world.CallAsync("ListResourceTags", request)).Ok["Tags"]![0]!["TagValue"]);
+
+        static string Allowing(string action) => $$"""{"Statement":[{"Effect":"Allow","Principal":"*","Action":"{{action}}","Resource":"*"}]}""";
+    }
+
+    [Fact]
     public async Task SeedKey_is_refused_as_soon_as_the_deployment_is_not_for_tests()
     {
         world.TakesSeeds = false;

@@ -14,7 +14,19 @@ public sealed class SeedDocumentTests
     {
         var key = Assert.Single(SeedDocument.Parse(text).Keys!);
         Assert.Equal(("1", Secret, "alias/a"), (key.Id, key.Material, Assert.Single(key.Aliases!)));
+        Assert.Empty(SeedDocument.Parse(text).Unread);
     }
+
+    [Theory]
+    [InlineData("Keys: [{KEY}]\nAlias: []", "Alias in the file")]
+    [InlineData("Keys: [{KEY}]\nAliases: {AliasName: a}", "Aliases")]
+    [InlineData("Keys: [{KEY}, b]", "entry 2 of Keys")]
+    [InlineData("Keys: [{KEY, KeyUsage: SIGN_VERIFY}]", "KeyUsage in the key a")]
+    [InlineData("Keys: [{KEY, Metadata: {Enabled: false}}]", "Enabled in the Metadata of the key a")]
+    [InlineData("Keys: {Symmetric: {Aes: [{KEY}]}, Aliases: [{AliasName: a}]}", "Keys.Aliases")]
+    [InlineData("Keys: {Symmetric: {Aes: [{KEY}], Hmac: {KeyId: b}}}", "Keys.Symmetric.Hmac")]
+    public void Parse_names_what_it_ignores_in_a_file_of_local_kms(string text, string place) =>
+        Assert.Equal([place], SeedDocument.Parse(text.Replace("KEY", $"KeyId: a, BackingKeys: [{Secret}]", StringComparison.Ordinal)).Unread);
 
     [Theory]
     [InlineData("", "1 to 1000 keys")]
