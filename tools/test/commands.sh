@@ -1,7 +1,9 @@
-# The functions that the rows of tests/suites.txt call. Sourced by ./test. Each runs in a subshell, with $tier set to its row's tier.
+# The functions that the rows of tests/suites.txt call. Sourced by ./test. Each runs in a subshell, with $suite and $tier set to its row's name and tier.
 
+# The analyzers nearly double the compiler's time, so the quick tier leaves them out.
 build_projects() {
     local project files=
+    [ "$tiers" != quick ] || export RunAnalyzers=false
     for project in $(printf '%s\n' "${projects[@]}" | sort -u); do files+="$root/$project/${project##*/}.csproj;"; done
     Projects=$files sdk msbuild tools/Projects.proj -restore -maxCpuCount -nodeReuse:false -nologo -verbosity:quiet
 }
@@ -40,7 +42,7 @@ xunit() { # PROJECT [FILTER…]
         options+=(-trait 'Needs=*')
     fi
     [ -z "${STRONGROOM_SOAK:-}" ] || options+=(-explicit on)
-    short_lived with_own_mounts "artifacts/bin/$name/release/$name" "${options[@]}" "$@"
+    short_lived with_own_mounts "artifacts/bin/$name/release/$name" "${options[@]}" -xml "$logs/$suite.xml" "$@"
 }
 
 # Runs the tests of the KMS's API with three servers. They include the sessions of roles. Each request goes to the next server.
@@ -53,14 +55,14 @@ kms_api_behind_a_balancer() {
     STRONGROOM_TEST_SERVERS=3 xunit Kms -trait- 'Needs=*' "${classes[@]}"
 }
 
-# The build checks names and all other rules of style.
+# The build of the system tier checks names and all other rules of style.
 check_format() {
     sdk tool restore && sdk csharpier check --use-cache bench examples src tests tools
 }
 
 lint_scripts() {
     shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/system/{deployment,development,runner}.sh tests/system/{runbooks,machines}/{run,stories/*.sh} tests/system/machines/make-released tests/system/custody/persons.sh tests/system/fips/cluster.sh tests/system/Strongroom.Simulation/run \
-        package packaging/{libraries,outdated,container,container-start,helm/strongroom/{ceremony,files/start}} tests/system/containers/{engine,image.sh} \
+        package packaging/{libraries,outdated,container,container-index,container-start,helm/strongroom/{ceremony,files/start}} tests/system/containers/{engine,image.sh} \
         bench/machine-gaps packaging/windows* tests/system/windows/{wine,*.sh}
 }
 
@@ -73,13 +75,6 @@ simulate() { tests/system/Strongroom.Simulation/run "$@"; }
 
 odd_seeds() { # STORIES ACTS
     for _ in $(seq "$1"); do echo "$((2 * RANDOM + 1)):$2"; done
-}
-
-# Copies the programs that are already built into one folder, and passes it to the command.
-with_own_programs() { # COMMAND…
-    local folder=$logs/programs
-    rm -rf "$folder"
-    collect_programs "$folder" artifacts/bin/Strongroom.{AdminCli,HsmHost,CloudHsmCli}/release && short_lived "$@" "$folder"
 }
 
 # Runs a program in a network that has only loopback, so that third-party tools can't reach their services.

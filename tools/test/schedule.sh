@@ -9,11 +9,12 @@ declare -A began_at
 max_running=$(($(nproc) + 2))
 
 start_suite() { # NAME
+    mkdir -p "$logs"
     state_of[$1]=running began_at[$1]=$SECONDS
     # With job control, the suite gets a process group of its own. It must not inherit the run's lock.
     set -m
     (
-        tier=${tier_of[$1]}
+        suite=$1 tier=${tier_of[$1]}
         [ "$tier" = quick ] || export STRONGROOM_SYSTEM_TESTS=1 Ahead=true PATH=$conda_programs:$PATH
         # Other suites can start before the programs exist. They use those beside their tests, also on a machine that has built them earlier.
         [[ " ${waits_for[$1]} " != *" "@(programs|signed-packages)" "* ]] || export STRONGROOM_PROGRAMS=$programs
@@ -67,7 +68,6 @@ in_starting_order() {
 
 run_suites() {
     local order name
-    mkdir -p "$logs"
     order=$(in_starting_order)
     while true; do
         for name in $order; do

@@ -42,7 +42,7 @@ known_answers() {
 
 mechanisms() {
     PATH=$DOTNET_ROOT:$PATH DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 STRONGROOM_FIPS_MODULE=$module STRONGROOM_FIPS_CONFIG=$config DOTNET_TieredPGO=0 \
-        "$repository/artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' >said
+        STRONGROOM_SYSTEM_TESTS=1 "$repository/artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' >said
     local status=$?
     # The tests of algorithms that are not approved skip themselves here, and run in the suite Hsm. Any other skipped test is a failure.
     grep -v 'SKIP\|does not compute\|Total: ' said && grep -q "Skipped: $(grep -c 'does not compute' said)," said &&

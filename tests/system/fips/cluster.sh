@@ -165,7 +165,7 @@ admins_waive_it() {
 
 mechanisms() {
     STRONGROOM_FIPS_MODULE=$work/fips.so STRONGROOM_FIPS_CONFIG=$work/fips.cnf DOTNET_TieredPGO=0 \
-        "$here/../../../artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' >said
+        STRONGROOM_SYSTEM_TESTS=1 "$here/../../../artifacts/bin/Strongroom.Hsm.Tests/release/Strongroom.Hsm.Tests" -noColor -noLogo -namespace '*.Mechanisms' >said
     local status=$?
     # The tests of algorithms that are not approved skip themselves here, and run in the suite Hsm. Any other skipped test is a failure.
     grep -v 'SKIP\|does not compute\|Total: ' said && grep -q "Skipped: $(grep -c 'does not compute' said)," said &&

@@ -32,6 +32,10 @@ public sealed class SuiteTableTests
             lines.Any(line => line.StartsWith("[assembly: SystemTest(", StringComparison.Ordinal)) ? ["system"]
             : lines.Any(line => line.StartsWith("[SystemTest(", StringComparison.Ordinal)) ? ["quick", "system"]
             : ["quick"];
+        if (lines.Any(line => line.StartsWith("[Trait(\"Suite\"", StringComparison.Ordinal)))
+        {
+            expected = ["platforms", .. expected];
+        }
 
         var rows = Regex.Matches(File.ReadAllText(Path.Combine(Tests, "suites.txt")), $@"^[^#\s]+ +(\w+) .* xunit {project}\b", RegexOptions.Multiline);
         Assert.Equal(expected, rows.Select(row => row.Groups[1].Value).Distinct().Order(StringComparer.Ordinal));

@@ -4,6 +4,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.AwsClients;
 
 /// <summary>A cluster is restored on another machine by the commands of docs/use/cloudhsm-api.md, using only a shared folder and the region's key.</summary>
+[Trait("Suite", "stories")]
 public sealed class RegionTests(QuickstartDeployment lost) : IClassFixture<QuickstartDeployment>, IDisposable
 {
     // The user and the key are newer than the backup, so the script copies them: first the user, then the key.

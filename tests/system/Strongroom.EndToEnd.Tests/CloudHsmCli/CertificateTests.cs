@@ -6,6 +6,7 @@ namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 /// <summary>
 /// The cluster's certificate and the customer's CA are replaced while an application runs. Clients and monitoring are warned before a certificate expires.
 /// </summary>
+[Trait("Suite", "stories")]
 public sealed class CertificateTests : IDisposable
 {
     private readonly Scratch _scratch = new();

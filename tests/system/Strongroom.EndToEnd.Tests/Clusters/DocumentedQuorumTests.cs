@@ -4,6 +4,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
 /// <summary>Runs the example of approvals from docs/operate/approvals.md with the page's own lines: shell commands in bash, the others in interactive mode.</summary>
+[Trait("Suite", "stories")]
 public sealed class DocumentedQuorumTests : IDisposable
 {
     private const string Password = "the-password-1";

@@ -6,6 +6,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
 /// <summary>A deployment whose certificates have expired is backed up, restored and renewed.</summary>
+[Trait("Suite", "stories")]
 public sealed class ExpiryTests : IDisposable
 {
     private readonly QuickstartDeployment _old = new();

@@ -4,6 +4,7 @@ using Strongroom.Faults;
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
 /// <summary>docs/operate/external-keys.md: each kind of key unseals an HSM, is destroyed, and is replaced by the recovery shares.</summary>
+[Trait("Suite", "stories")]
 public sealed class ExternalKeyTests : IDisposable
 {
     private readonly Scratch _scratch = new();

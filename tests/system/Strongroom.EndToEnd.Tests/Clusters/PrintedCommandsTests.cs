@@ -6,6 +6,7 @@ namespace Strongroom.EndToEnd.Tests.Clusters;
 /// <summary>
 /// An administrator types one command, and after that only the commands that are printed as the next step. A shell runs every printed command unchanged.
 /// </summary>
+[Trait("Suite", "stories")]
 public sealed class PrintedCommandsTests : IDisposable
 {
     private const string RootsPassphrase = "passphrase of the roots";

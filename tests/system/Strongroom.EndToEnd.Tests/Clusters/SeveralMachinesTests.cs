@@ -10,6 +10,7 @@ namespace Strongroom.EndToEnd.Tests.Clusters;
 /// A cluster on two machines. Its administrator types a few commands, and runs every command that is printed as the next step unchanged, on the machine for
 /// which it is printed. The folders of the deployments differ.
 /// </summary>
+[Trait("Suite", "stories")]
 public sealed class SeveralMachinesTests : IDisposable
 {
     private const string Password = "admin-password";

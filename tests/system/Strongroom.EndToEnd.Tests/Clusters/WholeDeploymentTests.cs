@@ -3,6 +3,7 @@ using Strongroom.EndToEnd.Tests.Machine;
 namespace Strongroom.EndToEnd.Tests.Clusters;
 
 /// <summary>A backup of any machine restores the whole deployment: in place, at another address, and with mTLS.</summary>
+[Trait("Suite", "stories")]
 public sealed class WholeDeploymentTests : IDisposable
 {
     // A is the first machine, B is a second one, and N replaces the lost site.

@@ -5,6 +5,7 @@ namespace Strongroom.EndToEnd.Tests.CodeSigning;
 
 /// <summary>Documents and programs are signed, and mail is decrypted, with a key of the HSM.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class CodeSigningTests : IDisposable
 {
     private const string Label = "code-signing";

@@ -4,6 +4,7 @@ namespace Strongroom.EndToEnd.Tests.Databases;
 
 /// <summary>Debian's MariaDB with tables encrypted under a KMS key, set up by docs/use-cases/databases.md.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class MariaDbTests(QuickstartDeployment deployment) : IDisposable
 {
     private const string Server = """

@@ -4,6 +4,7 @@ namespace Strongroom.EndToEnd.Tests.Dnssec;
 
 /// <summary>DNSSEC: Knot's keymgr keeps a zone's keys in the HSM, and OpenDNSSEC's own test of a repository succeeds.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class DnssecTests(QuickstartDeployment deployment) : IDisposable
 {
     private readonly Scratch _scratch = new();

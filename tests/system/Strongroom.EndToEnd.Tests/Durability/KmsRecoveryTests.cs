@@ -1,6 +1,7 @@
 namespace Strongroom.EndToEnd.Tests.Durability;
 
 /// <summary>The commands that bring a KMS back: after older copies were put back, and after its only server was withdrawn.</summary>
+[Trait("Suite", "stories")]
 public sealed class KmsRecoveryTests : IDisposable
 {
     private const string Script = """

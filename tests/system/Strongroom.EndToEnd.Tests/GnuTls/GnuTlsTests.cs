@@ -4,6 +4,7 @@ namespace Strongroom.EndToEnd.Tests.GnuTls;
 
 /// <summary>GnuTLS's p11tool makes, lists and tests keys of the HSM, and certtool certifies them.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class GnuTlsTests : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -6,6 +6,7 @@ namespace Strongroom.EndToEnd.Tests.Nss;
 /// NSS (Firefox, Chromium, Red Hat's servers): modutil adds the module, certutil makes a key and a certificate on the token, pk12util imports both.
 /// </summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class NssTests : IDisposable
 {
     private readonly Scratch _scratch = new();

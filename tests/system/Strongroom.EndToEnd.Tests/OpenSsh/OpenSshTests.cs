@@ -4,6 +4,7 @@ namespace Strongroom.EndToEnd.Tests.OpenSsh;
 
 /// <summary>OpenSSH shows keys of the HSM, logs in with them, and signs user certificates with a CA key that stays there.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class OpenSshTests : IDisposable
 {
     private readonly Scratch _scratch = new();

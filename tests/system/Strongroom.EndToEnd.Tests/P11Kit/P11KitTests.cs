@@ -7,6 +7,7 @@ namespace Strongroom.EndToEnd.Tests.P11Kit;
 /// module's.
 /// </summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class P11KitTests(QuickstartDeployment deployment) : IDisposable
 {
     private readonly Scratch _scratch = new();

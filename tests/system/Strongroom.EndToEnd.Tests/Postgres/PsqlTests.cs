@@ -5,6 +5,7 @@ namespace Strongroom.EndToEnd.Tests.Postgres;
 
 /// <summary>psql authenticates to PostgreSQL with a key of the HSM.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class PsqlTests(QuickstartDeployment deployment) : IDisposable
 {
     private readonly Scratch _scratch = new();

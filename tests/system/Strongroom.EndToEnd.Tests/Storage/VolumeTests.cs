@@ -4,6 +4,7 @@ namespace Strongroom.EndToEnd.Tests.Storage;
 
 /// <summary>A volume with Debian's PostgreSQL on it, set up by docs/use-cases/disks.md.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class VolumeTests(QuickstartDeployment deployment) : IDisposable
 {
     private const string Database = """

@@ -6,6 +6,7 @@ namespace Strongroom.EndToEnd.Tests.StrongSwan;
 /// strongSwan's pki signs certificates with a key of the HSM. It stores slot ids in 32 bits, so it passes only the lower half of ours to the library.
 /// </summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class StrongSwanTests(QuickstartDeployment deployment) : IDisposable
 {
     private readonly Scratch _scratch = new();

@@ -5,6 +5,7 @@ namespace Strongroom.EndToEnd.Tests.WebServers;
 
 /// <summary>A server that still uses its user's old password must not lock the user, however many workers and handshakes it has.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class ChangedPasswordTests(QuickstartDeployment deployment)
 {
     private const string User = "web_server";

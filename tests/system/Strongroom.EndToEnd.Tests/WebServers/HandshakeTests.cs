@@ -7,6 +7,7 @@ namespace Strongroom.EndToEnd.Tests.WebServers;
 
 /// <summary>Web servers serve TLS with keys of the HSM. No handshake fails during a reload, or when the HSM is killed.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class HandshakeTests(QuickstartDeployment deployment)
 {
     private const int Rounds = 25;

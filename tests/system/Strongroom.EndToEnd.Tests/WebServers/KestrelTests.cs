@@ -5,6 +5,7 @@ namespace Strongroom.EndToEnd.Tests.WebServers;
 
 /// <summary>The example of docs/use/dotnet.md: .NET's own web server with a key in the HSM.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class KestrelTests(QuickstartDeployment deployment) : IDisposable
 {
     private const string Script = """

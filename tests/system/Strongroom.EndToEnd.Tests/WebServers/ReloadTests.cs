@@ -5,6 +5,7 @@ namespace Strongroom.EndToEnd.Tests.WebServers;
 
 /// <summary>Web servers under ab and h2load while they are reloaded again and again: nothing fails, and every handshake costs the HSM one signature.</summary>
 [Collection(typeof(SharedDeployment))]
+[Trait("Suite", "other-programs")]
 public sealed class ReloadTests(QuickstartDeployment deployment)
 {
     private static readonly TimeSpan Soak = Environment.GetEnvironmentVariable("STRONGROOM_SOAK") == "1" ? TimeSpan.FromMinutes(1) : TimeSpan.Zero;

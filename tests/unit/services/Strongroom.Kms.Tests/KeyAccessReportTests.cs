@@ -6,6 +6,7 @@ using Strongroom.Aws;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>DescribeKeyAccess, compared with real calls. It has its own KMS, because each report examines all users, and other tests add hundreds.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class KeyAccessReportTests(KmsWorld world) : IClassFixture<KmsWorld>
 {
     private static readonly string[] Operations = ["Encrypt", "DescribeKey", "ListResourceTags"];

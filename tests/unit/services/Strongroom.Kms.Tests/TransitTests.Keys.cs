@@ -135,6 +135,7 @@ public sealed partial class TransitTests
     }
 
     [Fact]
+    [SystemTest(Needs.Computing)]
     public async Task Values_have_up_to_32_MiB()
     {
         var plaintext = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32 << 20));

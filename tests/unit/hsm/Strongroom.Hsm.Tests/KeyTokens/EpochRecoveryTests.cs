@@ -55,6 +55,7 @@ public sealed class EpochRecoveryTests
 
     [Theory]
     [MemberData(nameof(Cases))]
+    [SystemTest(Needs.Computing)]
     public async Task Key_survives_every_recovery(StoreCopy store, bool areRecordsOlder, Hsms hsms, Servers servers)
     {
         await using EpochCluster cluster = await EpochCluster.StartAsync();

@@ -4,6 +4,7 @@ using Strongroom.Hsm.KeyTokens;
 
 namespace Strongroom.Hsm.Tests.KeyTokens;
 
+[SystemTest(Needs.Computing)]
 public sealed class PairPoolTests
 {
     [Fact]

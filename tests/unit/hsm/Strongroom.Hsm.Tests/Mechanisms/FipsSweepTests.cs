@@ -41,6 +41,7 @@ public sealed class FipsSweepTests
     ];
 
     [Fact]
+    [SystemTest(Needs.Computing)]
     public void No_call_throws_or_keeps_memory()
     {
         var guard = new FipsGuard(ClusterMode.Fips, FipsProvider.IsLoaded, () => ClusterSettings.Default);

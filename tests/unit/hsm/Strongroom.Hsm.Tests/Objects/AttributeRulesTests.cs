@@ -18,6 +18,7 @@ public sealed partial class AttributeRulesTests
 
     [Theory]
     [MemberData(nameof(Names))]
+    [SystemTest(Needs.Computing)]
     public Task Attributes_can_be_set_and_changed_as_the_standard_says(string name) => CheckAsync(name, generatesRsaKeys: false);
 
     [Theory]

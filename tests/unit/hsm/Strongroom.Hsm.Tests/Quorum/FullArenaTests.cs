@@ -8,6 +8,7 @@ namespace Strongroom.Hsm.Tests.Quorum;
 /// <summary>All tests of this process share the memory for keys. These tests fill it, so no other test may run at the same time.</summary>
 [CollectionDefinition(nameof(FullArenaTests), DisableParallelization = true)]
 [Collection(nameof(FullArenaTests))]
+[SystemTest(Needs.Computing)]
 public sealed class FullArenaTests
 {
     [Fact]

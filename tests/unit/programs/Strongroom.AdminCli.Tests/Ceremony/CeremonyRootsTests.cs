@@ -156,6 +156,7 @@ public sealed class CeremonyRootsTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.Computing)]
     public void A_passphrase_is_needed_again_to_certify()
     {
         var roots = new CeremonyRoots(_folder.Path);

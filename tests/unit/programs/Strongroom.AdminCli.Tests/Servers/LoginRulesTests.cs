@@ -38,6 +38,7 @@ public sealed class LoginRulesTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.Computing)]
     public void Password_login_needs_both_factors_takes_a_code_once_and_pauses_after_five_failures()
     {
         Assert.Throws<RefusedException>(() => Passwords.Set("AIDA", "too short", _key, Code));
@@ -167,6 +168,7 @@ public sealed class LoginRulesTests : IDisposable
     public void Predictable_password_is_refused(string password) => Assert.Throws<RefusedException>(() => Passwords.Set("AIDA", password, _key, Code));
 
     [Fact]
+    [SystemTest(Needs.Computing)]
     public void New_password_keeps_the_key_and_a_stranger_pauses_only_its_own_address()
     {
         Assert.Throws<RefusedException>(() => Passwords.Set("AIDA", Password, null, ""));

@@ -7,6 +7,7 @@ using Operation = Strongroom.Kmip.Operation;
 namespace Strongroom.Kms.Tests.Kmip;
 
 /// <summary>Each test has its own KMS, because it moves the clock.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class KmipTimeTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();

@@ -182,6 +182,7 @@ public sealed class LogVerifierTests : IAsyncLifetime
     }
 
     [Fact]
+    [SystemTest(Needs.Computing)]
     public void Every_changed_bit_is_detected()
     {
         var segments = _test.Segments();
