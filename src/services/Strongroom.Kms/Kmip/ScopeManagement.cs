@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Machines;
 
@@ -31,10 +33,11 @@ internal sealed class ScopeManagement(
     /// <summary>Moves the clients, so that new objects get the new key, and then some objects. The caller repeats this while the answer has After.</summary>
     public async Task<JsonObject> MoveAsync(AwsCall call, CancellationToken cancel)
     {
-        var (scope, after) = (KmipScope.Of(call, call.Input.Text("Scope")), call.Input.OptionalText("After"));
+        var scope = KmipScope.Of(call, call.Input.Text("Scope"));
         KmipAccess.RequireOperator(call, scope);
         await records.LookAsync();
         var key = RequireKeys(call, scope);
+        var after = ReadMarker(call.Input.OptionalText("After"), scope, key);
         if (after is null && Index.KeysOf(scope).Any(other => other != key.Id))
         {
             var newId = Guid.NewGuid().ToString();
@@ -74,7 +77,7 @@ internal sealed class ScopeManagement(
         var answer = Show(scope);
         if (Index.KeysOf(scope).Any(other => other != key.Id))
         {
-            answer["After"] = page is [.., var last] ? last.Position : throw Changed(scope);
+            answer["After"] = page is [.., var last] ? MarkerOf(last.Position, scope, key) : throw Changed(scope);
         }
 
         return answer;
@@ -95,6 +98,18 @@ internal sealed class ScopeManagement(
                 Content = one.Content,
             },
         ];
+
+    // The marker shows that the move has passed its checks and its approval. It is valid only while its object has the new key.
+    private string MarkerOf(string position, KmipScope scope, KeyRecord key) =>
+        $"{position} {Convert.ToHexStringLower(records.ProofOfStart($"move {scope.Arn} to {key.Id} after {position}"), 0, 16)}";
+
+    // With any other text, the move begins again.
+    private string? ReadMarker(string? marker, KmipScope scope, KeyRecord key) =>
+        marker?.Split(' ') is [var position, _]
+        && CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(marker), Encoding.UTF8.GetBytes(MarkerOf(position, scope, key)))
+        && Index.At(position)?.Key == key.Id
+            ? position
+            : null;
 
     private KeyRecord RequireKeys(AwsCall call, KmipScope scope) =>
         Index.KeysOf(scope) is [] ? throw KmsErrors.NotFound($"There is no KMIP scope {scope.Name} in {call.Region}.")

@@ -114,6 +114,9 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <summary>Whether admins of the cluster have approved a repair; see <see cref="RepairApproval"/>.</summary>
     public bool IsApproved(string statement, ReadOnlySpan<byte> approval) => RepairApproval.IsRight(_keys, statement, approval);
 
+    /// <summary>Returns a proof that an approved act has begun. All servers compute the same one.</summary>
+    public byte[] ProofOfStart(string act) => RepairApproval.Make(_keys, $"continue: {act}");
+
     /// <summary>Opens a sealed record from another copy of these records.</summary>
     /// <exception cref="StoreException">The content is not such a record, or was changed.</exception>
     public ReadOnlyMemory<byte> Open(string path, ReadOnlyMemory<byte> sealedRecord) => SealedStore.Open(_keys, path, sealedRecord);

@@ -8,6 +8,7 @@ using Operation = Strongroom.Kmip.Operation;
 namespace Strongroom.Kms.Tests.Kmip;
 
 /// <summary>Each test has its own KMS, because a fault of any scope is reported.</summary>
+[SystemTest(Needs.Processes)]
 public sealed class KmipScopeTests : IAsyncLifetime
 {
     private readonly KmsWorld _world = new();
@@ -57,6 +58,45 @@ public sealed class KmipScopeTests : IAsyncLifetime
         _ = (await _world.CallAsync("RestoreKmipObject", new() { ["ObjectId"] = ids[0].Text })).Ok;
         Assert.All(await Task.WhenAll(ids.Append(await user.RegisterAsync()).Select(user.GetAsync)), material => Assert.Equal(Secret, material));
         Assert.Equal("", Trouble);
+    }
+
+    [Fact]
+    public async Task Move_continues_only_with_its_own_marker()
+    {
+        using var user = await KmipUser.CreateAsync(_world);
+        await Task.WhenAll(Enumerable.Range(0, 55).Select(_ => user.RegisterAsync()));
+        var (open, closed) = (await _world.KeyAsync(), await _world.KeyAsync());
+        await DenyAsync(closed, "GenerateDataKeyPair", $$"""{"ArnLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/{{user.Name}}"} }""");
+        var marker = (string)(await _world.CallAsync("MoveKmipScope", new() { ["Scope"] = user.Name, ["KeyId"] = open })).Ok["After"]!;
+        foreach (var other in (string[])[marker, marker.Split(' ')[0], user.Name + "/"])
+        {
+            var refused = await _world.CallAsync(
+                "MoveKmipScope",
+                new()
+                {
+                    ["Scope"] = user.Name,
+                    ["KeyId"] = closed,
+                    ["After"] = other,
+                }
+            );
+            Assert.Contains("kms:GenerateDataKeyPair", refused.Message, StringComparison.Ordinal); // checked only at the beginning
+        }
+
+        await _world.RestartAsync();
+        await DenyAsync(open, "GenerateDataKeyPair", $$"""{"ArnLike":{"aws:PrincipalArn":"arn:aws:iam::*:user/{{user.Name}}"} }""");
+        Assert.Null(
+            (
+                await _world.CallAsync(
+                    "MoveKmipScope",
+                    new()
+                    {
+                        ["Scope"] = user.Name,
+                        ["KeyId"] = open,
+                        ["After"] = marker,
+                    }
+                )
+            ).Ok["After"]
+        );
     }
 
     [Theory]
