@@ -3,13 +3,18 @@ using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Migration.KmsKeys;
 
-/// <summary>The keys that migrations have created in the target. A tag on each of them names its original.</summary>
+/// <summary>The keys that migrations have created in the target. A tag on each of them names its original. If there is no room for the tag, the description does.</summary>
 internal sealed class Counterparts
 {
     public const string OriginTag = "migrated-from";
 
     /// <summary>Marks a key that never had material. DescribeKey shows it like a key whose material was deleted on purpose.</summary>
     public const string WaitingTag = "migration-awaits-material";
+
+    public const int MaxTags = 50;
+
+    // It counts only on a key without room for the tag. So a user who may not set tags can't forge it.
+    private const string Mark = $" [{OriginTag} ";
 
     // By the ARN of the original.
     private readonly Dictionary<string, JsonObject> _current = [];
@@ -21,6 +26,9 @@ internal sealed class Counterparts
     private readonly HashSet<string> _unreadable = [];
 
     public static bool IsEnding(JsonObject key) => key.Field("KeyState").EndsWith("Deletion", StringComparison.Ordinal);
+
+    /// <summary>The end of the description of a counterpart without the tag.</summary>
+    public static string MarkOf(string originalArn) => $"{Mark}{originalArn}]";
 
     public static async Task<Counterparts> FindAsync(MigrationKms target, MigrationReport report)
     {
@@ -35,6 +43,14 @@ internal sealed class Counterparts
                 {
                     var isWaiting = tags.Exists(tag => tag.Field("TagKey") == WaitingTag);
                     found.Add(origin.Field("TagValue"), await target.DescribeAsync(arn), isWaiting);
+                }
+                else if (
+                    tags.Count == MaxTags
+                    && await target.DescribeAsync(arn) is var key
+                    && key.Field("Description").Split(Mark) is [_, .., [.. var original, ']']]
+                )
+                {
+                    found.Add(original, key);
                 }
             }
             catch (KmsClientException refused) when (refused.Message.Contains("AccessDenied", StringComparison.Ordinal))
@@ -63,7 +79,7 @@ internal sealed class Counterparts
         {
             throw new RefusalException(
                 $"{copy.Field("Arn")} and {_current[originalArn].Field("Arn")} have the same tag {OriginTag}.",
-                "Remove the tag from the key that no migration has created."
+                "Remove the tag, or the same mark in the description, from the key that no migration has created."
             );
         }
     }

@@ -60,10 +60,14 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
 
     private async Task<string> ReadCopyAsync(string member) => (await target.DescribeAsync(copyId)).Field(member);
 
-    private async Task<Change?> CompareDescriptionAsync() =>
-        key.Field("Description") is var wanted && wanted != await ReadCopyAsync("Description")
-            ? new("the descriptions differ", false, () => target.CallAsync("UpdateKeyDescription", copyId, new() { ["Description"] = wanted }))
-            : null;
+    private async Task<Change?> CompareDescriptionAsync()
+    {
+        var (present, mark) = (await ReadCopyAsync("Description"), Counterparts.MarkOf(Arn));
+        var wanted = key.Field("Description") + (present.EndsWith(mark, StringComparison.Ordinal) ? mark : "");
+        return wanted == present
+            ? null
+            : new("the descriptions differ", false, () => target.CallAsync("UpdateKeyDescription", copyId, new() { ["Description"] = wanted }));
+    }
 
     // An original without material can't be used either.
     private async Task<Change?> CompareStateAsync() =>
@@ -107,6 +111,12 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
             if (surplus is not [])
             {
                 await target.UntagAsync(copyId, surplus);
+            }
+
+            // The mark in the description no longer counts when there is room for the tag.
+            if (present.Count == Counterparts.MaxTags && wanted.Count < present.Count)
+            {
+                missing.Add(new() { ["TagKey"] = Counterparts.OriginTag, ["TagValue"] = Arn });
             }
 
             if (missing is not [])

@@ -5,8 +5,6 @@ namespace Strongroom.Migration.KmsKeys;
 /// <summary>Creates a counterpart for each key of one KMS in another KMS.</summary>
 internal sealed class KmsMigration(MigrationKms source, MigrationKms target, MigrationReport report, KmsMigrationOptions options)
 {
-    private const int MaxTags = 50;
-
     // The KMS has one error code for all faults of a policy, so only the message shows the cause.
     private static readonly (string Cause, string Remedy)[] Remedies =
     [
@@ -80,23 +78,9 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         }
 
         var copy = earlier;
-        var tags = copy is null ? await TagsOfCopyAsync(arn, material.LacksFile) : [];
-
-        // Only Strongroom keeps ids. It does not count the migration's own tags.
-        if (tags.Count > MaxTags && !options.KeepsIds)
-        {
-            var surplus = tags.Count - MaxTags;
-            report.Add(
-                "key",
-                arn,
-                MoveResult.Failed($"with the migration's own tags, its copy would have more than {MaxTags} tags; remove {surplus} from the original")
-            );
-            return;
-        }
-
         if (copy is null && !report.IsDryRun)
         {
-            copy = await CreateAsync(key, tags);
+            copy = await CreateAsync(key, material.LacksFile);
             counterparts.Add(arn, copy);
         }
 
@@ -114,24 +98,28 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
         await (settings?.CopyAsync(options.BypassesLockoutCheck) ?? Task.CompletedTask);
     }
 
-    private async Task<JsonArray> TagsOfCopyAsync(string arn, bool awaitsMaterial)
-    {
-        string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
-        return new JsonArray([
-            .. (await source.TagsAsync(arn)).Where(KeySettings.IsCopied).Select(tag => tag.DeepClone()),
-            .. marks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn }),
-        ]);
-    }
-
     // Policy and tag are part of the creation. So the key is never open to more users than its original, and an interrupted run finds it again.
-    private async Task<JsonObject> CreateAsync(JsonObject key, JsonArray tags)
+    private async Task<JsonObject> CreateAsync(JsonObject key, bool awaitsMaterial)
     {
         var arn = key.Field("Arn");
         var request = key.Pick("Description", "KeyUsage", "Origin", "MultiRegion");
         request["KeySpec"] = ImportedMaterial.SpecOf(key);
         request["Policy"] = await source.PolicyAsync(arn);
         request[MigrationKms.Bypass] = options.BypassesLockoutCheck;
-        request["Tags"] = tags;
+        var tags = (await source.TagsAsync(arn)).FindAll(KeySettings.IsCopied);
+        string[] marks = awaitsMaterial ? [Counterparts.OriginTag, Counterparts.WaitingTag] : [Counterparts.OriginTag];
+
+        // Only Strongroom keeps ids. It does not count the migration's own tags. A copy without the second one gets its material only with --loosen.
+        marks = options.KeepsIds ? marks : [.. marks.Take(Counterparts.MaxTags - tags.Count)];
+        if (marks is [])
+        {
+            request["Description"] = key.Field("Description") + Counterparts.MarkOf(arn);
+        }
+
+        request["Tags"] = new JsonArray([
+            .. tags.Select(tag => tag.DeepClone()),
+            .. marks.Select(mark => new JsonObject { ["TagKey"] = mark, ["TagValue"] = arn }),
+        ]);
         return await target.CreateKeyAsync(request, options.KeepsIds ? key.Field("KeyId") : null, options.Loosens);
     }
 }
