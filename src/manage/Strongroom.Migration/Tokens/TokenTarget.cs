@@ -13,6 +13,8 @@ internal sealed class TokenTarget(Pkcs11Token token) : IImportTarget
 
     public Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query) => Task.FromResult<IReadOnlyList<ulong>>(token.Find(FromWire(query)).FindAll(IsOwned));
 
+    public Task<bool> HasAsync(WireAttribute[] query) => Task.FromResult(token.Find(FromWire(query)) is not []);
+
     public bool IsOwned(ulong handle) => token.Read(handle, Ck.Attribute.Owned)[Ck.Attribute.Owned] is not [0];
 
     public Task<byte[]> ReadAsync(ulong handle, ulong type) => Task.FromResult(token.Read(handle, (Ck.Attribute)type)[(Ck.Attribute)type]);

@@ -13,6 +13,8 @@ internal sealed class SessionTarget(HsmSession session, string user, Cancellatio
         return [.. found.Where((_, index) => infos[index].Owner.Equals(user, StringComparison.OrdinalIgnoreCase))];
     }
 
+    public async Task<bool> HasAsync(WireAttribute[] query) => await session.FindAsync(query, cancel) is not [];
+
     public async Task<byte[]> ReadAsync(ulong handle, ulong type) =>
         (await session.GetAttributesAsync(handle, [type], cancel))[0].Value.GetValueOrDefault().ToArray();
 

@@ -8,6 +8,9 @@ public interface IImportTarget
     /// <summary>Omits the keys of other users, because these can withdraw them.</summary>
     Task<IReadOnlyList<ulong>> FindAsync(WireAttribute[] query);
 
+    /// <summary>Whether the user can see such an object.</summary>
+    Task<bool> HasAsync(WireAttribute[] query);
+
     Task<byte[]> ReadAsync(ulong handle, ulong type);
 
     /// <summary>Sends a key to the HSM in wrapped form.</summary>

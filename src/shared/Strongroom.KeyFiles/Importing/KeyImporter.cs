@@ -39,7 +39,7 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     public async Task<(ulong Key, ulong? PublicKey, bool IsNew)> StoreAsync(ImportTemplate wanted, ImportTemplate? ofPublicKey)
     {
         var found = await FindAsync(wanted);
-        wanted = wanted.Or(new WireAttribute(Cka.Id, Array.Empty<byte>()));
+        wanted = wanted.Or(new WireAttribute(Cka.Id, await IdOfCertificateAsync()));
 
         // The public key comes first, so that an interrupted import leaves no secret.
         ulong? created = null,
@@ -92,6 +92,10 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
     }
 
     internal static WireAttribute Number(ulong type, ulong value) => new(type, BitConverter.GetBytes(value));
+
+    // Programs find a key's certificate by its id. Empty if no earlier command has stored a certificate for this key.
+    private async Task<byte[]> IdOfCertificateAsync() =>
+        key.PublicKey is not null && await target.HasAsync([Number(Cka.Class, Cko.Certificate), new(Cka.Id, IdOf(key.PublicKey))]) ? IdOf(key.PublicKey) : [];
 
     // A user who asks for another label or id gets a second copy.
     private async Task<ulong?> FindAsync(ulong keyClass, ImportTemplate wanted)

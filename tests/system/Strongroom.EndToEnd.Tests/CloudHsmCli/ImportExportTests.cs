@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Net;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.EndToEnd.Tests.Machine;
@@ -327,6 +328,20 @@ public sealed class ImportExportTests : IDisposable
         }
 
         Assert.Contains("other attributes", _cli.Refused([.. import, "extractable=true"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Key_gets_the_id_of_its_certificate_that_came_first()
+    {
+        var file = Generate("-algorithm ED25519");
+        Programs.Run("openssl", ["req", "-x509", "-key", file, "-subj", "/CN=earlier", "-out", file + ".crt"], _deployment.Variables).MustSucceed();
+        var program = Path.Combine(Path.GetDirectoryName(CommandLine.Executable)!, "strongroom");
+        Programs.Run(program, ["migrate", "files", file + ".crt"], _deployment.Variables).MustSucceed();
+
+        var key = _cli.AsUser("key", "import", "pkcs8", "--path", file, "--label", _label).GetProperty("key");
+        using var certificate = X509CertificateLoader.LoadCertificateFromFile(file + ".crt");
+        var id = Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()), 0, 20);
+        Assert.Equal("0x" + id, key.GetProperty("attributes").GetProperty("id").GetString());
     }
 
     private int CountKeys() => _cli.AsUser("key", "list", "--filter", "attr.label=" + _label).GetProperty("total_key_count").GetInt32();
