@@ -83,6 +83,22 @@ def register_weak_rsa_key(client: Any) -> str:
     return key
 
 
+def import_key_and_sign_like_vault(message: bytes) -> tuple[str, str]:
+    import boto3
+    from cryptography.hazmat.primitives import hashes, keywrap, serialization
+    from cryptography.hazmat.primitives.asymmetric import padding, rsa
+
+    kms = boto3.client("kms", os.environ["AWS_REGION"], endpoint_url=os.environ["AWS_ENDPOINT_URL"])
+    key = kms.create_key(KeySpec="RSA_2048", KeyUsage="SIGN_VERIFY", Origin="EXTERNAL")["KeyMetadata"]["KeyId"]
+    offer = kms.get_parameters_for_import(KeyId=key, WrappingAlgorithm="RSA_AES_KEY_WRAP_SHA_256", WrappingKeySpec="RSA_2048")
+    pair, aes, sha = rsa.generate_private_key(65537, 2048), os.urandom(32), hashes.SHA256()
+    pkcs8 = pair.private_bytes(serialization.Encoding.DER, serialization.PrivateFormat.PKCS8, serialization.NoEncryption())
+    wrapped = serialization.load_der_public_key(offer["PublicKey"]).encrypt(aes, padding.OAEP(padding.MGF1(sha), sha, None))
+    wrapped += keywrap.aes_key_wrap_with_padding(aes, pkcs8)
+    kms.import_key_material(KeyId=key, ImportToken=offer["ImportToken"], EncryptedKeyMaterial=wrapped, ExpirationModel="KEY_MATERIAL_DOES_NOT_EXPIRE")
+    return key, "vault:v1:" + base64.b64encode(pair.sign(message, padding.PSS(padding.MGF1(sha), padding.PSS.MAX_LENGTH), sha)).decode()
+
+
 def vault(address: str, token: str) -> None:
     def post(path: str, **body: str) -> Any:
         request = urllib.request.Request(f"{address}/v1/transit/{path}", json.dumps(body).encode(), {"X-Vault-Token": token})
@@ -96,6 +112,9 @@ def vault(address: str, token: str) -> None:
     post("keys/signer", type="ecdsa-p384")
     assert post("sign/signer/sha2-384", input=long)["signature"]
     refused(lambda: post("sign/signer/sha2-256", input=long), "SHA-384 with P-384")
+    key, signature = import_key_and_sign_like_vault(b"text")
+    refused(lambda: post(f"verify/{key}", input="dGV4dA==", signature=signature), "salt is longer than the hash")
+    assert post(f"verify/{key}", input="b3RoZXI=", signature=post(f"sign/{key}", input="dGV4dA==")["signature"])["valid"] is False
 
 
 {"sign": sign, "aws": aws, "kmip": kmip, "vault": vault}[sys.argv[1]](*sys.argv[2:])
