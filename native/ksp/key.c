@@ -94,7 +94,6 @@ SECURITY_STATUS ksp_open_key(NCRYPT_HANDLE provider, NCRYPT_HANDLE *handle, LPCW
 
 SECURITY_STATUS ksp_create_key(NCRYPT_HANDLE provider, NCRYPT_HANDLE *handle, LPCWSTR algorithm, LPCWSTR name,
                                DWORD spec, DWORD flags) {
-  (void)spec;
   TRY(check_call(provider, flags, NCRYPT_MACHINE_KEY_FLAG | NCRYPT_OVERWRITE_KEY_FLAG));
   TRY(ksp_is_algorithm_supported(provider, algorithm, 0));
   if (handle == NULL) return NTE_INVALID_PARAMETER;
@@ -103,6 +102,7 @@ SECURITY_STATUS ksp_create_key(NCRYPT_HANDLE provider, NCRYPT_HANDLE *handle, LP
   key->algorithm = algorithm_named(algorithm);
   key->bits = key->algorithm->bits;
   key->uses = key->algorithm->uses;
+  key->spec = spec;
   if (name == NULL) return key_return(ERROR_SUCCESS, key, handle);
   SECURITY_STATUS status = set_name(key, name);
   if (status == ERROR_SUCCESS && !(flags & NCRYPT_OVERWRITE_KEY_FLAG)) status = name_check_free(&key->object);

@@ -21,6 +21,7 @@ struct key {
   atomic_bool is_final;   // once it is set, the fields below are constant and need no lock
   const struct algorithm *algorithm;
   DWORD bits, uses;
+  DWORD spec;                // CryptoAPI's key spec, for a new key
   DWORD flags;               // of the call that returned the handle
   WCHAR name[MAX_NAME + 1];  // empty: a temporary or imported key
   struct object object;      // an imported public key has no handle

@@ -1,5 +1,7 @@
 #include "key.h"
 
+#include <wincrypt.h>
+
 static SECURITY_STATUS set_dialog(struct dialog *dialog, LPCWSTR name, const BYTE *in, DWORD size) {
   if (is(name, NCRYPT_USE_CONTEXT_PROPERTY))
     return input_text(in, size, dialog->context, ARRAYSIZE(dialog->context)) ? ERROR_SUCCESS : NTE_BAD_DATA;
@@ -42,6 +44,8 @@ static SECURITY_STATUS set_usage(struct key *key, DWORD usage) {
   DWORD uses = usage & key->algorithm->uses;
   if (uses == 0 || (usage != NCRYPT_ALLOW_ALL_USAGES && (usage & ~(USE_SIGN | USE_DECRYPT | USE_AGREE))))
     return REFUSE(NTE_NOT_SUPPORTED, "the key's algorithm does not have the usage 0x%lx", usage);
+  // Windows can derive a usage without signing from this key spec. But such a key must sign its certificate request.
+  if (key->spec == AT_KEYEXCHANGE) uses |= USE_SIGN;
   if (uses == key->uses) return ERROR_SUCCESS;
   TRY(check_changeable(key));
   key->uses = uses;

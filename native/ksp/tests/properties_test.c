@@ -1,5 +1,7 @@
 #include "main.h"
 
+#include <wincrypt.h>
+
 static DWORD get(NCRYPT_HANDLE key, LPCWSTR name) {
   DWORD value = 99, size;
   OK(get_key_property, key, name, (BYTE *)&value, sizeof value, &size, 0);
@@ -47,6 +49,14 @@ static void curve_usage_and_export_policy_are_stored_in_the_hsm(void) {
   CHECK_EQUAL(set(key, L"Key Usage", NCRYPT_ALLOW_ALL_USAGES), NTE_BAD_KEY_STATE);
   CHECK_EQUAL(set(key, L"Export Policy", 0), NTE_BAD_KEY_STATE);
   CHECK_EQUAL(get(make_key(L"ECDSA_P256", NULL, 0), L"Export Policy"), 0);
+}
+
+static void exchange_key_signs_with_any_usage(void) {
+  NCRYPT_HANDLE key = 0;
+  OK(create_key, &key, L"ECDH_P256", NULL, AT_KEYEXCHANGE, 0);
+  CHECK(!set(key, L"Key Usage", NCRYPT_ALLOW_KEY_AGREEMENT_FLAG));
+  OK(finalize_key, key, 0);
+  CHECK_EQUAL(sign_ecdsa(key), ERROR_SUCCESS);
 }
 
 static void unknown_properties_and_values_are_refused(void) {
@@ -114,6 +124,7 @@ static void algorithms_are_listed_by_operation(void) {
 void test_properties(void) {
   RUN(properties_of_cloudhsm_are_readable);
   RUN(curve_usage_and_export_policy_are_stored_in_the_hsm);
+  RUN(exchange_key_signs_with_any_usage);
   RUN(unknown_properties_and_values_are_refused);
   RUN(unknown_flags_and_wrong_handles_are_refused);
   RUN(algorithms_are_listed_by_operation);
