@@ -110,6 +110,22 @@ kill -STOP "$(<"$ENGINE/dns.pid")"
 for pod in "${hsms[@]}"; do is_ready "$pod"; done
 kill -CONT "$(<"$ENGINE/dns.pid")"
 
+say "A .NET client connects by name, and stays idle"
+podman run --rm --user 0 --dns $DNS --dns-search cluster.local --volume "$work/clients:/clients:ro" --workdir /clients "$IMAGE" bash -ec "
+    configure-cli --hsm-ca-cert customerCA.crt -a strongroom-hsm-{0,1,2}.strongroom-hsm.$NAMESPACE.svc
+    { echo user list; until [ -e replaced ]; do sleep 1; done; echo user list; } | cloudhsm-cli interactive" >idle.log &
+idle=$!
+eventually grep -w alice idle.log
+
+say "The first name server is silent, so each look-up takes 5 s (after $SECONDS s)"
+ip address add 198.51.100.252/32 dev lo
+/usr/bin/python3 -c 'import signal, socket; silent = socket.socket(type=socket.SOCK_DGRAM); silent.bind(("198.51.100.252", 53)); signal.pause()' &
+silent=$!
+kill_pods "${hsms[2]}"
+DNS=198.51.100.252,$DNS start_pods "${hsms[2]}"
+decrypts "${hsms[2]}"
+kill $silent
+
 say "A node fails (after $SECONDS s)"
 kill_pods "${hsms[0]}" "${members[0]}"
 decrypts "${hsms[@]:1}"
@@ -122,6 +138,9 @@ chmod -R g+rwX "$ENGINE/claims/data-${hsms[1]}"
 start_pods "${hsms[@]}" "${members[@]}"
 await_ready "${hsms[@]}"
 decrypts "${hsms[@]}"
+touch clients/replaced
+wait $idle
+[ "$(grep -cw alice idle.log)" -eq 2 ] || fail "The idle client has lost the cluster: $(cat idle.log)"
 for pod in "${hsms[@]}"; do
     shows "--part servers" podman top "$pod.servers"
     refused "Permission denied" podman exec "$pod.servers" ls /var/lib/strongroom/deployment/hsms

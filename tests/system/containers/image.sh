@@ -23,6 +23,13 @@ stops() { podman stop --time 60 strongroom && [ "$(podman wait strongroom)" = 0 
 
 is_for_docker() { [ "$(skopeo inspect --config "docker-archive:$archive:$IMAGE" | jq -r .config.User)" = 999:999 ]; }
 
+# The second image only claims to be for another processor.
+joins_architectures() {
+    mkdir other && tar -xOf "$archive" ./index.json | jq '.manifests[0].platform.architecture = "riscv64"' >other/index.json && tar -cf other.tar -C other . &&
+        "$root/packaging/container-index" both.tar "$archive" other.tar && skopeo inspect --config oci-archive:both.tar >/dev/null &&
+        skopeo --override-arch riscv64 inspect --config oci-archive:both.tar >/dev/null && ! skopeo --override-arch s390x inspect --config oci-archive:both.tar
+}
+
 # The client libraries get their OpenSSL from the security archive too, and the list of parts names it.
 has_updates() {
     local listed
@@ -40,6 +47,11 @@ first_start() {
 # The HSM and the endpoint share this network. 0x11ec is the number of X25519MLKEM768.
 agrees_on_ml_kem() { # PORT SCRIPT
     "$root/tests/system/containers/tls_groups.py" "$1" podman exec strongroom bash -ec ". ./env; $2" >groups && cat groups && [ "$(sort -u groups)" = 0x11ec ]
+}
+
+finishes_a_killed_start() {
+    start --volume killed:/var/lib/strongroom "$IMAGE" && inside sh -c 'until [ -f strongroom.json ]; do sleep 0.01; done' && podman kill strongroom &&
+        start --volume killed:/var/lib/strongroom "$IMAGE" && eventually inside sh -c 'grep -x 1 supervisor.pid && strongroom ready' && stops
 }
 
 repairs_modes() {
@@ -89,6 +101,7 @@ testcontainers() {
 }
 
 check "the file also has Docker's format" is_for_docker
+check "one file can have several architectures" joins_architectures
 check "the image has security updates and CA certificates" has_updates
 check "an empty volume gets a deployment, whose logs go to the output" first_start
 check "the PKCS#11 library and the HSM agree on X25519MLKEM768" agrees_on_ml_kem 2223 'pkcs11-tool --module "$STRONGROOM_PKCS11_MODULE" --list-mechanisms'
@@ -96,6 +109,7 @@ check "the .NET client and the HSM agree on it" agrees_on_ml_kem 2223 'cloudhsm-
 check "OpenSSL and the endpoint agree on it" agrees_on_ml_kem 2226 'openssl s_client -brief -connect "${AWS_ENDPOINT_URL#https://}"'
 check "it stops when it is told to" stops
 check "the health check fails when nothing serves" refused 'not ready' podman run --rm --volume keys:/var/lib/strongroom "$IMAGE" "${health[@]}"
+check "a killed first start is finished" finishes_a_killed_start
 check "a start repairs the modes of fsGroup" repairs_modes
 check "it serves and stops as root" eval 'start --user 0 --volume keys:/var/lib/strongroom "$IMAGE" && is_healthy && stops'
 check "a user who can't write is named" refused 'user 1234' podman run --rm --user 1234 --volume keys:/var/lib/strongroom "$IMAGE"
@@ -103,6 +117,7 @@ for words in --help version 'cloudhsm-cli --version'; do
     check "it runs $words" eval 'podman run --rm "$IMAGE" $words 2>errors >/dev/null && ! grep . errors'
 done
 check "with a secret, it creates no cluster" refuses_an_empty_volume
+check "it warns if the secret protects nothing" eval 'start --secret passphrase --volume keys:/var/lib/strongroom "$IMAGE" && is_healthy && logs "plain root key" && stops'
 mkdir -m 700 closed
 check "nor with secrets that it can't read" refused "can't read the secrets" podman run --rm --volume ./closed:/run/secrets "$IMAGE"
 check "a secret unseals the HSM" unseals

@@ -18,7 +18,13 @@ internal static unsafe partial class Restart
             return;
         }
 
+        // An emulator, as on Apple's processors, can put itself before the program in the command line.
         var arguments = File.ReadAllText("/proc/self/cmdline").Split('\0')[..^1];
+        if (Path.GetFileName(Environment.ProcessPath) != "dotnet")
+        {
+            arguments = arguments[^Environment.GetCommandLineArgs().Length..];
+        }
+
         var environment = ClosedStart.CleanEnvironment().Select(pair => $"{pair.Key}={pair.Value}").ToArray();
         Console.Out.Flush();
         _ = execve("/proc/self/exe", Native(arguments), Native(environment));

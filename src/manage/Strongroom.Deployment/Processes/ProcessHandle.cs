@@ -14,7 +14,9 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
 {
     private const int Terminate = 15;
     private const int Kill = 9;
+    private const int NoSuchFile = 2;
     private const int NoSuchProcess = 3;
+    private const int InvalidArgument = 22;
     private const short Readable = 1; // POLLIN: the process has ended
     private const int SocketLevel = 1;
     private const int PeerCredentials = 17;
@@ -54,6 +56,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     {
         var descriptor = pid > 0 ? syscall(PidfdOpen, pid, 0, 0, 0) : -1;
         return descriptor >= 0 ? new(pid, descriptor)
+            : Marshal.GetLastPInvokeError() is NoSuchFile or InvalidArgument ? null // the id of a thread
             : ReadStart(pid) is { } started ? new ProcessHandle(pid, -1, started)
             : null;
     }
@@ -111,10 +114,11 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
                 process.Dispose();
             }
 
+            // An emulator, as on Apple's processors, can put itself before the program.
             bool Is() =>
                 Read(pid, "cmdline") is var line
                 && line.Contains(wanted, StringComparison.Ordinal)
-                && Path.GetFileName(line[..line.IndexOf('\0', StringComparison.Ordinal)]) == program;
+                && line.Split('\0').Select(word => Path.GetFileName(word)).FirstOrDefault(name => !IsEmulator(name)) == program;
         }
 
         return null;
@@ -144,6 +148,9 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     }
 
     protected override bool ReleaseHandle() => close((int)handle) == 0;
+
+    private static bool IsEmulator(string name) =>
+        name == "rosetta" || name.StartsWith("qemu-", StringComparison.Ordinal) || name.EndsWith("-binfmt-P", StringComparison.Ordinal);
 
     private void Send(int signal)
     {

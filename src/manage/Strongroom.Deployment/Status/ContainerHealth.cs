@@ -25,6 +25,6 @@ public static class ContainerHealth
     private static Layout? FindDevelopment()
     {
         using var hsm = ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--exit-with-parent", "--development"]);
-        return hsm?.CommandLine is [_, "run", "--state", var state, ..] ? new Layout(Path.Combine(state, "..", "..")) : null;
+        return hsm?.CommandLine.SkipWhile(word => word != "--state").ElementAtOrDefault(1) is { } state ? new Layout(Path.Combine(state, "..", "..")) : null;
     }
 }
