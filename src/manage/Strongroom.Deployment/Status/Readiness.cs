@@ -25,8 +25,13 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
 
     public async Task<DeploymentStatus> StartAsync(CancellationToken cancel)
     {
-        InstalledPrograms.Link(layout);
-        ShellEnvironment.FollowMove(layout);
+        // After an upgrade, the older program's folder will be deleted. So DIR must not point to it again.
+        if (!await new SupervisorControl(layout, _time).IsNewerAsync(cancel))
+        {
+            InstalledPrograms.Link(layout);
+            ShellEnvironment.FollowMove(layout);
+        }
+
         WriteEnvironment();
         await new SupervisorControl(layout, _time).StartAsync(cancel);
         var reader = new StatusReader(layout, _time);

@@ -108,7 +108,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         var remedy =
             supervisor.Id == 1 ? "Start the container with this version's image."
             : ServiceUnit.Of(supervisor.Id) is { } service ? $"Install this version into that folder, or change the path in the service {service}."
-            : Version.Parse(version) > Version.Parse(InstalledPrograms.Version) ? "Use the programs in that folder."
+            : await IsNewerAsync(cancel) ? "Use the programs in that folder."
             : !await LeavesItsHsmsAsync(cancel) ? $"Stop it first: {Reporting.OwnCommand.In(layout, "stop")}"
             : null;
         if (remedy is not null)
@@ -123,6 +123,11 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         await StartAsync(cancel);
         return null;
     }
+
+    /// <summary>Whether a supervisor of a later version runs.</summary>
+    public async Task<bool> IsNewerAsync(CancellationToken cancel) =>
+        await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is [{ SenderVersion: { } version }, ..]
+        && Version.Parse(version) > Version.Parse(InstalledPrograms.Version);
 
     /// <summary>Ends a supervisor that a command has started, so that a service can run DIR. The HSMs continue, and the service takes them over.</summary>
     /// <returns>False if no supervisor runs, if a service has started it, or if its HSMs would end with it.</returns>
