@@ -30,8 +30,9 @@ public sealed class WatchedLoops(ILogger log, TimeProvider time)
                 await run(stop);
                 return;
             }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            catch (Exception) when (stop.IsCancellationRequested)
             {
+                // The stop also closes connections and stores, so it can cause any exception.
                 return;
             }
 #pragma warning disable CA1031 // Whatever ends one loop, the others continue.
