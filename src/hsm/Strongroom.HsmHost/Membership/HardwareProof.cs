@@ -80,7 +80,7 @@ internal static class HardwareProof
         if (!Holds(other, root, now))
         {
             throw new IdentityException(
-                $"the other HSM was not certified by the {whose} root of this cluster's ceremony ({root.Subject}); certify it under the same roots"
+                $"the other HSM was not certified by the {whose} root of this cluster's ceremony ({root.Subject}); certify it under the same identity CAs"
             );
         }
 
@@ -94,7 +94,7 @@ internal static class HardwareProof
     {
         if (!Holds(own, root, now: null))
         {
-            throw new IdentityException($"the {whose} root that was shown is not the one that certified this HSM; give the roots of its ceremony");
+            throw new IdentityException($"the {whose} root that was shown is not the one that certified this HSM; give the identity CAs of its ceremony");
         }
     }
 

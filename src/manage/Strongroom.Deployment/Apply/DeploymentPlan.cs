@@ -213,7 +213,7 @@ public sealed class DeploymentPlan(
         if (new CeremonyRoots(ceremony).AreEncrypted)
         {
             throw new RefusalException(
-                $"The roots in {ceremony} have a passphrase, which this command does not ask for.",
+                $"The identity CAs in {ceremony} have a passphrase, which this command does not ask for.",
                 OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster, "--zone", wanted.Zone, "--ceremony", ceremony, "--as", "admin")
             );
         }

@@ -138,7 +138,7 @@ public sealed class CeremonyRoots(string folder)
     // The message does not advise to run the command as root. That would not help, because the command then runs as the user who owns the deployment.
     private DeploymentException Denied(UnauthorizedAccessException denied) =>
         new(
-            $"Cannot read the roots in {folder}: permission denied for user {Environment.UserName}. Give this user access to the folder and its files while the command runs.",
+            $"Cannot read the identity CAs in {folder}: permission denied for user {Environment.UserName}. Give this user access to the folder and its files while the command runs.",
             inner: denied
         );
 

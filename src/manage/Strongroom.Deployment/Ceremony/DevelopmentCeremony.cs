@@ -11,7 +11,7 @@ public static class DevelopmentCeremony
         if (!roots.Exist)
         {
             roots.Create("Strongroom development", [], time.GetUtcNow());
-            progress.Done($"a development ceremony ran on this machine: two roots in {layout.Ceremony}");
+            progress.Done($"a development ceremony ran on this machine: two identity CAs in {layout.Ceremony}");
         }
     }
 }

@@ -65,7 +65,7 @@ internal sealed class UnfinishedRoots : IDisposable
         }
         catch (IOException error) when (File.Exists(MarkOf(folder)))
         {
-            throw new DeploymentException($"Another command is creating roots in {folder}. Wait until it has ended.", inner: error);
+            throw new DeploymentException($"Another command is creating identity CAs in {folder}. Wait until it has ended.", inner: error);
         }
     }
 

@@ -184,7 +184,7 @@ public sealed class ProductionSetup(
         if (!roots.Exist && DeploymentFile.Read(layout).Hsms.Length == 0)
         {
             roots.Create(answers.Organisation!, CeremonyPassphrase(isNew: true), time.GetUtcNow());
-            progress.Done($"made two roots in {answers.Ceremony}");
+            progress.Done($"made two identity CAs in {answers.Ceremony}");
         }
     }
 
@@ -280,7 +280,7 @@ public sealed class ProductionSetup(
         {
             Directory.CreateDirectory(answers.Ca!, PrivateFile.OwnerOnlyDirectory);
             authority.CreateMissing(now, $"{answers.Organisation} HSM CA", CeremonyPassphrase(isNew: false));
-            progress.Done($"made your CA in {answers.Ca}; its key has the passphrase of the roots");
+            progress.Done($"made your CA in {answers.Ca}; its key has the passphrase of the identity CAs");
         }
 
         return (authority.SignCluster(request, CeremonyPassphrase(isNew: false), now), File.ReadAllText(authority.CertificateFile));

@@ -34,7 +34,10 @@ public sealed record HsmCertificates(string Owner, string Manufacturer, string O
 
         return found is [var owner, var manufacturer, var ownerRoot, var manufacturerRoot]
             ? new(owner, manufacturer, ownerRoot, manufacturerRoot)
-            : throw new RefusalException("The request lacks the HSM's certificates.", "Let the admin who has the roots approve it again, with --ceremony.");
+            : throw new RefusalException(
+                "The request lacks the HSM's certificates.",
+                "Let the admin who has the identity CAs approve it again, with --ceremony."
+            );
     }
 
     private static bool IsIssuer(string rootPem, string issuedPem)

@@ -52,7 +52,7 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
         if (known is null && !HsmCertificates.Parse(asked.Answer).HaveRootsOf(await _clusters.FindCertificatesAsync(list.Cluster, cancel)))
         {
             throw new RefusalException(
-                $"Request {asked.Number} was approved with the roots of another cluster, so {wanted.Name} has not joined.",
+                $"Request {asked.Number} was approved with the identity CAs of another cluster, so {wanted.Name} has not joined.",
                 MachineList.HowToBeginAgain
             );
         }

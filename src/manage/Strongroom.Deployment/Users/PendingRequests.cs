@@ -25,11 +25,11 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             (0, false) => null,
             var (missing, needsRoots) => $"request {request.Number} (code {ApprovalActs.Code(request.Acts)}) waits for "
                 + (
-                    missing == 0 ? "the admin who has the roots"
+                    missing == 0 ? "the admin who has the identity CAs"
                     : missing == 1 ? "1 admin"
                     : $"{missing} admins"
                 )
-                + (missing > 0 && needsRoots ? " and for the roots" : ""),
+                + (missing > 0 && needsRoots ? " and for the identity CAs" : ""),
         };
 
     public Task<WirePendingRequest?> FindAsync(string acts, CancellationToken cancel) => AskAsync(new(acts, "", (ulong)QuorumService.Cluster, false), cancel);

@@ -157,14 +157,14 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             _passphrase ??= RootsOption.ReadPassphrase(parsed, roots);
             certificates = RequestApproval.HasOwnQuestion(request, cluster)
                 ? HsmCertificates.Issue(new CeremonyRoots(roots), request.Question, _passphrase, DateTimeOffset.UtcNow)
-                : throw new RefusalException($"Request {request.Number} asks the roots to certify another HSM than it names. It was not approved.");
+                : throw new RefusalException($"Request {request.Number} asks the identity CAs to certify another HSM than it names. It was not approved.");
         }
 
         var after = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, certificates, cancel);
-        Screen.Done($"{admin} has approved request {request.Number}{(certificates is null ? "" : ", and the roots have certified its HSM")}");
+        Screen.Done($"{admin} has approved request {request.Number}{(certificates is null ? "" : ", and the identity CAs have certified its HSM")}");
         if (PendingRequests.WaitOf(after) is { } text)
         {
-            Screen.Line($"The {text}.{(after is { Question: not "", Answer: "" } ? " The admin who has the roots adds --ceremony FOLDER." : "")}");
+            Screen.Line($"The {text}.{(after is { Question: not "", Answer: "" } ? " The admin who has the identity CAs adds --ceremony FOLDER." : "")}");
         }
     }
 }

@@ -23,7 +23,7 @@ internal static class RootsOption
     public static string? FindNamed(ParseResult parsed) =>
         parsed.GetValue(Folder) is not { } folder ? null
         : new CeremonyRoots(folder).Exist ? Path.GetFullPath(folder)
-        : throw new RefusalException($"There are no roots in {folder}.");
+        : throw new RefusalException($"There are no identity CAs in {folder}.");
 
     /// <summary>Returns the absolute path of the folder with the roots. Refuses a folder without roots.</summary>
     /// <param name="cluster">The id of the cluster whose roots are needed. Null for a new cluster.</param>
@@ -35,11 +35,11 @@ internal static class RootsOption
         return new CeremonyRoots(folder).Exist ? folder
             : remembered is not null
                 ? throw new RefusalException(
-                    $"The deployment's HSMs are certified under roots that were in {folder}, and are not there now.",
+                    $"The deployment's HSMs are certified under identity CAs that were in {folder}, and are not there now.",
                     "Mount the medium that they are on, or name their folder with --ceremony."
                 )
             : throw new RefusalException(
-                $"There are no roots in {folder} to certify the HSM with. Name their folder with --ceremony, or make them:",
+                $"There are no identity CAs in {folder} to certify the HSM with. Name their folder with --ceremony, or make them:",
                 OwnCommand.Of("ceremony create", "--out", folder)
             );
     }

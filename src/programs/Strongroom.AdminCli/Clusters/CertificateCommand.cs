@@ -206,7 +206,7 @@ internal static class CertificateCommand
             CryptographicOperations.ZeroMemory(passphrase);
         }
 
-        Screen.Done($"the roots in {ceremony} are renewed");
+        Screen.Done($"the identity CAs in {ceremony} are renewed");
         Screen.Line("Next, on each machine with HSMs:");
         Screen.Command(
             OwnCommand.In(

@@ -15,7 +15,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         Screen.Heading("Store these now");
         var ca = answers.Ca == InitAnswers.Elsewhere ? "" : $" and {answers.Ca}";
         Item($"Roots{(ca.Length > 0 ? " and CA" : "")}: {answers.Ceremony}{ca}. Lock the medium away. You need it again to add or restore an HSM.");
-        Item("The passphrase of the roots: keep it separate from the medium.");
+        Item("The passphrase of the identity CAs: keep it separate from the medium.");
         Item(
             answers.RootOfTrust == "file"
                 ? $"What unseals the HSMs: copy {layout.BackupKeys} to another place than the backups. Anyone who has both can read the keys."

@@ -13,7 +13,7 @@ internal static partial class InitQuestions
     [
         new(
             "organisation",
-            "The certificates of the roots and of your CA name your organisation.",
+            "The certificates of the identity CAs and of your CA name your organisation.",
             "Name of your organisation",
             answers => answers.Organisation,
             (answers, text) => answers with { Organisation = text }
@@ -23,7 +23,7 @@ internal static partial class InitQuestions
         },
         new(
             "ceremony",
-            "Two roots certify every HSM. Keep them on a removable medium: anyone who has them can certify an HSM as one of yours.",
+            "Two identity CAs certify every HSM. Keep them on a removable medium: anyone who has them can certify an HSM as one of yours.",
             "Folder for the roots",
             answers => answers.Ceremony,
             (answers, text) => answers with { Ceremony = Path.GetFullPath(text) }

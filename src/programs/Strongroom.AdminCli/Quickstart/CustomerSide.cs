@@ -29,7 +29,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         var folder = layout.Customer;
         ClusterFiles.Write(folder, cluster.Cluster, await clusters.GetCertificatesAsync(cluster, cancel));
         Screen.Line();
-        Screen.Heading("The customer checks that the cluster's key was made in this HSM, under both roots");
+        Screen.Heading("The customer checks that the cluster's key was made in this HSM, under both identity CAs");
         var name = cluster.Cluster;
         foreach (var (root, hardware) in ((string, string)[])[("owner", "Owner"), ("manufacturer", "Manufacturer")])
         {

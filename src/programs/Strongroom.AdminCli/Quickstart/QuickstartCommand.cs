@@ -91,7 +91,7 @@ internal static class QuickstartCommand
         {
             await Provisioner(layout).CertifyAsync(hsm, layout.Ceremony, default, cancel);
             await new OwnCluster(layout, Screen.Progress, TimeProvider.System).CreateAsync(cluster);
-            Screen.Done($"{cluster.Cluster} is created; its hardware identity is certified under both roots");
+            Screen.Done($"{cluster.Cluster} is created; its hardware identity is certified under both identity CAs");
             state = HsmRunState.Uninitialized;
         }
 
@@ -227,7 +227,7 @@ internal static class QuickstartCommand
         Screen.Line($"The passwords are in {layout.Customer}. The commands that ran are in {layout.QuickstartLog}.");
         Screen.Line($"To stop everything, run: {OwnCommand.In(layout, "stop")}");
         Screen.Warning(
-            "This is a development set-up: the roots, your CA and all passwords are stored on this machine, and the HSM unseals itself from a file beside its data."
+            "This is a development set-up: the identity CAs, your CA and all passwords are stored on this machine, and the HSM unseals itself from a file beside its data."
         );
     }
 

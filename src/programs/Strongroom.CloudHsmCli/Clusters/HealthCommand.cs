@@ -75,7 +75,7 @@ internal static class HealthCommand
 
         if (Value(settings, AutoJoin) == "on")
         {
-            yield return $"Any HSM that was certified under the same roots can join and gets the cluster's keys, without an admin's approval. When all HSMs have joined, run: cluster setting set --{AutoJoin} off";
+            yield return $"Any HSM that was certified under the same identity CAs can join and gets the cluster's keys, without an admin's approval. When all HSMs have joined, run: cluster setting set --{AutoJoin} off";
         }
     }
 

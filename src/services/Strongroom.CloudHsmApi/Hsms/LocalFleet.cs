@@ -79,14 +79,14 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         if (!roots.Exist && Read().Hsms.Length > 0)
         {
             throw new DeploymentException(
-                "The roots that certify HSMs are not on this machine. Create the HSM with the command strongroom, option --ceremony."
+                "The identity CAs that certify HSMs are not on this machine. Create the HSM with the command strongroom, option --ceremony."
             );
         }
 
         if (roots.AreEncrypted)
         {
             throw new DeploymentException(
-                "The roots that certify HSMs need a passphrase, which the API can't ask for. Create the HSM with the command strongroom."
+                "The identity CAs that certify HSMs need a passphrase, which the API can't ask for. Create the HSM with the command strongroom."
             );
         }
 

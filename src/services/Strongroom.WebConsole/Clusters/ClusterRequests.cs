@@ -67,7 +67,7 @@ internal static class ClusterRequests
                 ),
                 When(
                     request is { Question: not "", Answer: "" },
-                    Hint("It also needs the roots. The admin who has them approves with strongroom approve --ceremony FOLDER.")
+                    Hint("It also needs the identity CAs. The admin who has them approves with strongroom approve --ceremony FOLDER.")
                 ),
                 Hint("Ask the requester for the code. If it is the same, download the token file, sign it on your machine, and upload it."),
                 Actions(LinkButton(cluster.Change("token", "", Prefix + request.Id), "Download request.token")),

@@ -130,7 +130,7 @@ public sealed class SealedHsmTests : IDisposable
     // Creates the cluster; returns its activation code.
     private string Bear()
     {
-        _deployment.Strongroom("cluster", "create", "--root-of-trust", "passphrase").MustFail("no roots");
+        _deployment.Strongroom("cluster", "create", "--root-of-trust", "passphrase").MustFail("no identity CAs");
         Programs.Run(Path.Combine(Programs.Repository, "strongroom"), ["ceremony", "create", "--no-passphrase", "--out", _scratch["roots"]]).MustSucceed();
         string[] create = ["cluster", "create", "--root-of-trust", "passphrase", "--ceremony", _scratch["roots"], "--json"];
         var waits = _deployment.StrongroomWith(Passphrase + "\n", create);

@@ -66,7 +66,7 @@ refused 'waits for 2 admins' join d --no-wait
 sr alice ceremony create --out other-roots --no-passphrase
 sr alice approve --key alice.key --key-passphrase-file /media/vault/alice.password --ceremony other-roots --request "$(code_in refusal)"
 page bob approve --key-passphrase-file /media/vault/bob.password --request "$(code_in refusal)"
-refused 'roots of another cluster' join d
+refused 'identity CAs of another cluster' join d
 power_off d
 eventually has_only a
 

@@ -248,7 +248,10 @@ public sealed class BackupTest(
         };
         if (!chain.Build(own))
         {
-            throw new RefusalException($"The roots in {ceremony} have not certified the HSMs of {cluster.Cluster}.", "Name the right folder with --ceremony.");
+            throw new RefusalException(
+                $"The identity CAs in {ceremony} have not certified the HSMs of {cluster.Cluster}.",
+                "Name the right folder with --ceremony."
+            );
         }
     }
 }

@@ -249,7 +249,7 @@ public sealed class StoreRestore(
                 $"{entry.Hsm} made it on {entry.Created.UtcDateTime:yyyy-MM-dd 'at' HH:mm} UTC, {when}.{state} Later changes are lost."
             )
         );
-        progress.Line($"You need {backup.OpensWith}, the roots of the ceremony, and the admins' passwords of that time.");
+        progress.Line($"You need {backup.OpensWith}, the identity CAs of the ceremony, and the admins' passwords of that time.");
         if (backup.IsDeletionScheduled)
         {
             progress.Warning($"The deletion of {backup.Id} is scheduled. If nobody has asked for that, a machine may have been compromised.");
