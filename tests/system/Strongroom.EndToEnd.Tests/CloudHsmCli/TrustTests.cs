@@ -7,14 +7,17 @@ namespace Strongroom.EndToEnd.Tests.CloudHsmCli;
 public sealed class TrustTests(QuickstartDeployment deployment)
 {
     [Theory]
-    [InlineData("SSL_CERT_FILE", "client/endpoint-ca.crt", true)]
-    [InlineData("SSL_CERT_DIR", "client", true)]
-    [InlineData("SSL_CERT_FILE", "ceremony/owner-root.crt", false)]
-    public void Command_without_a_CA_trusts_those_of_the_machine(string variable, string path, bool isTrusted)
+    [InlineData("SSL_CERT_FILE", "client/endpoint-ca.crt", "The KMS refused")]
+    [InlineData("SSL_CERT_DIR", "client", "The KMS refused")]
+    [InlineData("SSL_CERT_FILE", "ceremony/owner-root.crt", "certificate is invalid")]
+    public void Command_without_a_CA_trusts_those_of_the_machine(string variable, string path, string answer)
     {
         var environment = new Dictionary<string, string>(deployment.Variables) { ["AWS_CA_BUNDLE"] = "", [variable] = Path.Combine(deployment.Dir, path) };
-        var done = Programs.Run(Path.Combine(deployment.Dir, "bin", "strongroom"), ["kmip", "list-clients"], environment);
-        Assert.True(done.ExitCode == 0 == isTrusted, done.Output + done.Errors);
+        using var scratch = new Scratch();
+        File.WriteAllText(scratch["parcel"], "-----BEGIN STRONGROOM KEY PARCEL-----\nAAAA\n-----END STRONGROOM KEY PARCEL-----\n");
+
+        // Most other commands take the CA from DIR.
+        Programs.Run(Path.Combine(deployment.Dir, "bin", "strongroom"), ["kms", "receive-key", "--file", scratch["parcel"]], environment).MustFail(answer);
     }
 
     [Fact]
