@@ -42,17 +42,17 @@ xunit() { # PROJECT [FILTER…]
         options+=(-trait 'Needs=*')
     fi
     [ -z "${STRONGROOM_SOAK:-}" ] || options+=(-explicit on)
-    short_lived with_own_mounts "artifacts/bin/$name/release/$name" "${options[@]}" -xml "$logs/$suite.xml" "$@"
+    short_lived with_own_mounts "artifacts/bin/$name/release/$name" "${options[@]}" -result-xml "$logs/$suite.xml" "$@"
 }
 
 # Runs the tests of the KMS's API with three servers. They include the sessions of roles. Each request goes to the next server.
 kms_api_behind_a_balancer() {
     local name classes=()
     for name in AccessTable Access Algorithm BadInput DryRun Encryption ErrorCode Import KeyGrants KeyState ManagedKey Names Namesake ObservedErrors Paging \
-        Partition Permission Protocol RefusedGrant ReplacedPolicy; do
+        Partition Permission RefusedGrant ReplacedPolicy; do
         classes+=(-class "Strongroom.Kms.Tests.${name}Tests")
     done
-    STRONGROOM_TEST_SERVERS=3 xunit Kms -trait- 'Needs=*' "${classes[@]}"
+    STRONGROOM_TEST_SERVERS=3 xunit Kms "${classes[@]}"
 }
 
 # The build of the system tier checks names and all other rules of style.

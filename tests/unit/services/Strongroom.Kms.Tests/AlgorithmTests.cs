@@ -5,6 +5,7 @@ using Strongroom.Aws;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>Every asymmetric and HMAC key performs its operations. .NET's own cryptography confirms the results where it has the algorithm.</summary>
+[SystemTest(Needs.Computing)]
 public sealed class AlgorithmTests(KmsWorld world)
 {
     private static readonly byte[] Message = "a message"u8.ToArray();

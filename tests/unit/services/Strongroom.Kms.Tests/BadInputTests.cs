@@ -6,6 +6,7 @@ namespace Strongroom.Kms.Tests;
 /// <summary>
 /// Values of the wrong type for every member of every operation, generated from the model. The result must be one of AWS's errors, never an internal failure.
 /// </summary>
+[SystemTest(Needs.Computing)]
 public sealed class BadInputTests(KmsWorld world)
 {
     public static TheoryData<string> Operations => [.. ServiceModel.Kms.Operations.Keys.Order(StringComparer.Ordinal)];

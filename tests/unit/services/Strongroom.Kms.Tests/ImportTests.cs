@@ -5,6 +5,7 @@ using Strongroom.Aws;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>Key material that customers bring.</summary>
+[SystemTest(Needs.Computing)]
 public sealed class ImportTests(KmsWorld world)
 {
     /// <summary>A key that has material of the customer's.</summary>

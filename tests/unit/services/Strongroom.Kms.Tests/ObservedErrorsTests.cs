@@ -9,6 +9,7 @@ using Strongroom.Aws;
 namespace Strongroom.Kms.Tests;
 
 /// <summary>The KMS returns the same errors for wrong requests as AWS did (observed-errors.json), word for word.</summary>
+[SystemTest(Needs.Computing)]
 public sealed partial class ObservedErrorsTests(KmsWorld world)
 {
     private static readonly string Hello = Convert.ToBase64String("hello"u8);
