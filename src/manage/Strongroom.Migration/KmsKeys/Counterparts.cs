@@ -13,7 +13,7 @@ internal sealed class Counterparts
 
     public const int MaxTags = 50;
 
-    // It counts only on a key without room for the tag. So a user who may not set tags can't forge it.
+    // This mark counts only on a key with 50 tags. So a user who may not set tags can't create a key that has a valid one.
     private const string Mark = $" [{OriginTag} ";
 
     // By the ARN of the original.

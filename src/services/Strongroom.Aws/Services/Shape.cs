@@ -42,6 +42,6 @@ public sealed class Shape
     public bool IsFault { get; internal init; }
 
     /// <summary><see cref="Pattern"/>, compiled to match whole strings. Its run time is linear in the string's length.</summary>
-    /// <remarks>Building all of them would delay the start of each server.</remarks>
+    /// <remarks>It is built at its first use, because building all patterns would delay the start of each server.</remarks>
     internal Lazy<Regex>? WholePattern { get; init; }
 }

@@ -87,7 +87,7 @@ internal sealed class KeySeeding(
         return true;
     }
 
-    // Otherwise a test would run under the policy of an earlier seed.
+    // Returns the key with the seed's policy and tags, if the caller may change them. It writes nothing, so the check calls it too.
     private KeyRecord Update(AwsCall call, KeyRecord old, KeyRecord seeded)
     {
         var updated = old with { IsSeeded = old.IsSeeded || seeded.IsSeeded };

@@ -21,7 +21,7 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
 
     internal SocketsHttpHandler CreateHandler()
     {
-        // Reading the CAs could take all the time that the first request has.
+        // Read the machine's CAs now. Otherwise the first request could exceed its time limit.
         _ = Authorities is null ? MachineCas.Policy() : null;
         var handler = new Outgoing
         {

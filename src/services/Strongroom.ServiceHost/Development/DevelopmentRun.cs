@@ -63,7 +63,7 @@ internal sealed class DevelopmentRun : IAsyncDisposable
 
     public async Task StartAsync(IPEndPoint endpoint, Seed? seed, CancellationToken cancel)
     {
-        // The setup leaves one core idle.
+        // Load the API models now, because the setup leaves one core idle.
         _ = Task.Run(() => (ServiceModel.Kms, ServiceModel.CloudHsm), cancel);
         var cluster = await new DevelopmentSetup(Layout, TimeProvider.System).RunAsync(endpoint, cancel);
 
