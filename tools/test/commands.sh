@@ -4,6 +4,8 @@
 build_projects() {
     local project files=
     [ "$tiers" != quick ] || export RunAnalyzers=false
+    # Some CI images turn the compiler's server off, so each project starts a new compiler. Our server ends with the run.
+    export UseSharedCompilation=true
     for project in $(printf '%s\n' "${projects[@]}" | sort -u); do files+="$root/$project/${project##*/}.csproj;"; done
     Projects=$files sdk msbuild tools/Projects.proj -restore -maxCpuCount -nodeReuse:false -nologo -verbosity:quiet
 }

@@ -20,14 +20,14 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         await using var store = await NewStoreAsync(etcd);
         await using var watch = store.Watch("", await PutAsync(store, "a", "0"));
 
-        await etcd.KillAsync(0); // the member that the store has used so far
+        await LoseAsync(etcd, 0); // the member that the store has used so far
         await PutAsync(store, "a", "1");
         Assert.Equal("1", await OnlyChangeAsync(watch));
         etcd.Start(0);
         await etcd.HealthyAsync();
 
         var leader = await etcd.LeaderAsync();
-        await etcd.KillAsync(leader);
+        await LoseAsync(etcd, leader);
         await PutAsync(store, "a", "2");
         Assert.Equal("2", await OnlyChangeAsync(watch));
 
@@ -81,7 +81,7 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         await using (var store = await kind.OpenAsync(location, Cancel))
         {
             await Waiting.UntilAsync(() => store.Members.Count == 3 && store.Members.All(member => member.Trouble is null));
-            await etcd.KillAsync(0);
+            await LoseAsync(etcd, 0);
             await PutAsync(store, "a", "1");
             await Waiting.UntilAsync(() => store.Members.Where(member => member.Trouble is not null).Select(member => member.Name).SequenceEqual(["m0"]));
         }
@@ -166,6 +166,13 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         await etcd.EtcdctlAsync("defrag");
         await etcd.EtcdctlAsync("alarm", "disarm");
         await PutAsync(store, "b", "2");
+    }
+
+    // With the long timeouts of these tests, an election can take longer than the store waits. EtcdClusterTests writes during an election.
+    private static async Task LoseAsync(EtcdServers etcd, int member)
+    {
+        await etcd.KillAsync(member);
+        await etcd.HealthyAsync();
     }
 
     private static async Task<IStore> NewStoreAsync(EtcdServers etcd)
