@@ -428,7 +428,7 @@ typedef struct sr_renewed_token {
     sr_bytes cause; /* why it can't be re-encrypted */
 } sr_renewed_token;
 
-/* A period in which the HSMs encrypt KMS keys under the same epoch key. */
+/* A period in which the HSMs encrypt KMS keys under the same domain key. */
 typedef struct sr_token_epoch {
     uint64_t epoch; /* number of the epoch, from 1 */
     uint64_t begun; /* seconds since 1970; 0: the epoch begins when every HSM has its key */
@@ -1908,7 +1908,7 @@ typedef struct sr_finish_key_import_reply {
 bool sr_write_finish_key_import(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_finish_key_import_request *r);
 bool sr_read_finish_key_import(sr_reader *r, sr_arena *a, sr_finish_key_import_reply *out);
 
-/* Re-encrypts tokens under the newest epoch key, so that older epoch keys can be destroyed. Tokens of the newest epoch are returned unchanged. */
+/* Re-encrypts tokens under the newest domain key, so that older domain keys can be destroyed. Tokens of the newest epoch are returned unchanged. */
 typedef struct sr_renew_key_tokens_request {
     struct { const struct sr_key_token *items; size_t count; bool present; } tokens; /* must fit into one frame */
 } sr_renew_key_tokens_request;

@@ -51,7 +51,7 @@ public sealed record ModuleOptions(string Cluster, string Hsm)
     /// <summary>Stores the cluster keys from an epoch on durably, and no earlier ones. Returns false if the disk is full.</summary>
     public Func<ulong, bool> KeepClusterKeys { get; init; } = _ => true;
 
-    /// <summary>Stores the epoch keys of the KMS's tokens. By default they are lost when the process ends.</summary>
+    /// <summary>Stores the domain keys of the KMS's tokens. By default they are lost when the process ends.</summary>
     public ITokenKeyFile TokenKeys { get; init; } = new KeyTokens.MemoryKeyFile();
 
     /// <summary>Version of the software.</summary>

@@ -29,7 +29,7 @@ internal static partial class Log
     [LoggerMessage(
         1209,
         LogLevel.Warning,
-        "{Key} could not be re-encrypted ({Cause}). The HSMs keep the old epoch keys, so copies of deleted keys can still be decrypted. The next attempt is in an hour"
+        "{Key} could not be re-encrypted ({Cause}). The HSMs keep the old domain keys, so copies of deleted keys can still be decrypted. The next attempt is in an hour"
     )]
     public static partial void NotRenewed(this ILogger log, string key, string cause);
 

@@ -158,7 +158,7 @@ public sealed class SealedStore : IAsyncDisposable
                 }
                 catch (StoreDamagedException unknown) when (unknown.InnerException is UnknownEpochException)
                 {
-                    // This record is encrypted under an epoch key that this HSM does not have yet. Another record may contain that key.
+                    // This record is encrypted under a cluster key that this HSM does not have yet. Another record may contain that key.
                 }
             }
             if (page.Next is null)

@@ -511,7 +511,7 @@ public readonly record struct WireRenewedToken(ReadOnlyMemory<byte> Token, strin
     }
 }
 
-/// <summary>A period in which the HSMs encrypt KMS keys under the same epoch key.</summary>
+/// <summary>A period in which the HSMs encrypt KMS keys under the same domain key.</summary>
 /// <param name="Epoch">number of the epoch, from 1</param>
 /// <param name="Begun">seconds since 1970; 0: the epoch begins when every HSM has its key</param>
 /// <param name="Ends">when its key can be destroyed, in seconds since 1970; 0: this is the newest epoch</param>
@@ -5427,7 +5427,7 @@ public readonly record struct FinishKeyImportReply(ReadOnlyMemory<byte> Token, R
     }
 }
 
-/// <summary>Re-encrypts tokens under the newest epoch key, so that older epoch keys can be destroyed. Tokens of the newest epoch are returned unchanged.</summary>
+/// <summary>Re-encrypts tokens under the newest domain key, so that older domain keys can be destroyed. Tokens of the newest epoch are returned unchanged.</summary>
 /// <param name="Tokens">must fit into one frame</param>
 public readonly record struct RenewKeyTokensRequest(WireKeyToken[] Tokens) : IWireRequest<RenewKeyTokensRequest, RenewKeyTokensReply>
 {

@@ -17,7 +17,7 @@ copy-disk 0
 delete-access-key 0
 old-endpoint-folder 0
 
-# An accepted older store must keep the newer epoch keys. A store that fails while it is closed must release its lock.
+# An accepted older store must keep the newer domain keys. A store that fails while it is closed must release its lock.
 rotate-metadata-key 0
 old-cluster-store 0 StoreFails 1
 

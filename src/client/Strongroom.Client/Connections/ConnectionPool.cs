@@ -182,7 +182,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
         }
         catch (Exception e) when (e is HsmBehindException or HsmUnreachableException { InnerException: TimeoutException })
         {
-            // An HSM that lacks an epoch key of the KMS is behind too.
+            // An HSM that lacks a domain key of the KMS is behind too.
             _hsms.LoseUnlessHome(away.Hsm!);
         }
         catch (HsmUnreachableException e) when (e.InnerException is not OutageException)

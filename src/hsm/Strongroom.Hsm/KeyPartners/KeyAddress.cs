@@ -5,8 +5,8 @@ namespace Strongroom.Hsm.KeyPartners;
 
 /// <summary>
 /// An address to which other clusters can send KMS keys: <c>[1, its public key, point, until, private key]</c>, signed by the cluster. Each
-/// address has its own key pair on P-384. The private key is part of the address, encrypted under an epoch key of the cluster. So the
-/// cluster does not store it, and when that epoch key is destroyed, nobody can decrypt keys that were sent to the address.
+/// address has its own key pair on P-384. The private key is part of the address, encrypted under a domain key of the cluster. So the
+/// cluster does not store it, and when that domain key is destroyed, nobody can decrypt keys that were sent to the address.
 /// </summary>
 /// <param name="Cluster">The public key that identifies the cluster to its partners.</param>
 /// <param name="Point">The public point for which keys are encrypted.</param>

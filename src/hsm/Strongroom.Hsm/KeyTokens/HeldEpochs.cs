@@ -4,7 +4,7 @@ using Strongroom.Store.Commits;
 namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>
-/// Compares the epoch keys of this HSM with the epochs that the store lists. The store or the HSM's state directory may be an older copy.
+/// Compares the domain keys of this HSM with the epochs that the store lists. The store or the HSM's state directory may be an older copy.
 /// Epochs end in the order of their numbers. So only an epoch before the oldest listed one can have ended. Every other key is kept, and the
 /// HSM adds its epoch to the store again.
 /// </summary>

@@ -6,7 +6,7 @@ using Strongroom.Store.Sealing;
 namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>
-/// The epoch keys that this HSM has. The file contains format 1 (1 byte), and then for each epoch its number (8 bytes) and its key (32
+/// The domain keys that this HSM has. The file contains format 1 (1 byte), and then for each epoch its number (8 bytes) and its key (32
 /// bytes), oldest first.
 /// </summary>
 internal sealed class KeyTokenKeys : IDisposable
@@ -136,7 +136,7 @@ internal sealed class KeyTokenKeys : IDisposable
     {
         if (keys.IsEmpty || keys[0] != Format || keys.Length % EntrySize != 1)
         {
-            throw new FormatException("The epoch keys of the KMS have a format that this version does not know.");
+            throw new FormatException("The domain keys of the KMS have a format that this version does not know.");
         }
 
         var numbers = new List<ulong>();
@@ -172,7 +172,7 @@ internal sealed class KeyTokenKeys : IDisposable
         (_replaced, _opened) = (_opened, opened);
     }
 
-    /// <summary>Epoch keys in locked memory, with the objects that encrypt with them.</summary>
+    /// <summary>Domain keys in locked memory, with the objects that encrypt with them.</summary>
     private sealed class Opened : IDisposable
     {
         public Opened(StoreClusterId cluster)

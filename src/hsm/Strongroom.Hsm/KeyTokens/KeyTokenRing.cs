@@ -36,7 +36,7 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
     }
 
     /// <summary>
-    /// Re-encrypts a token under the newest epoch key. This is also allowed for a key that is scheduled for deletion, until it is deleted.
+    /// Re-encrypts a token under the newest domain key. This is also allowed for a key that is scheduled for deletion, until it is deleted.
     /// </summary>
     public Outcome<ReadOnlyMemory<byte>> Renew(KmsKeyId id, ReadOnlyMemory<byte> token)
     {

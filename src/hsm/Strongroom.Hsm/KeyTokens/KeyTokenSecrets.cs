@@ -5,7 +5,7 @@ using Strongroom.Store.Sealing;
 namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>
-/// The secrets for key tokens: the epoch keys, and one secret that never changes and that the cluster stores encrypted. The epochs of key
+/// The secrets for key tokens: the domain keys, and one secret that never changes and that the cluster stores encrypted. The epochs of key
 /// tokens are independent of the cluster's own epochs.
 /// </summary>
 internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenKeyFile file) : IDisposable
@@ -19,11 +19,11 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     // Written under the lock. If a reader finds null, it must open the secrets first.
     private volatile SecretBuffer? _lasting;
 
-    /// <summary>The epoch keys.</summary>
+    /// <summary>The domain keys.</summary>
     public KeyTokenKeys Epochs { get; } = new(cluster.Cluster, file);
 
     /// <summary>Generates the first secrets of a cluster that has none yet.</summary>
-    /// <param name="withEpoch">Whether the cluster has an HSM with an older program, which needs the epoch keys in the store.</param>
+    /// <param name="withEpoch">Whether the cluster has an HSM with an older program, which needs the domain keys in the store.</param>
     public IEnumerable<Change> Draw(bool withEpoch) => !view.Secrets.ContainsKey(0) ? [Draw(0), .. withEpoch ? [Draw(1)] : Array.Empty<Change>()] : [];
 
     /// <summary>Opens secrets that are new in the cluster. Fast if there are none.</summary>
@@ -38,7 +38,7 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
         return _lasting is not null;
     }
 
-    /// <summary>Encrypts a key token under the newest epoch key that every HSM has.</summary>
+    /// <summary>Encrypts a key token under the newest domain key that every HSM has.</summary>
     public byte[] Seal(string id, ReadOnlySpan<byte> token) => Epochs.Tokens.Seal(view.SealingEpoch, id, 0, token);
 
     /// <summary>Encrypts the data of an import that is not complete.</summary>
@@ -53,7 +53,7 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
             Length
         );
 
-    /// <summary>Decrypts an epoch key from the store. The caller must dispose it.</summary>
+    /// <summary>Decrypts a domain key from the store. The caller must dispose it.</summary>
     public SecretBuffer Open(KmsSecret secret) => _sealer.OpenSecret(KmsRecords.PathOfSecret(secret.Epoch), secret.Sealed);
 
     public void Dispose()

@@ -113,7 +113,7 @@ internal sealed class TokenEpochs : IDisposable
         }
         catch (IOException failed)
         {
-            _notice($"the epoch keys of the KMS can't be written ({failed.Message}): no epoch starts or ends");
+            _notice($"the domain keys of the KMS can't be written ({failed.Message}): none is created or destroyed");
         }
         finally
         {
@@ -185,7 +185,7 @@ internal sealed class TokenEpochs : IDisposable
     private async ValueTask<bool> ListKeysAsync(CancellationToken cancel) =>
         (await _committer.TryAsync(view => _held.ListUnlisted(view, _clock.Wall), cancel)).IsOk;
 
-    // Deletes epoch keys from the store as soon as every HSM has them. They were in the store until the cluster's HSMs were upgraded.
+    // Deletes domain keys from the store as soon as every HSM has them. They were in the store until the cluster's HSMs were upgraded.
     private async ValueTask<bool> AdoptAsync(CancellationToken cancel)
     {
         KmsSecret[] stored = [.. _view.Secrets.Values.Where(secret => secret.Epoch > 0)];

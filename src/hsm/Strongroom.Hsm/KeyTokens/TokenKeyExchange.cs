@@ -5,8 +5,8 @@ using Strongroom.Store.Commits;
 namespace Strongroom.Hsm.KeyTokens;
 
 /// <summary>
-/// Distributes the epoch keys to every HSM. An HSM that lacks some writes a new public key into its record, and keeps the private key only
-/// in memory. Another HSM writes the epoch keys beside it, encrypted for that public key. So nobody can decrypt them later, even with a
+/// Distributes the domain keys to every HSM. An HSM that lacks some writes a new public key into its record, and keeps the private key only
+/// in memory. Another HSM writes the domain keys beside it, encrypted for that public key. So nobody can decrypt them later, even with a
 /// copy of the store and all files of an HSM.
 /// </summary>
 internal sealed class TokenKeyExchange(string cluster, string hsm, ClusterView state, KeyTokenKeys keys, Committer committer) : IDisposable

@@ -8,7 +8,7 @@ namespace Strongroom.Hsm.Kms;
 /// The records of a cluster for its KMS, below <c>kms/</c>. The formats depend on the cluster's record form (<see cref="Member"/>).
 /// From form 3 on: <c>servers/NAME</c> is [1, instance key], <c>secret</c> is [1, 32 encrypted bytes], <c>ends/KEY</c> is [1, seconds since
 /// 1970], <c>epochs/N</c> is [1, 32 encrypted bytes], which are the epoch's key.
-/// From form 4 on, the epoch keys are not in the store: <c>epochs/N</c> is [2, check, begun, used], with seconds since 1970 or 0,
+/// From form 4 on, the domain keys are not in the store: <c>epochs/N</c> is [2, check, begun, used], with seconds since 1970 or 0,
 /// <c>holders/HSM</c> is [1, newest epoch, question, answer], and <c>renewals/NAME</c> is [1, oldest epoch].
 /// From form 5 on: <c>partners/NAME</c> is [1, public key].
 /// From form 6 on: <c>ends/KEY</c> is [2, seconds since 1970, version, is cancelled].
@@ -22,7 +22,7 @@ internal static class KmsRecords
     /// <summary>The first record form with these records.</summary>
     public const int Form = 3;
 
-    /// <summary>The first record form in which the epoch keys are not in the store.</summary>
+    /// <summary>The first record form in which the domain keys are not in the store.</summary>
     public const int FormOfKeptEpochs = 4;
 
     /// <summary>The first record form with key partners.</summary>

@@ -25,7 +25,7 @@ internal sealed class KmsView
     /// <summary>Epochs of key tokens whose keys are not in the store.</summary>
     public ConcurrentDictionary<ulong, TokenEpoch> Epochs { get; } = new();
 
-    /// <summary>The epoch keys that each HSM has.</summary>
+    /// <summary>The domain keys that each HSM has.</summary>
     public ConcurrentDictionary<string, KeyHolder> Holders { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The oldest epoch of which a server has tokens, by name of the server.</summary>

@@ -1,7 +1,7 @@
 namespace Strongroom.Hsm.Kms;
 
 /// <summary>
-/// The state of the key that encrypts the KMS's records. After the first rotation, this metadata key is derived from the epoch key of the
+/// The state of the key that encrypts the KMS's records. After the first rotation, this metadata key is derived from the domain key of the
 /// key tokens. So it is distributed, backed up and destroyed with that key, and an older copy of the store can't lose it.
 /// </summary>
 /// <param name="Wanted">The first epoch whose key no replaced identity could get; 0 before the first rotation.</param>

@@ -4,7 +4,7 @@ using System.Collections.Immutable;
 namespace Strongroom.Hsm.Membership;
 
 /// <summary>
-/// The cluster's HSMs, its certificate and its epoch keys, in memory. Changed only by the thread that applies commits, read by every
+/// The cluster's HSMs, its certificate and its cluster keys, in memory. Changed only by the thread that applies commits, read by every
 /// thread.
 /// </summary>
 internal sealed class MembershipView

@@ -5,7 +5,7 @@ using Strongroom.Store.Sealing;
 namespace Strongroom.Hsm.Membership;
 
 /// <summary>
-/// The membership records of a store, read before the store is opened. An HSM needs them if it does not have the newest epoch key yet, or
+/// The membership records of a store, read before the store is opened. An HSM needs them if it does not have the newest cluster key yet, or
 /// when it joins.
 /// </summary>
 /// <param name="Members">The members whose records can be read.</param>

@@ -303,7 +303,7 @@ public static class Refusals
     ); // Status.LastHsm
     public static readonly Cause LastHolder = new(
         (Rv)0x10002,
-        "no other HSM has the epoch keys of the KMS yet, and without them all keys of the KMS would be lost. Nothing was erased. Let both HSMs serve, and try again. If this one is lost or zeroized, restore a backup"
+        "no other HSM has the domain keys of the KMS yet, and without them all keys of the KMS would be lost. Nothing was erased. Let both HSMs serve, and try again. If this one is lost or zeroized, restore a backup"
     ); // Status.LastHolder
     public static readonly Cause NoHsmAnswers = new(
         (Rv)0x10001,
@@ -337,16 +337,16 @@ public static class Refusals
     public static readonly Cause KmsHsmsTooOld = new(Rv.ActionProhibited, "an HSM of the cluster runs a program without KMS support: upgrade every HSM first");
     public static readonly Cause KmsKeysComing = new(
         (Rv)0x10000,
-        "this HSM is waiting for the epoch keys of the KMS, which another HSM of the cluster will send"
+        "this HSM is waiting for the domain keys of the KMS, which another HSM of the cluster will send"
     ); // the protocol's Status.Behind: clients ask another HSM
-    public static readonly Cause KmsEpochUnknown = new(Rv.ArgumentsBad, "this epoch of key tokens does not exist yet");
+    public static readonly Cause KmsEpochUnknown = new(Rv.ArgumentsBad, "this domain key does not exist yet");
     public static readonly Cause KmsRotationTooNew = new(
         Rv.ActionProhibited,
         "an HSM of the cluster runs a program that can't replace the KMS's metadata key: upgrade every HSM and KMS server first"
     );
     public static readonly Cause KmsRotationDays = new(Rv.ArgumentsBad, "the interval must be 1 to 3650 days, or 0 for never");
     public static readonly Cause KmsRotationNotDue = new(Rv.ActionProhibited, "no schedule requires a new identity now: run strongroom kms rotate-key");
-    public static readonly Cause KeyTokenWrong = new(Rv.WrappedKeyInvalid, "the key token belongs to another cluster or another key, or its epoch has ended");
+    public static readonly Cause KeyTokenWrong = new(Rv.WrappedKeyInvalid, "the key token belongs to another cluster or another key, or its domain key was destroyed");
     public static readonly Cause KmsKeyEnding = new(Rv.KeyHandleInvalid, "the KMS key is scheduled for deletion");
     public static readonly Cause KmsKeyEnded = new(Rv.KeyHandleInvalid, "the KMS key was deleted");
     public static readonly Cause KmsKeyUsage = new(Rv.KeyFunctionNotPermitted, "the KMS key has another usage");

@@ -259,7 +259,7 @@ public sealed partial class KeyTokenRequests
         string usage
     ) => Noted(caller, AuditOperation.FinishKeyImport, call, () => _maker.FinishImport(call.Key, importToken, algorithm, wrapped, spec, usage));
 
-    /// <summary>Re-encrypts tokens under the newest epoch key, so that older epoch keys are not needed any more.</summary>
+    /// <summary>Re-encrypts tokens under the newest domain key, so that older domain keys are not needed any more.</summary>
     /// <returns>For each token a new one, or why it can't be re-encrypted. A token of the newest epoch is returned unchanged.</returns>
     public Outcome<IReadOnlyList<Outcome<ReadOnlyMemory<byte>>>> Renew(CallingInstance caller, IReadOnlyList<(KmsKeyId Key, ReadOnlyMemory<byte> Token)> tokens)
     {

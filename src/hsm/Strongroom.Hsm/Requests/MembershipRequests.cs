@@ -9,7 +9,7 @@ using Strongroom.Store.Commits;
 namespace Strongroom.Hsm.Requests;
 
 /// <summary>
-/// The HSMs of the cluster, its certificate and its epoch keys. They are records in the store, so every HSM gets them. This class decides
+/// The HSMs of the cluster, its certificate and its cluster keys. They are records in the store, so every HSM gets them. This class decides
 /// who can join. The caller must verify the identity of an HSM.
 /// </summary>
 public sealed partial class MembershipRequests

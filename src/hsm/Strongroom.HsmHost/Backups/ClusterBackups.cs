@@ -45,7 +45,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         {
             if (clock.GetElapsedTime(began) > KeysArriveWithin)
             {
-                throw new StateException("this HSM lacks the KMS's epoch keys, so its backup could not restore the KMS. Start the cluster's other HSMs");
+                throw new StateException("this HSM lacks the KMS's domain keys, so its backup could not restore the KMS. Start the cluster's other HSMs");
             }
         }
 
@@ -188,7 +188,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         using var tokenKeysNow = tokenKeyItem.Read();
         if (tokenKeysNow is not null && (tokenKeys is null || !tokenKeysNow.Span.SequenceEqual(tokenKeys.Span)))
         {
-            throw new StoreException("an epoch of the KMS's tokens began or ended during the backup");
+            throw new StoreException("a domain key of the KMS was created or destroyed during the backup");
         }
 
         if (kms is { HasKms: true } && cluster.Module.KmsRotation.Current != kmsRotation)

@@ -37,7 +37,7 @@ internal static class MetricsHelp
         ["strongroom_fips_provider_required"] = "In FIPS mode: whether the setting require-fips-provider is on.",
         ["strongroom_users"] = "Users of the cluster.",
         ["strongroom_kms_servers"] = "KMS servers that are enrolled in the cluster.",
-        ["strongroom_kms_server_lag_seconds"] = "For how long a KMS server has not confirmed a new epoch. The HSMs keep the old keys until it does.",
+        ["strongroom_kms_server_lag_seconds"] = "For how long a KMS server has not confirmed a new domain key. The HSMs keep the old keys until it does.",
         ["strongroom_users_max"] = "Maximum number of users in the cluster.",
         ["strongroom_keys"] = "Token objects of the cluster: keys, certificates, data.",
         ["strongroom_sessions"] = "Sessions open at this HSM.",
@@ -78,6 +78,7 @@ internal static class MetricsHelp
         ["strongroom_audit_failing"] = "1 while the audit log can't be written.",
         ["strongroom_audit_unkept_events"] = "Events behind the head that the cluster's store keeps.",
         ["strongroom_audit_forward_lag_events"] = "Events not yet forwarded, by receiver.",
+        ["strongroom_audit_forward_failing"] = "1 if the last attempt to forward has failed, by receiver.",
         ["strongroom_audit_forwarded_total"] = "Events forwarded since the HSM's start, by receiver.",
         ["strongroom_audit_forward_failures_total"] = "Attempts to forward that failed, by receiver.",
     }

@@ -93,7 +93,7 @@ public sealed class ClusterKeyRotation(
                 return status;
             }
 
-            var remaining = status.RecordsLeft > 0 ? $"{status.RecordsLeft} records are left to encrypt" : "the KMS's new epoch key has not reached every HSM";
+            var remaining = status.RecordsLeft > 0 ? $"{status.RecordsLeft} records are left to encrypt" : "the KMS's new domain key has not reached every HSM";
             if (remaining != shown)
             {
                 progress.Working(remaining);

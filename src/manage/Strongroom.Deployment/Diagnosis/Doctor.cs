@@ -191,7 +191,7 @@ public static class Doctor
         foreach (var hsm in status.Hsms.Where(hsm => hsm.Counters.ContainsKey(KmsKeyArrival.Missing)))
         {
             yield return new DoctorFinding(
-                $"{hsm.Hsm} lacks the KMS's epoch keys, so it can't replace the other HSMs",
+                $"{hsm.Hsm} lacks the KMS's domain keys, so it can't replace the other HSMs",
                 "Start and unseal an HSM that has them. If no such HSM is left, restore a backup."
             )
             {

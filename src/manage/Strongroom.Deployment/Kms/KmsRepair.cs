@@ -169,7 +169,7 @@ public sealed class KmsRepair(
         await _kms.AskAsync(new() { Forget = paths }, cancel);
     }
 
-    /// <summary>Removes a record from the list of those that were set aside. The HSMs can then destroy the epoch keys that it needs.</summary>
+    /// <summary>Removes a record from the list of those that were set aside. The HSMs can then destroy the domain keys that it needs.</summary>
     public async Task GiveUpAsync(string path, CancellationToken cancel)
     {
         var (made, setAside) = (_files.Require(), (await _kms.ReadAsync(cancel)).SetAside);

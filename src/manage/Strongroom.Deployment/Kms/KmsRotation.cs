@@ -31,7 +31,7 @@ public sealed class KmsRotation(
             time,
             "rotating",
             () => AwaitEndAsync(cancel),
-            epoch => $"all records of the KMS are encrypted under the metadata key of epoch {epoch}"
+            epoch => $"all records of the KMS are encrypted under metadata key {epoch}"
         );
         progress.Done($"{_files.Require().Server} has a new identity, and the HSMs refuse the old one");
         if ((await admin.ListKmsServersAsync(cancel)).Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray() is [_, ..] others)
@@ -44,8 +44,8 @@ public sealed class KmsRotation(
             progress.Line($"The schedule repeats this in {days} days.");
         }
 
-        progress.Line("To see when the HSMs destroy the keys of older epochs:");
-        progress.Command(OwnCommand.In(layout, "kms epochs", "--cluster", _files.Require().Cluster));
+        progress.Line("To see when the HSMs destroy the older keys:");
+        progress.Command(OwnCommand.In(layout, "kms domain-keys", "--cluster", _files.Require().Cluster));
     }
 
     /// <summary>Enrols a new identity. The KMS server and the HSMs do the rest in the background.</summary>

@@ -4,8 +4,8 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Status;
 
 /// <summary>
-/// A new HSM gets the KMS's epoch keys from another HSM after it has joined. Until then, the loss of the other HSMs destroys all KMS keys. The admission
-/// does not contain the epoch keys, because a kept copy of it would outlast their destruction.
+/// A new HSM gets the KMS's domain keys from another HSM after it has joined. Until then, the loss of the other HSMs destroys all KMS keys. The admission
+/// does not contain the domain keys, because a kept copy of it would outlast their destruction.
 /// </summary>
 public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
 {
@@ -31,7 +31,7 @@ public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
 
             if (poll.IsOver || state is HsmState.Failed or HsmState.Unaccepted)
             {
-                var cause = serves ? "it lacks the KMS's epoch keys. It gets them when another HSM serves and the disks have room" : seen.Cause;
+                var cause = serves ? "it lacks the KMS's domain keys. It gets them when another HSM serves and the disks have room" : seen.Cause;
                 throw new DeploymentException(
                     $"{hsm.Hsm} can't replace the other HSMs of {hsm.Cluster} yet: {cause}. Keep the other HSMs until `strongroom doctor` reports nothing about {hsm.Hsm}."
                 );

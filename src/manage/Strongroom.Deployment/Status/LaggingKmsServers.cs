@@ -2,7 +2,7 @@ using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Status;
 
-/// <summary>Finds KMS servers that keep the HSMs from destroying old epoch keys, and so old metadata keys and deleted KMS keys.</summary>
+/// <summary>Finds KMS servers that keep the HSMs from destroying old domain keys, and so old metadata keys and deleted KMS keys.</summary>
 public static class LaggingKmsServers
 {
     private const string Lag = "strongroom_kms_server_lag_seconds{server=\"";
@@ -26,7 +26,7 @@ public static class LaggingKmsServers
         from server in Enrolled(status)
         where server.IsLagging
         select new DoctorFinding(
-            $"the KMS server {server.Name} has not confirmed a new epoch for {server.LagSeconds / 3600} h, so the HSMs can't destroy deleted KMS keys and old metadata keys",
+            $"the KMS server {server.Name} has not confirmed a new domain key for {server.LagSeconds / 3600} h, so the HSMs can't destroy deleted KMS keys and old metadata keys",
             "Check `strongroom status` on its machine. If the server is lost, withdraw it:\n    "
                 + OwnCommand.Of("kms withdraw", "--dir", status.Directory, "--cluster", server.Cluster, "--name", server.Name)
         )

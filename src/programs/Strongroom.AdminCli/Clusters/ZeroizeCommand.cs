@@ -74,7 +74,7 @@ internal static class ZeroizeCommand
         await Task.WhenAny(asking, Task.Delay(TimeSpan.FromSeconds(3), cancel));
         return !asking.IsCompletedSuccessfully ? " It is not known whether another HSM has the KMS's keys."
             : await asking is [_, ..] lacking
-                ? $" The KMS's epoch keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
+                ? $" The KMS's domain keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
             : "";
     }
 }

@@ -46,9 +46,9 @@ internal static class KmsCommand
                     [.. admin, CommandLineOptions.Json]
                 ),
                 CommandLineOptions.Command(
-                    "epochs",
+                    "domain-keys",
                     "Show when deleted keys can no longer be recovered from any copy of the KMS records.",
-                    "strongroom kms epochs",
+                    "strongroom kms domain-keys",
                     ListEpochsAsync,
                     [.. admin, CommandLineOptions.Json]
                 ),
@@ -121,14 +121,16 @@ internal static class KmsCommand
     {
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         var epochs = await admin.ListTokenEpochsAsync(cancel);
+
+        // Released scripts read the member "epoch".
         Results.Print(
             parsed,
-            ["epoch", "began", "ends", "waits for"],
+            [parsed.GetValue(CommandLineOptions.Json) ? "epoch" : "number", "began", "ends", "waits for"],
             [.. epochs.Select(epoch => new Cell[] { Cell.Number(epoch.Epoch), Day(epoch.Begun), Day(epoch.Ends), epoch.WaitsFor })]
         );
         if (!parsed.GetValue(CommandLineOptions.Json))
         {
-            Screen.Line("A deleted key is unrecoverable when all epochs that began before its deletion have ended.");
+            Screen.Line("A deleted key is unrecoverable when all domain keys that began before its deletion have ended.");
         }
 
         return 0;

@@ -35,7 +35,7 @@ internal static class KmsRepairCommands
     };
     private static readonly Option<string?> GiveUp = new("--give-up")
     {
-        Description = "instead, give up a record that was set aside, such as keys/REGION/ID. The HSMs then no longer keep old epoch keys for it",
+        Description = "instead, give up a record that was set aside, such as keys/REGION/ID. The HSMs then no longer keep old domain keys for it",
         HelpName = "PATH",
     };
 

@@ -102,7 +102,7 @@ internal sealed partial class KeyFleet
         }
     }
 
-    /// <summary>Has the HSMs seal keys again, with the newest epoch key.</summary>
+    /// <summary>Has the HSMs seal keys again, with the newest domain key.</summary>
     public async Task<IReadOnlyList<WireRenewedToken>> RenewAsync(WireKeyToken[] tokens, CancellationToken cancel) =>
         (await AskAsync<RenewKeyTokensRequest, RenewKeyTokensReply>(new(tokens), cancel)).Tokens;
 }

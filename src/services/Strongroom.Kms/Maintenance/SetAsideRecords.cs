@@ -7,7 +7,7 @@ using Strongroom.Files;
 namespace Strongroom.Kms.Maintenance;
 
 /// <summary>
-/// The list of the damaged records without which the KMS has continued. Each entry is one of the deployment's records, so all servers keep the epoch keys
+/// The list of the damaged records without which the KMS has continued. Each entry is one of the deployment's records, so all servers keep the domain keys
 /// that a restore needs. The server that removes a record can't commit at that moment, so it first writes the entry into a file.
 /// </summary>
 /// <param name="folder">See <see cref="KmsSetup.Folder"/>.</param>

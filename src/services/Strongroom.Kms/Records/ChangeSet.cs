@@ -53,7 +53,7 @@ internal sealed class ChangeSet(KmsState state, ISealedView view, ulong oldestEp
     public void Put(IdentitiesRecord identities) =>
         Put(IdentitiesRecord.Path, JsonSerializer.SerializeToUtf8Bytes(identities, RecordJson.Default.IdentitiesRecord));
 
-    /// <exception cref="AwsException">The key has new material of an old epoch, whose epoch key the HSMs may destroy. The client retries.</exception>
+    /// <exception cref="AwsException">The key has new material of an old epoch, whose domain key the HSMs may destroy. The client retries.</exception>
     public void Put(KeyRecord key)
     {
         if (

@@ -45,7 +45,7 @@ internal sealed class RecordStore : IAsyncDisposable
 
     /// <summary>
     /// The oldest epoch of which key material is still written. Material that was sealed in an earlier epoch is refused, because the HSMs
-    /// may destroy earlier epoch keys. 0 means that there is no limit.
+    /// may destroy earlier domain keys. 0 means that there is no limit.
     /// </summary>
     public ulong OldestEpoch
     {

@@ -75,7 +75,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ti
         }
     }
 
-    // Like all key material, it must be sealed with the newest epoch key. This step also shows whether the HSMs can open it, and whether they are allowed to.
+    // Like all key material, it must be sealed with the newest domain key. This step also shows whether the HSMs can open it, and whether they are allowed to.
     private async Task<KeyRecord> RenewAsync(KeyRecord key, CancellationToken cancel)
     {
         if (key.Origin == KeyRecord.InCluster || !Array.Exists(key.Materials, material => material.IsThere))

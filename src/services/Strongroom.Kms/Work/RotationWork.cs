@@ -27,7 +27,7 @@ internal sealed class RotationWork(KmsSetup setup, KeyFleet fleet, MetadataKeys 
     /// <summary>Completes if the records are still under a key that other servers have replaced. They must not be served.</summary>
     public Task Outdated => _outdated.Task;
 
-    /// <summary>The oldest epoch whose key the records may need. The first metadata key does not depend on an epoch key.</summary>
+    /// <summary>The oldest epoch whose key the records may need. The first metadata key does not depend on a domain key.</summary>
     public ulong OldestNeeded => keys.Keys.CurrentEpoch == 1 ? ulong.MaxValue : Volatile.Read(ref _finishedEpoch);
 
     public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, DoDueAsync, stop);

@@ -8,7 +8,7 @@ namespace Strongroom.Store.Heads;
 
 /// <summary>
 /// Computes the tags of the records. A head contains their sum. A tag is the HMAC-SHA-256 of the length of the path (2 bytes), the path,
-/// the version (8 bytes) and the encrypted bytes. Its key is derived for the purpose "sum" from the epoch key that encrypts the record. So
+/// the version (8 bytes) and the encrypted bytes. Its key is derived for the purpose "sum" from the cluster key that encrypts the record. So
 /// a new epoch does not change the tags of records that are not re-encrypted yet.
 /// </summary>
 internal sealed class RecordTags(ClusterKeys keys) : IDisposable

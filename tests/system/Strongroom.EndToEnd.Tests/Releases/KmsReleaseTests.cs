@@ -56,7 +56,7 @@ public sealed class KmsReleaseTests
         );
         Assert.Equal("Enabled Enabled Enabled\nVerified OK\n", done.MustSucceed().Output);
 
-        // The older deployment's first epoch key was sealed in the store, so copies of the store contain it and a new epoch has begun. In the other deployment,
+        // The older deployment's first domain key was sealed in the store, so copies of the store contain it and a new epoch has begun. In the other deployment,
         // a new epoch begins when its key is deleted.
         if (format == 3)
         {

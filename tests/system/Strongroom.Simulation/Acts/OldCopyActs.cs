@@ -105,7 +105,7 @@ internal static class OldCopyActs
         };
     }
 
-    // The HSMs may have deleted one of its keys, or the epoch key of all.
+    // The HSMs may have deleted one of its keys, or the domain key of all.
     private static bool MayHaveUnusableKeys(OldCopy copy) =>
         copy.IsPastRetention
         || (Clock.Passed - copy.Made).TotalDays > 7

@@ -171,7 +171,7 @@ internal sealed class EpochCluster : IAsyncDisposable
     {
         public string Name => name;
 
-        /// <summary>The epoch keys in its state directory.</summary>
+        /// <summary>The domain keys in its state directory.</summary>
         public ITokenKeyFile Keys { get; set; } = new MemoryKeyFile();
 
         public Module Module { get; set; } = null!;

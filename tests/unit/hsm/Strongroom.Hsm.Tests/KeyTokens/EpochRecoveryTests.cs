@@ -6,7 +6,7 @@ using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.Tests.KeyTokens;
 
-/// <summary>No recovery destroys an epoch key that a KMS record needs, however much time passes afterwards.</summary>
+/// <summary>No recovery destroys a domain key that a KMS record needs, however much time passes afterwards.</summary>
 public sealed class EpochRecoveryTests
 {
     private const string Second = "hsm-othertother";
