@@ -51,7 +51,7 @@ internal static partial class Log
     [LoggerMessage(1210, LogLevel.Warning, "the KMS serves, but {Advice}")]
     public static partial void MustAct(this ILogger log, string advice);
 
-    [LoggerMessage(1220, LogLevel.Information, "all records of the KMS are encrypted under the metadata key of epoch {Epoch}")]
+    [LoggerMessage(1220, LogLevel.Information, "all records of the KMS are encrypted under metadata key {Epoch}")]
     public static partial void Rotated(this ILogger log, ulong epoch);
 
     [LoggerMessage(1221, LogLevel.Warning, "the KMS can't check for a new metadata key or identity, or can't switch to it: {Cause}")]

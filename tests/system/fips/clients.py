@@ -83,7 +83,7 @@ def register_weak_rsa_key(client: Any) -> str:
     return key
 
 
-def import_key_and_sign_like_vault(message: bytes) -> tuple[str, str]:
+def import_key_and_sign_like_vault(message: bytes) -> tuple[str, list[str]]:
     import boto3
     from cryptography.hazmat.primitives import hashes, keywrap, serialization
     from cryptography.hazmat.primitives.asymmetric import padding, rsa
@@ -96,7 +96,8 @@ def import_key_and_sign_like_vault(message: bytes) -> tuple[str, str]:
     wrapped = serialization.load_der_public_key(offer["PublicKey"]).encrypt(aes, padding.OAEP(padding.MGF1(sha), sha, None))
     wrapped += keywrap.aes_key_wrap_with_padding(aes, pkcs8)
     kms.import_key_material(KeyId=key, ImportToken=offer["ImportToken"], EncryptedKeyMaterial=wrapped, ExpirationModel="KEY_MATERIAL_DOES_NOT_EXPIRE")
-    return key, "vault:v1:" + base64.b64encode(pair.sign(message, padding.PSS(padding.MGF1(sha), padding.PSS.MAX_LENGTH), sha)).decode()
+    paddings = [padding.PSS(padding.MGF1(sha), salt) for salt in (0, 20, 31, 33, 221, padding.PSS.MAX_LENGTH)]
+    return key, ["vault:v1:" + base64.b64encode(pair.sign(message, one, sha)).decode() for one in paddings]
 
 
 def vault(address: str, token: str) -> None:
@@ -112,8 +113,9 @@ def vault(address: str, token: str) -> None:
     post("keys/signer", type="ecdsa-p384")
     assert post("sign/signer/sha2-384", input=long)["signature"]
     refused(lambda: post("sign/signer/sha2-256", input=long), "SHA-384 with P-384")
-    key, signature = import_key_and_sign_like_vault(b"text")
-    refused(lambda: post(f"verify/{key}", input="dGV4dA==", signature=signature), "salt is longer than the hash")
+    key, signatures = import_key_and_sign_like_vault(b"text")
+    for signature in signatures:
+        refused(lambda: post(f"verify/{key}", input="dGV4dA==", signature=signature), "salt is not as long as the hash")
     assert post(f"verify/{key}", input="b3RoZXI=", signature=post(f"sign/{key}", input="dGV4dA==")["signature"])["valid"] is False
 
 

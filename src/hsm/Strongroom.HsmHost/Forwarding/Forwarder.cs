@@ -32,6 +32,7 @@ internal sealed class Forwarder : IAsyncDisposable
     private ulong _reached;
     private ulong _sent;
     private ulong _failures;
+    private volatile bool _isFailing;
 
     public Forwarder(ForwardSettings settings, IReceiver receiver, IAuditFeed feed, Func<ulong> lastEvent, string positionFile, ILogger logger)
     {
@@ -42,6 +43,8 @@ internal sealed class Forwarder : IAsyncDisposable
         _work = Task.Run(RunAsync);
     }
 
+    public Counter Failing => new($"strongroom_audit_forward_failing{{receiver=\"{_name}\"}}", _isFailing ? 1ul : 0, IsGauge: true);
+
     /// <summary>Returns the metrics of this forwarder.</summary>
     public IEnumerable<Counter> Read()
     {
@@ -49,6 +52,7 @@ internal sealed class Forwarder : IAsyncDisposable
         yield return new Counter($"strongroom_audit_forward_lag_events{{receiver=\"{_name}\"}}", last - Math.Min(last, reached), IsGauge: true);
         yield return new Counter($"strongroom_audit_forwarded_total{{receiver=\"{_name}\"}}", Volatile.Read(ref _sent));
         yield return new Counter($"strongroom_audit_forward_failures_total{{receiver=\"{_name}\"}}", Volatile.Read(ref _failures));
+        yield return Failing;
     }
 
     public async ValueTask DisposeAsync()
@@ -121,6 +125,7 @@ internal sealed class Forwarder : IAsyncDisposable
             try
             {
                 await _receiver.SendAsync([.. items.Select(ForwardedMessage.Of)], _stop.Token);
+                _isFailing = false;
                 if (attempt > 0)
                 {
                     Log.ReceiverTakesAgain(_logger, _name, attempt);
@@ -131,6 +136,7 @@ internal sealed class Forwarder : IAsyncDisposable
 #pragma warning disable CA1031 // Not only the receiver can fail. For example, the file with its CA may be temporarily unreadable or damaged.
             catch (Exception e) when (!_stop.IsCancellationRequested)
             {
+                _isFailing = true;
                 Interlocked.Increment(ref _failures);
                 if (attempt == 0)
                 {

@@ -29,6 +29,9 @@ internal sealed class Receivers : IAsyncDisposable
     /// <summary>Returns the metrics of all receivers.</summary>
     public IEnumerable<Counter> Read() => _forwarders.SelectMany(forwarder => forwarder.Read());
 
+    /// <summary>One metric for each receiver that has not accepted the last events.</summary>
+    public IEnumerable<Counter> Failing => _forwarders.Select(forwarder => forwarder.Failing).Where(counter => counter.Value == 1);
+
     public async ValueTask DisposeAsync()
     {
         foreach (var forwarder in _forwarders)

@@ -48,6 +48,7 @@ public static class Doctor
                         "Remove the cause. The servers then continue by themselves."
                     )),
                     .. status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, servers),
+                    .. OfProgramLinks(layout),
                     .. OfBackupTest(layout),
                     .. ServerPart.FindOmitted(layout),
                     .. Clock(layout),
@@ -72,9 +73,17 @@ public static class Doctor
             .. OfKmsKeys(status),
             .. OfServers(status),
             .. BackupFindings.Of(status.Directory, status.Backups),
-            .. status.Settings,
+            .. StatusWarnings.Find(status),
             .. OfSupervisor(status),
         ];
+
+    private static IEnumerable<DoctorFinding> OfProgramLinks(Layout layout)
+    {
+        if (new FileInfo(Path.Combine(layout.Programs, "strongroom")).LinkTarget is { } program && !File.Exists(Path.Combine(layout.Programs, program)))
+        {
+            yield return new DoctorFinding($"{layout.Programs} points to {program}, which no longer exists", OwnCommand.In(layout, "up"));
+        }
+    }
 
     private static IEnumerable<DoctorFinding> OfBackupTest(Layout layout)
     {
@@ -261,11 +270,6 @@ public static class Doctor
                 {
                     Summary = "The KMS does not serve.",
                 };
-        }
-
-        foreach (var finding in LaggingKmsServers.Find(status))
-        {
-            yield return finding;
         }
 
         foreach (var server in status.Servers)

@@ -7,6 +7,7 @@ public static class HsmMetrics
     private const string OperationsTotal = "strongroom_operations_total{";
     private const string StoreMember = "strongroom_store_member_up{member=";
     private const string FullDisk = "strongroom_disk_full{disk=\"";
+    private const string FailingReceiver = "strongroom_audit_forward_failing{receiver=\"";
     private const string AnchorEnd = "strongroom_certificate_expiry_timestamp_seconds{certificate=\"client-ca-";
 
     /// <summary>The version that the HSM runs. Null if the HSM did not answer.</summary>
@@ -36,11 +37,10 @@ public static class HsmMetrics
                 .Aggregate(0UL, (sum, counter) => sum + counter.Value);
 
     /// <summary>The data on disks that are full: store, state.</summary>
-    public static IEnumerable<string> FullDisks(IReadOnlyDictionary<string, ulong> counters) =>
-        counters
-            .Where(counter => counter.Value == 1 && counter.Key.StartsWith(FullDisk, StringComparison.Ordinal))
-            .Select(counter => counter.Key[FullDisk.Length..^2])
-            .Order(StringComparer.Ordinal);
+    public static IEnumerable<string> FullDisks(IReadOnlyDictionary<string, ulong> counters) => LabelsOfSet(counters, FullDisk);
+
+    /// <summary>The names of the audit log's receivers that accept no events.</summary>
+    public static IEnumerable<string> FailingReceivers(IReadOnlyDictionary<string, ulong> counters) => LabelsOfSet(counters, FailingReceiver);
 
     /// <summary>The members of the etcd that contains the records, as the HSM sees them.</summary>
     public static IEnumerable<(string Name, string Address, bool IsUp)> StoreMembers(IReadOnlyDictionary<string, ulong> counters) =>
@@ -54,6 +54,12 @@ public static class HsmMetrics
         from counter in counters
         where counter.Key.StartsWith(AnchorEnd, StringComparison.Ordinal)
         select (counter.Key[AnchorEnd.Length..^2], DateTimeOffset.FromUnixTimeSeconds((long)counter.Value));
+
+    private static IEnumerable<string> LabelsOfSet(IReadOnlyDictionary<string, ulong> counters, string prefix) =>
+        counters
+            .Where(counter => counter.Value == 1 && counter.Key.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(counter => counter.Key[prefix.Length..^2])
+            .Order(StringComparer.Ordinal);
 
     private static bool IsSignature(string name) =>
         name.StartsWith(OperationsTotal, StringComparison.Ordinal)

@@ -7,8 +7,8 @@ using Strongroom.Aws;
 using Strongroom.Deployment.KmipServing;
 using Strongroom.Files;
 using Strongroom.Kmip;
-using static Strongroom.Kmip.KmipTag;
 using Operation = Strongroom.Kmip.Operation;
+using static Strongroom.Kmip.KmipTag;
 
 namespace Strongroom.Migration.KmipObjects;
 
@@ -103,7 +103,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = address.Name ?? server.IdnHost,
-            ClientCertificateContext = SslStreamCertificateContext.Create(_certificate, chain, offline: true),
+            ClientCertificateContext = MachineCas.ContextOf(_certificate, chain),
             CertificateChainPolicy = PrivateCa.Policy(SavedText.ReadPemFile(Path.Combine(address.Folder, "ca.crt")), offline: true),
         };
         return _tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(

@@ -11,6 +11,11 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
     /// <exception cref="FormatException">The file has no keys.</exception>
     public async Task RunAsync(JsonObject seed)
     {
+        foreach (var place in UnreadMembers.In(seed))
+        {
+            report.Warn($"{place} is ignored. Check its spelling and its indentation.");
+        }
+
         HashSet<string> usable = [];
         foreach (var entry in SeedEntry.AllOf(seed) is [_, ..] entries ? report.Track(entries) : throw new FormatException("it has no keys"))
         {

@@ -128,13 +128,7 @@ internal static class StatusCommand
             Screen.Warning($"{hsm}: the disk of its {disk} is full. Keys are used and users log in, but changes are refused until there is room.");
         }
 
-        foreach (
-            var finding in OlderPrograms
-                .Find(status, InstalledPrograms.Version)
-                .Concat(LaggingKmsServers.Find(status))
-                .Concat(NearLimits.Find(status))
-                .Concat(status.Settings)
-        )
+        foreach (var finding in StatusWarnings.Find(status))
         {
             Screen.Warning($"{finding.Text}. {finding.Remedy}");
         }

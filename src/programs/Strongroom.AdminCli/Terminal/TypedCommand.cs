@@ -11,6 +11,7 @@ internal static class TypedCommand
     {
         ["region"] = "backup region",
         ["host"] = "hsm host",
+        ["kms epochs"] = "kms domain-keys",
         ["cluster create-user"] = "user create",
         ["cluster list-users"] = "user list",
         ["cluster delete-user"] = "user delete",

@@ -227,10 +227,10 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             // FIPS mode and HSMs before 0.8.0 accept only a salt that is as long as the hash.
             var strict = algorithm[..^AnySalt.Length];
             var isValid = await VerifyAsync(key, strict, isDigest, data, signature, cancel);
-            return isValid || !Use.PssSalt.IsLongest(key.Material.PublicKey, strict, signature.Span)
+            return isValid || !Use.PssSalt.HasOtherLength(key.Material.PublicKey, strict, signature.Span)
                 ? isValid
                 : throw KmsErrors.Unsupported(
-                    "The signature's salt is longer than the hash. FIPS mode and HSMs before 0.8.0 can't verify it. Verify it with the public key."
+                    "The signature's salt is not as long as the hash. FIPS mode and HSMs before 0.8.0 can't verify it. Verify it with the public key."
                 );
         }
         catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SignatureInvalid or Ckr.SignatureLenRange)

@@ -53,7 +53,7 @@ internal sealed class MetadataKeys : IDisposable
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
         {
-            throw new StoreException($"it can't get the metadata key of epoch {epoch}: {failed.Message}", failed);
+            throw new StoreException($"it can't get metadata key {epoch}: {failed.Message}", failed);
         }
     }
 

@@ -46,7 +46,7 @@ public sealed class OlderRecords(string folder)
     /// <summary>Explains why the KMS does not serve these records.</summary>
     public static string Describe(Acceptance asked) =>
         asked is { IsOfBackup: false } && asked.Head.Epoch < asked.Anchor.Epoch
-            ? $"its records are an older copy, or a withdrawn server has written them: their metadata key of epoch {asked.Head.Epoch} was replaced"
+            ? $"its records are an older copy, or a withdrawn server has written them: their metadata key {asked.Head.Epoch} was replaced"
         : asked is { IsOfBackup: false }
             ? $"its records are older than it remembers, or another copy: they are at sequence {asked.Head.Sequence}, and it has seen sequence {asked.Anchor.Sequence}"
         : "the anchor is missing or can't be decrypted, so its records may be an older copy";

@@ -105,7 +105,7 @@ internal sealed class KmsWork(
             await TryAsync(due.Arn, () => events.RunAsync("DeleteKmipObject", due, () => records.ChangeAsync(set => Delete(set, due), cancel)));
         }
 
-        await TryAsync("new epoch of the HSMs", () => renewal.RunAsync(isAsked, cancel));
+        await TryAsync("new domain key of the HSMs", () => renewal.RunAsync(isAsked, cancel));
         await TryAsync("last uses", () => uses.WriteAsync(records, cancel));
     }
 

@@ -19,6 +19,10 @@ public sealed class OtherProgramFolderTests
         RunFrom("third", "hsm", "restart", "--hsm", hsm);
         Assert.Equal([deployment.HsmPid()], RunningProcesses.With(scratch["third/strongroom-hsm"]));
 
+        deployment.Strongroom("stop").MustSucceed();
+        Directory.Delete(scratch["third"], recursive: true);
+        Assert.Contains("third/strongroom, which no longer exists", deployment.Strongroom("doctor").Output, StringComparison.Ordinal);
+
         void RunFrom(string folder, params string[] command)
         {
             Programs.Run("cp", ["-a", Path.Combine(Programs.Repository, "artifacts", "strongroom"), scratch[folder]]).MustSucceed();

@@ -100,7 +100,7 @@ public sealed class MetadataRotationTests : IAsyncLifetime
         foreach (var server in (SharedServer[])[first, stopped])
         {
             server.Start();
-            await Waiting.UntilAsync(() => server.Kms.Status.Text.Contains("metadata key of epoch 1 was replaced", StringComparison.Ordinal));
+            await Waiting.UntilAsync(() => server.Kms.Status.Text.Contains("metadata key 1 was replaced", StringComparison.Ordinal));
         }
 
         var older = new OlderRecords(first.Folder);

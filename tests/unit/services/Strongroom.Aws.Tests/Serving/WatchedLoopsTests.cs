@@ -21,4 +21,18 @@ public sealed class WatchedLoopsTests
         await running;
         Assert.Equal((2, null), (starts, loops.Trouble));
     }
+
+    [Fact]
+    public async Task Loop_that_throws_during_the_stop_is_not_reported()
+    {
+        using var stop = new CancellationTokenSource();
+        var (loops, work) = (new WatchedLoops(NullLogger.Instance, new TestClock()), new TaskCompletionSource());
+        var running = loops.RunAsync(stop.Token, ("reading", _ => work.Task));
+
+        await stop.CancelAsync();
+        work.SetException(new ObjectDisposedException("store"));
+        await running;
+
+        Assert.Null(loops.Trouble);
+    }
 }

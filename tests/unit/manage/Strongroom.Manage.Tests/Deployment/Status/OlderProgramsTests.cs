@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Diagnosis;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
@@ -33,6 +34,18 @@ public sealed class OlderProgramsTests
     [Fact]
     public void HSM_that_answers_without_a_version_runs_the_first_version() =>
         Assert.Equal("0.1.0", HsmMetrics.Version(new Dictionary<string, ulong> { ["strongroom_up"] = 1 }));
+
+    [Theory]
+    [InlineData("strongroom_info{version=\"0.2.0\"}", "hsm-a runs version 0.2.0")]
+    [InlineData("strongroom_audit_forward_failing{receiver=\"siem\"}", "to the receiver siem,")]
+    public void Status_and_doctor_print_the_same_warning(string counter, string text)
+    {
+        var counters = new Dictionary<string, ulong> { [counter] = 1 };
+        var status = new DeploymentStatus("/srv", 1, [new("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]);
+
+        var warning = Assert.Single(StatusWarnings.Find(status), finding => finding.Text.Contains(text, StringComparison.Ordinal));
+        Assert.Contains(warning, Doctor.Check(status));
+    }
 
     private static IEnumerable<DoctorFinding> Find(string installed, string? hsm, string? servers, string? remote)
     {
