@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 
 namespace Strongroom.Bench;
 
@@ -45,7 +45,7 @@ internal static class BareEndpoint
             var body = ArrayPool<byte>.Shared.Rent(length);
             await http.Request.Body.ReadExactlyAsync(body.AsMemory(0, length), http.RequestAborted);
             var request = SignedRequest.Of(http.Request);
-            SignatureCheck.Check(request, Strongroom.Aws.Signatures.Authorization.Read(request, mayBePresigned: false), secret, body.AsSpan(0, length));
+            SignatureCheck.Check(request, Strongroom.Aws.SigV4.Authorization.Read(request, mayBePresigned: false), secret, body.AsSpan(0, length));
             ArrayPool<byte>.Shared.Return(body);
             http.Response.ContentType = "application/x-amz-json-1.1";
             http.Response.ContentLength = answer.Length;

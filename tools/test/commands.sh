@@ -52,7 +52,7 @@ kms_api_behind_a_balancer() {
     local name classes=()
     for name in AccessTable Access Algorithm BadInput DryRun Encryption ErrorCode Import KeyGrants KeyState ManagedKey Names Namesake ObservedErrors Paging \
         Partition Permission RefusedGrant ReplacedPolicy; do
-        classes+=(-class "Strongroom.Kms.Tests.${name}Tests")
+        classes+=(-class "*.${name}Tests")
     done
     STRONGROOM_TEST_SERVERS=3 xunit Kms "${classes[@]}"
 }

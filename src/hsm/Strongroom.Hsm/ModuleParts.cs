@@ -1,13 +1,13 @@
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.KeyTokens;
-using Strongroom.Hsm.Lifecycle;
 using Strongroom.Hsm.Lookup;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Mtls;
 using Strongroom.Hsm.Operations;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Requests;
 using Strongroom.Hsm.Sessions;

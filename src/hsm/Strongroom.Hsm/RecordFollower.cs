@@ -1,10 +1,10 @@
 using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Mtls;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Rotation;
 using Strongroom.Hsm.Time;

@@ -1,9 +1,9 @@
 using Strongroom.Files;
 using Strongroom.HsmHost.CommandLine;
-using Strongroom.HsmHost.Start;
-using Strongroom.HsmHost.Trust.External;
-using Strongroom.HsmHost.Trust.Shares;
-using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.HsmHost.Hardening;
+using Strongroom.HsmHost.RootsOfTrust.External;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
 using Strongroom.Store;
 
 // strongroom-hsm runs one HSM. Exit status: 0 if it stopped as requested; 1 if a request was refused (unseal, restore); 2 if it can't run

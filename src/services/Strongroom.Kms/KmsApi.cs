@@ -1,7 +1,7 @@
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
+using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.Kmip;
-using Strongroom.Kms.Stores;
 using Strongroom.Kms.Throttling;
 using Strongroom.Kms.Trail;
 using Strongroom.Trail;

@@ -1,6 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Crypto;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.HsmCalls;
 using Strongroom.Store;
 using Strongroom.Wire;
 

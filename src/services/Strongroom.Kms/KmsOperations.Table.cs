@@ -1,13 +1,13 @@
 using Strongroom.Files;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.BackgroundWork;
+using Strongroom.Kms.CryptoOperations;
+using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.Grants;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.ImportAndRotation;
 using Strongroom.Kms.Kmip;
-using Strongroom.Kms.Materials;
-using Strongroom.Kms.Regions;
-using Strongroom.Kms.Stores;
-using Strongroom.Kms.Use;
-using Strongroom.Kms.Work;
+using Strongroom.Kms.MultiRegion;
 
 namespace Strongroom.Kms;
 

@@ -7,12 +7,12 @@ using Strongroom.Client;
 using Strongroom.Files;
 using Strongroom.Kmip;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.ImportAndRotation;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Machines;
 using Strongroom.Kms.Maintenance;
-using Strongroom.Kms.Materials;
-using Strongroom.Kms.Stores;
 using Strongroom.Kms.Trail;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
@@ -258,7 +258,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     /// <summary>Does all work now that is due by the clock.</summary>
     public async Task DoDueAsync(CancellationToken cancel) => await (await _serving.Task.WaitAsync(cancel)).Work.DoDueAsync(cancel);
 
-    /// <inheritdoc cref="Work.KeyReset"/>
+    /// <inheritdoc cref="BackgroundWork.KeyReset"/>
     public async Task<bool> TryResetAsync(CancellationToken cancel) => Running?.Reset is { } reset && await reset.TryAsync(cancel);
 
     internal async Task<RecordSync> AwaitSyncAsync(CancellationToken cancel)

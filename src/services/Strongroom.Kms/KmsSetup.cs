@@ -1,7 +1,7 @@
 using Strongroom.Client;
 using Strongroom.Files;
+using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.Machines;
-using Strongroom.Kms.Stores;
 
 namespace Strongroom.Kms;
 

@@ -5,14 +5,14 @@ using Strongroom.Aws.Serving;
 using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.BackgroundWork;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.ImportAndRotation;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Maintenance;
-using Strongroom.Kms.Materials;
-using Strongroom.Kms.Stores;
 using Strongroom.Kms.Throttling;
 using Strongroom.Kms.Trail;
-using Strongroom.Kms.Work;
 using Strongroom.Trail;
 
 namespace Strongroom.Kms;

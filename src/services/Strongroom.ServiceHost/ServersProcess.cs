@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Separation;
+using Strongroom.Deployment.UserSeparation;
 using Strongroom.Kms;
 using Strongroom.ServiceHost.Control;
 using Strongroom.ServiceHost.KmsHosting;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 
 namespace Strongroom.Xks;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Strongroom.Client;
-using Strongroom.HsmHost.Start;
+using Strongroom.HsmHost.Hardening;
 using Strongroom.Wire;
 
 namespace Strongroom.Tests;

@@ -11,7 +11,7 @@ public sealed partial class SecretBufferOwnershipTests
     [InlineData("services")]
     [InlineData("hsm/Strongroom.Hsm")]
     [InlineData("hsm/Strongroom.HsmHost/Protocol")]
-    [InlineData("hsm/Strongroom.HsmHost/Trust")]
+    [InlineData("hsm/Strongroom.HsmHost/RootsOfTrust")]
     public void Every_new_buffer_is_declared_with_using(string folder) =>
         Assert.Empty(
             from source in Directory.EnumerateFiles(Path.Combine(Repository.Folder, "src", folder), "*.cs", SearchOption.AllDirectories)

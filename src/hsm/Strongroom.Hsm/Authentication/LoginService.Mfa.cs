@@ -1,4 +1,4 @@
-using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 

@@ -1,5 +1,5 @@
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;

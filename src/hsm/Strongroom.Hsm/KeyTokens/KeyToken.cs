@@ -1,6 +1,6 @@
 using System.Text;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Policy;
 
 namespace Strongroom.Hsm.KeyTokens;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Strongroom.Files;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Kms;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Store.Sealing;
 

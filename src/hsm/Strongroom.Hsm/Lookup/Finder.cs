@@ -33,7 +33,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
         }
 
         Collect(caller.Objects.Index, narrow, matches, after, limit, found, (ObjectHandle handle, out HsmObject? item) =>
-            caller.Objects.TryGet(handle, out item) && Policy.Standings.Of(login, item) != Policy.Standing.None
+            caller.Objects.TryGet(handle, out item) && Authorization.Standings.Of(login, item) != Authorization.Standing.None
         );
 
         found.Sort();
@@ -82,7 +82,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     private IEnumerable<ObjectIndex> IndexesFor(Login? login) =>
         login?.Role switch
         {
-            Role.Admin when Policy.Permissions.Check(login, Policy.Permission.ListAllObjects).IsOk => objects.All(),
+            Role.Admin when Authorization.Permissions.Check(login, Authorization.Permission.ListAllObjects).IsOk => objects.All(),
             Role.CryptoUser => Present(
                 new Viewer(Viewer.Kind.Everyone),
                 new Viewer(Viewer.Kind.CryptoUsers),

@@ -18,7 +18,7 @@ internal readonly record struct Viewer(Viewer.Kind Who, UserId User = default)
         Shared,
     }
 
-    /// <summary>Returns the groups that can find this object. <see cref="Policy.Standings"/> applies the same rules to one caller.</summary>
+    /// <summary>Returns the groups that can find this object. <see cref="Authorization.Standings"/> applies the same rules to one caller.</summary>
     public static IEnumerable<Viewer> Of(HsmObject item)
     {
         if (item.IsForEveryone)

@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Diagnostics;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Operations;

@@ -1,5 +1,5 @@
 using System.Text;
-using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Operations;

@@ -346,7 +346,10 @@ public static class Refusals
     );
     public static readonly Cause KmsRotationDays = new(Rv.ArgumentsBad, "the interval must be 1 to 3650 days, or 0 for never");
     public static readonly Cause KmsRotationNotDue = new(Rv.ActionProhibited, "no schedule requires a new identity now: run strongroom kms rotate-key");
-    public static readonly Cause KeyTokenWrong = new(Rv.WrappedKeyInvalid, "the key token belongs to another cluster or another key, or its domain key was destroyed");
+    public static readonly Cause KeyTokenWrong = new(
+        Rv.WrappedKeyInvalid,
+        "the key token belongs to another cluster or another key, or its domain key was destroyed"
+    );
     public static readonly Cause KmsKeyEnding = new(Rv.KeyHandleInvalid, "the KMS key is scheduled for deletion");
     public static readonly Cause KmsKeyEnded = new(Rv.KeyHandleInvalid, "the KMS key was deleted");
     public static readonly Cause KmsKeyUsage = new(Rv.KeyFunctionNotPermitted, "the KMS key has another usage");

@@ -1,7 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Audit.Following;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Requests;

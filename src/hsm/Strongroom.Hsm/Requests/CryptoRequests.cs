@@ -1,9 +1,9 @@
 using System.Buffers;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Operations;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Requests;

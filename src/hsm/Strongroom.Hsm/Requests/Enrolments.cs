@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 

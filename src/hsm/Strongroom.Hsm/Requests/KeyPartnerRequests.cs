@@ -1,9 +1,9 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.KeyPartners;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Commits;

@@ -1,6 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Lifecycle;
+using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Operations;
 using Strongroom.Hsm.Sessions;

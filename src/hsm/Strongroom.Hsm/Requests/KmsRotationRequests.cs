@@ -2,9 +2,9 @@ using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Store.Commits;
 

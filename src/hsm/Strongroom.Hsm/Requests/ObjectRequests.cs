@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
-using Strongroom.Hsm.Lifecycle;
+using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Lookup;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Metrics;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Policy;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Rotation;
 using Strongroom.Hsm.Sessions;

@@ -1,6 +1,6 @@
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
-using Strongroom.Hsm.Policy;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Hsm.Rotation;

@@ -1,7 +1,7 @@
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.KeyTokens;
 using Strongroom.Hsm.Kms;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Policy;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
 

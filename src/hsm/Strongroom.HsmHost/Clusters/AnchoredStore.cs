@@ -1,6 +1,6 @@
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;

@@ -3,7 +3,7 @@ using Strongroom.Hsm;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Membership;
-using Strongroom.HsmHost.Forwarding;
+using Strongroom.HsmHost.AuditForwarding;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Membership;
 using Strongroom.Store;

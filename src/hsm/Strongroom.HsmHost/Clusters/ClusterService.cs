@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.HsmHost.Forwarding;
+using Strongroom.HsmHost.AuditForwarding;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Protocol;
 

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Trust.Shares;
-using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
 using Strongroom.Store;
 
 namespace Strongroom.HsmHost.CommandLine;

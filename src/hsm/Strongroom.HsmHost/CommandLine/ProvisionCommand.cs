@@ -1,6 +1,6 @@
 using System.IO.Pipes;
 using Strongroom.HsmHost.Backups;
-using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
 

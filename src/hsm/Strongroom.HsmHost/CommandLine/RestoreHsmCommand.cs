@@ -1,7 +1,7 @@
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Control;
-using Strongroom.HsmHost.Trust.External;
-using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.External;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
 

@@ -3,8 +3,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 using Strongroom.HsmHost.Control;
+using Strongroom.HsmHost.Hardening;
 using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.Start;
 
 namespace Strongroom.HsmHost.CommandLine;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Files;
-using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
 

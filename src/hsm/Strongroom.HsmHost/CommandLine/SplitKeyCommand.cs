@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Strongroom.Files;
-using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
 

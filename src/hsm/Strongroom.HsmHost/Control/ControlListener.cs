@@ -5,7 +5,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
 using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
 
 namespace Strongroom.HsmHost.Control;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.HsmHost.Lifecycle;

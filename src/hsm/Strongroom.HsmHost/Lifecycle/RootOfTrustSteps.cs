@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Membership;
-using Strongroom.HsmHost.Trust.External;
-using Strongroom.HsmHost.Trust.Shares;
-using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.HsmHost.RootsOfTrust.External;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
 using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Lifecycle;

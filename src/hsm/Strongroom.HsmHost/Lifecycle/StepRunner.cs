@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Audit;
-using Strongroom.HsmHost.Trust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
 using Strongroom.Store;
 
 namespace Strongroom.HsmHost.Lifecycle;

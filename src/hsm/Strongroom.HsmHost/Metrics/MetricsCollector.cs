@@ -1,6 +1,6 @@
+using Strongroom.HsmHost.AuditForwarding;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Forwarding;
 using Strongroom.HsmHost.Protocol;
 using Strongroom.Metrics;
 

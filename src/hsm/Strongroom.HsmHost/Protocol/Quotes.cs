@@ -1,4 +1,4 @@
-using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
 
 namespace Strongroom.HsmHost.Protocol;
 

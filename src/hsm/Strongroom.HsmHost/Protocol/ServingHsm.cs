@@ -2,7 +2,7 @@ using Strongroom.Hsm;
 using Strongroom.Hsm.Sessions;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Metrics;
-using Strongroom.HsmHost.Trust.Tpm;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,5 +1,5 @@
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Lifecycle;
+using Strongroom.Hsm.KeyLifecycle;
 
 namespace Strongroom.HsmHost.Protocol;
 

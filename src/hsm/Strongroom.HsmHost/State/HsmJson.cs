@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Strongroom.Forwarding;
 using Strongroom.Hsm.Audit;
-using Strongroom.HsmHost.Forwarding;
+using Strongroom.HsmHost.AuditForwarding;
 
 namespace Strongroom.HsmHost.State;
 

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Text.Json;
-using Strongroom.Deployment.Backups.Offsite;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.HostPool;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Pool;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Servers;

@@ -5,10 +5,10 @@ using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Sandbox;
-using Strongroom.Deployment.Separation;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.SystemdSandbox;
+using Strongroom.Deployment.UserSeparation;
 using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Diagnosis;

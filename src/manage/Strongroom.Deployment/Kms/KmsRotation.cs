@@ -27,12 +27,7 @@ public sealed class KmsRotation(
     public async Task RunAsync(CancellationToken cancel)
     {
         await BeginAsync(cancel);
-        await progress.StepAsync(
-            time,
-            "rotating",
-            () => AwaitEndAsync(cancel),
-            epoch => $"all records of the KMS are encrypted under metadata key {epoch}"
-        );
+        await progress.StepAsync(time, "rotating", () => AwaitEndAsync(cancel), epoch => $"all records of the KMS are encrypted under metadata key {epoch}");
         progress.Done($"{_files.Require().Server} has a new identity, and the HSMs refuse the old one");
         if ((await admin.ListKmsServersAsync(cancel)).Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray() is [_, ..] others)
         {

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;

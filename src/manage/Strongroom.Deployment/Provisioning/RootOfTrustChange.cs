@@ -1,6 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;

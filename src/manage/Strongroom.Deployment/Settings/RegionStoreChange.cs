@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Strongroom.Deployment.Backups.Offsite;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.Deployment.Settings;
 

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Records;
-using Strongroom.Aws.Signatures;
-using Strongroom.Deployment.Backups.Offsite;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Aws.SigV4;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Sharing;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Usage;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
 
 namespace Strongroom.Deployment.Trail;
 

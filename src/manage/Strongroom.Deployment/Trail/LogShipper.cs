@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Trail;

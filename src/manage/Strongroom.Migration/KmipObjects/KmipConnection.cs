@@ -7,8 +7,8 @@ using Strongroom.Aws;
 using Strongroom.Deployment.KmipServing;
 using Strongroom.Files;
 using Strongroom.Kmip;
-using Operation = Strongroom.Kmip.Operation;
 using static Strongroom.Kmip.KmipTag;
+using Operation = Strongroom.Kmip.Operation;
 
 namespace Strongroom.Migration.KmipObjects;
 

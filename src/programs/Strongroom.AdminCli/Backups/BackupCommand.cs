@@ -3,8 +3,8 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 

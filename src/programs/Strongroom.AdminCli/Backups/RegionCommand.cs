@@ -1,7 +1,7 @@
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Sandbox;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Settings;
+using Strongroom.Deployment.SystemdSandbox;
 
 namespace Strongroom.AdminCli.Backups;
 

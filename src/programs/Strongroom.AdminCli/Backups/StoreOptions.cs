@@ -1,5 +1,5 @@
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.AdminCli.Backups;

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.AdminCli.Backups;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Strongroom.Deployment.Pool;
+using Strongroom.Deployment.HostPool;
 
 namespace Strongroom.AdminCli.Clusters;
 

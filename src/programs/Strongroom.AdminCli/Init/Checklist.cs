@@ -14,7 +14,9 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         Screen.Line();
         Screen.Heading("Store these now");
         var ca = answers.Ca == InitAnswers.Elsewhere ? "" : $" and {answers.Ca}";
-        Item($"Identity CAs{(ca.Length > 0 ? " and the cluster's CA" : "")}: {answers.Ceremony}{ca}. Lock the medium away. You need it again to add or restore an HSM.");
+        Item(
+            $"Identity CAs{(ca.Length > 0 ? " and the cluster's CA" : "")}: {answers.Ceremony}{ca}. Lock the medium away. You need it again to add or restore an HSM."
+        );
         Item("The passphrase of the identity CAs: keep it separate from the medium.");
         Item(
             answers.RootOfTrust == "file"

@@ -1,10 +1,10 @@
 using System.Diagnostics;
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Sandbox;
+using Strongroom.Deployment.SystemdSandbox;
 
 namespace Strongroom.AdminCli.Init;
 

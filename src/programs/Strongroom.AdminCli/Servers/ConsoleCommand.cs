@@ -3,7 +3,7 @@ using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Separation;
+using Strongroom.Deployment.UserSeparation;
 using Strongroom.WebConsole;
 using Strongroom.WebConsole.Logins;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Strongroom.Deployment.Separation;
+using Strongroom.Deployment.UserSeparation;
 using Strongroom.ServiceHost;
 using Strongroom.WebConsole;
 

@@ -13,7 +13,20 @@ internal sealed partial class CommandLog : IDisposable
 
     // These change nothing, or are processes that log what they do.
     private static readonly string[] Unlogged = ["status", "ready", "doctor", "logs", "usage", "trail", "config", "supervise", "serve", "dev", "console run"];
-    private static readonly string[] Reading = ["list", "describe", "show", "get", "csr", "certificates", "domain-keys", "servers", "partners", "snippet", "access"];
+    private static readonly string[] Reading =
+    [
+        "list",
+        "describe",
+        "show",
+        "get",
+        "csr",
+        "certificates",
+        "domain-keys",
+        "servers",
+        "partners",
+        "snippet",
+        "access",
+    ];
 
     // The only option whose value is a secret.
     private const string Token = "--token";

@@ -1,6 +1,6 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 using Strongroom.Aws.Sts;
 
 namespace Strongroom.Aws.Delegation;

@@ -5,7 +5,7 @@ using Strongroom.Aws.Logging;
 using Strongroom.Aws.Requests;
 using Strongroom.Aws.Services;
 using Strongroom.Aws.Serving;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 using Strongroom.Aws.Sts;
 
 namespace Strongroom.Aws.Iam;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Strongroom.Aws.Policies;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 
 namespace Strongroom.Aws.Identities;
 

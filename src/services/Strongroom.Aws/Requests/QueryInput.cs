@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Services;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 
 namespace Strongroom.Aws.Requests;
 

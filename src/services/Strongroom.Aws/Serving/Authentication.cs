@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 using Strongroom.Aws.Sts;
 
 namespace Strongroom.Aws.Serving;

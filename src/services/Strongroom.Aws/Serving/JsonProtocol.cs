@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Services;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 
 namespace Strongroom.Aws.Serving;
 

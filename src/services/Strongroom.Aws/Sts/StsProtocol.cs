@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Requests;
 using Strongroom.Aws.Serving;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 using Strongroom.Aws.WebIdentity;
 
 namespace Strongroom.Aws.Sts;

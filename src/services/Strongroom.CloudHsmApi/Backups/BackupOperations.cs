@@ -1,7 +1,7 @@
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.CloudHsmApi.Backups;
 

@@ -1,7 +1,7 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.HostPool;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Pool;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Wire;
 

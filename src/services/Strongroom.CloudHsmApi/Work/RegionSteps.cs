@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Work;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Strongroom.Aws.Policies;
+using Strongroom.Kms.BackgroundWork;
 using Strongroom.Kms.Grants;
-using Strongroom.Kms.Work;
 
 namespace Strongroom.Kms.Access;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Use;
+using Strongroom.Kms.CryptoOperations;
 
 namespace Strongroom.Kms.Grants;
 

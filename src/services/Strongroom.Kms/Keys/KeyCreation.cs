@@ -1,7 +1,7 @@
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.Seeds;
-using Strongroom.Kms.Stores;
 
 namespace Strongroom.Kms.Keys;
 

@@ -1,7 +1,7 @@
 using Strongroom.Files;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Stores;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.HsmCalls;
 
 namespace Strongroom.Kms.Keys;
 

@@ -1,6 +1,6 @@
 using Strongroom.Aws.Policies;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Work;
+using Strongroom.Kms.BackgroundWork;
 
 namespace Strongroom.Kms.Keys;
 

@@ -1,5 +1,5 @@
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Work;
+using Strongroom.Kms.BackgroundWork;
 
 namespace Strongroom.Kms.Keys;
 

@@ -1,5 +1,5 @@
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.Seeds;
 
 namespace Strongroom.Kms.Keys;

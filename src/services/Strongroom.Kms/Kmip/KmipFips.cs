@@ -1,7 +1,7 @@
 using Strongroom.Kmip;
 using Strongroom.Kmip.Keys;
 using Strongroom.Kmip.Objects;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.HsmCalls;
 using Strongroom.Wire;
 using Operation = Strongroom.Kmip.Operation;
 

@@ -3,10 +3,10 @@ using Strongroom.Kmip;
 using Strongroom.Kmip.Keys;
 using Strongroom.Kmip.Objects;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Fleet;
-using Strongroom.Kms.Stores;
-using Strongroom.Kms.Use;
-using Strongroom.Kms.Work;
+using Strongroom.Kms.BackgroundWork;
+using Strongroom.Kms.CryptoOperations;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.HsmCalls;
 
 namespace Strongroom.Kms.Kmip;
 

@@ -1,7 +1,7 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Client;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.HsmCalls;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

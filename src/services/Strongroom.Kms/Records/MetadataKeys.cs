@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Crypto;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.HsmCalls;
 using Strongroom.Pkcs11;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Strongroom.Kms.Fleet;
+using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.Kmip;
 using Strongroom.Store;
 using Strongroom.Wire;

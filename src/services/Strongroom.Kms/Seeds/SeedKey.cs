@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 using Strongroom.Crypto;
 using Strongroom.Kms.Access;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Kms;
 

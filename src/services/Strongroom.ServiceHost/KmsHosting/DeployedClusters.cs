@@ -1,7 +1,7 @@
 using Strongroom.Client;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Kms;
-using Strongroom.Kms.Stores;
+using Strongroom.Kms.CustomKeyStores;
 
 namespace Strongroom.ServiceHost.KmsHosting;
 

@@ -2,7 +2,7 @@ using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
 using Strongroom.Kms;
-using Strongroom.Kms.Stores;
+using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Store.Etcd;
 
 namespace Strongroom.ServiceHost.KmsHosting;

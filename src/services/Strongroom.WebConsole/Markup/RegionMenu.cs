@@ -1,4 +1,4 @@
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 
 namespace Strongroom.WebConsole.Markup;
 

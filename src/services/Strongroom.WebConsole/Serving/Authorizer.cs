@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Delegation;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 using Strongroom.Client;
 using static Strongroom.WebConsole.Serving.RouteAccess;
 

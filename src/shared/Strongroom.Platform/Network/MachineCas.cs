@@ -41,12 +41,14 @@ public static partial class MachineCas
 
     /// <summary>Prepares a certificate for TLS. If its file has no chain, the machine's intermediate CAs complete it, as they do by default in .NET.</summary>
     /// <param name="chain">All certificates of the file.</param>
-    public static SslStreamCertificateContext ContextOf(X509Certificate2 own, X509Certificate2Collection chain)
+    public static SslStreamCertificateContext ContextOf(X509Certificate2 own, X509Certificate2Collection chain) => ContextOf(own, chain, Policy);
+
+    internal static SslStreamCertificateContext ContextOf(X509Certificate2 own, X509Certificate2Collection chain, Func<X509ChainPolicy?> machine)
     {
         // The CAs that Strongroom creates have no intermediates.
         var mayLackIssuer =
             chain.Count == 1 && own.GetNameInfo(X509NameType.SimpleName, forIssuer: true).Split(' ', '-')[0] is not ("Strongroom" or "Quickstart");
-        return SslStreamCertificateContext.Create(own, (mayLackIssuer ? Policy()?.CustomTrustStore : null) ?? chain, offline: true);
+        return SslStreamCertificateContext.Create(own, (mayLackIssuer ? machine()?.CustomTrustStore : null) ?? chain, offline: true);
     }
 
     /// <param name="folders">Separated by colons.</param>

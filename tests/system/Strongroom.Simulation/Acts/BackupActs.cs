@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Strongroom.Audit;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.Simulation.Acts;

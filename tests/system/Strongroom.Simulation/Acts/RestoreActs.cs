@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Provisioning;

@@ -1,7 +1,7 @@
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.RootsOfTrust;
 using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
 

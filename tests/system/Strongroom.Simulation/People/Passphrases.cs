@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Hsms;
-using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.RootsOfTrust;
 
 namespace Strongroom.Simulation.People;
 

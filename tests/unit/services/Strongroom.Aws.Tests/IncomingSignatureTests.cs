@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 
 namespace Strongroom.Aws.Tests;
 

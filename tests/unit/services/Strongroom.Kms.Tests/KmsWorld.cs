@@ -8,8 +8,8 @@ using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
+using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.Seeds;
-using Strongroom.Kms.Stores;
 using Strongroom.Store.Sqlite;
 using Strongroom.Trail;
 

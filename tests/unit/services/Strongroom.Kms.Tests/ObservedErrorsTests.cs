@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Strongroom.Aws;
+using Strongroom.Kms.Tests.ImportAndRotation;
 
 namespace Strongroom.Kms.Tests;
 

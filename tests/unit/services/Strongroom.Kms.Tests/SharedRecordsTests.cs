@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.Faults;
-using Strongroom.Kms.Stores;
+using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Store.Etcd;
 
 namespace Strongroom.Kms.Tests;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Strongroom.Kms.Stores;
+using Strongroom.Kms.CustomKeyStores;
 
 namespace Strongroom.Kms.Tests;
 

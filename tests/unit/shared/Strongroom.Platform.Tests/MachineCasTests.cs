@@ -32,13 +32,30 @@ public sealed class MachineCasTests
                 .Order(StringComparer.Ordinal);
     }
 
-    private static string Create(string name)
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Context_has_the_intermediate_of_the_file_or_of_the_machine(bool isInFile)
+    {
+        using var folder = new TemporaryDirectory();
+        using var root = Issue("root", null);
+        using var intermediate = Issue("intermediate", root);
+        using var own = Issue("client", intermediate);
+        File.WriteAllText(folder["bundle"], isInFile ? Create("other") : $"{intermediate.ExportCertificatePem()}\n{Create("other")}");
+
+        var context = MachineCas.ContextOf(own, isInFile ? [own, intermediate] : [own], () => MachineCas.Read(folder["bundle"], ""));
+
+        Assert.Equal("CN=intermediate", Assert.Single(context.IntermediateCertificates).Subject);
+    }
+
+    private static string Create(string name) => Issue(name, null).ExportCertificatePem();
+
+    private static X509Certificate2 Issue(string name, X509Certificate2? issuer)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var ca = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256).CreateSelfSigned(
-            DateTimeOffset.UnixEpoch,
-            DateTimeOffset.UnixEpoch.AddYears(99)
-        );
-        return ca.ExportCertificatePem();
+        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        var (from, to) = (DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(99));
+        return issuer is null ? request.CreateSelfSigned(from, to) : request.Create(issuer, from, to, [1]).CopyWithPrivateKey(key);
     }
 }

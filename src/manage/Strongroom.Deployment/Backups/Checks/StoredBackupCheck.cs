@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Backups.Checks;

@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Backups.Checks;

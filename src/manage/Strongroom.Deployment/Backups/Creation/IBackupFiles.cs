@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.Deployment.Backups.Creation;
 

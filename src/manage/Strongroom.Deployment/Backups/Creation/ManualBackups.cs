@@ -1,11 +1,11 @@
 using System.Globalization;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Settings;

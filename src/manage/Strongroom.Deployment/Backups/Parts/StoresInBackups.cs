@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups.Parts;

@@ -256,7 +256,9 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
         }
         else if (new KmsFiles(layout).Read()?.Cluster == cluster.Cluster)
         {
-            progress.Warning($"No KMS was restored. {layout.Root} keeps the one that it has. Its keys work only if the restored cluster has their domain keys.");
+            progress.Warning(
+                $"No KMS was restored. {layout.Root} keeps the one that it has. Its keys work only if the restored cluster has their domain keys."
+            );
         }
         else if (withKms && backup.LacksKms)
         {

@@ -1,16 +1,16 @@
 using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Sandbox;
 using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.SystemdSandbox;
 
 namespace Strongroom.Deployment.Backups.Restore;
 

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Offsite;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 

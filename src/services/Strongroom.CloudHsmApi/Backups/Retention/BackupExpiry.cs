@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Offsite;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Backups.Retention;

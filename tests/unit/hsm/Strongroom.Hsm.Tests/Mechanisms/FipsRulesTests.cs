@@ -1,6 +1,6 @@
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Policy;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;

@@ -1,8 +1,8 @@
 using System.Buffers;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Lifecycle;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;

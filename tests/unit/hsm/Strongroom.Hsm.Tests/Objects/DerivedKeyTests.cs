@@ -1,5 +1,5 @@
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Lifecycle;
+using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;

@@ -1,8 +1,8 @@
 using Strongroom.Crypto;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Rotation;
+using Strongroom.Hsm.Tests.Authorization;
 using Strongroom.Hsm.Tests.Cluster;
-using Strongroom.Hsm.Tests.Policy;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;
 

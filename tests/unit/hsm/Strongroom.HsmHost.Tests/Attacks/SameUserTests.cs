@@ -79,7 +79,7 @@ public sealed class SameUserTests : IAsyncLifetime
                 $"{BadSystemCall}",
                 "/usr/bin/env",
                 "-i",
-                .. Start.ClosedStart.CleanEnvironment().Select(pair => $"{pair.Key}={pair.Value}"),
+                .. Hardening.ClosedStart.CleanEnvironment().Select(pair => $"{pair.Key}={pair.Value}"),
                 .. RunHsm[..^1],
             ]
         );

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Strongroom.Crypto;
 using Strongroom.HsmHost.Identity;
 using Strongroom.HsmHost.Lifecycle;
-using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.RootsOfTrust;
 using Strongroom.Store.Sealing;
 using Strongroom.Store.Trust;
 

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Hsm.Cluster;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Identity;
+using Strongroom.HsmHost.RootsOfTrust;
 using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store.Trust;
 
 namespace Strongroom.HsmHost.Lifecycle;

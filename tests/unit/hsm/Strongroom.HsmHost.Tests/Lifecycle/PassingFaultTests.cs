@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Faults;
 using Strongroom.Hsm.Audit;
 using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.RootsOfTrust;
 using Strongroom.HsmHost.State;
-using Strongroom.HsmHost.Trust;
 using Strongroom.Store;
 using Strongroom.Wire;
 

@@ -1,4 +1,4 @@
-using Strongroom.Hsm.Policy;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Wire;
 using static Strongroom.Wire.Function;
 using QuorumService = Strongroom.Hsm.Cluster.QuorumService;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Client;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Policy;
 using Strongroom.HsmHost.Membership;
 using Strongroom.Wire;
 

@@ -1,5 +1,5 @@
 using Strongroom.Crypto;
-using Strongroom.HsmHost.Trust;
+using Strongroom.HsmHost.RootsOfTrust;
 using Strongroom.Store.Trust;
 
 namespace Strongroom.HsmHost.State;

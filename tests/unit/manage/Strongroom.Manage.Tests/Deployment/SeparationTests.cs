@@ -4,7 +4,7 @@ using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.ControlPlane;
-using Strongroom.Deployment.Separation;
+using Strongroom.Deployment.UserSeparation;
 using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment;

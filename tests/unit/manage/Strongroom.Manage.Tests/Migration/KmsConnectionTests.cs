@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Clients;
-using Strongroom.Aws.Signatures;
+using Strongroom.Aws.SigV4;
 
 namespace Strongroom.Manage.Tests.Migration;
 

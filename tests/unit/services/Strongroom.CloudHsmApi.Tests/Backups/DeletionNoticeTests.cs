@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Offsite;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;

@@ -1,7 +1,7 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Offsite;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

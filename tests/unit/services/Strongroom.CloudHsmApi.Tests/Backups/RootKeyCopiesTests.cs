@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -1,8 +1,8 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -1,6 +1,6 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
-using Strongroom.Deployment.Backups.Stores;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Kmip;
 using Strongroom.Kmip.Objects;
+using Strongroom.Kms.Tests.ImportAndRotation;
 using Strongroom.Store.Sqlite;
 using static Strongroom.Kmip.KmipTag;
 using static Strongroom.Kms.Tests.Kmip.Items;

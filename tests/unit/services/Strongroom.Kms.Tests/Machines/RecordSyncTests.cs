@@ -4,6 +4,7 @@ using Strongroom.Client;
 using Strongroom.Kms.Machines;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Records;
+using Strongroom.Kms.Tests.Records;
 using Strongroom.Store.Sqlite;
 
 namespace Strongroom.Kms.Tests.Machines;

@@ -1,6 +1,6 @@
 using System.Text;
 using Strongroom.Audit;
-using Strongroom.Deployment.Backups.Stores;
+using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Trail;
 using Strongroom.Trail;
 

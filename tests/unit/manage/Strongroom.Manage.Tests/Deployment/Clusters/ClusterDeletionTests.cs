@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Provisioning;
 

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Pool;
+using Strongroom.Deployment.HostPool;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Offsite;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Settings;

@@ -41,7 +41,11 @@ public sealed class OlderProgramsTests
     public void Status_and_doctor_print_the_same_warning(string counter, string text)
     {
         var counters = new Dictionary<string, ulong> { [counter] = 1 };
-        var status = new DeploymentStatus("/srv", 1, [new("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]);
+        var status = new DeploymentStatus(
+            "/srv",
+            1,
+            [new("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]
+        );
 
         var warning = Assert.Single(StatusWarnings.Find(status), finding => finding.Text.Contains(text, StringComparison.Ordinal));
         Assert.Contains(warning, Doctor.Check(status));

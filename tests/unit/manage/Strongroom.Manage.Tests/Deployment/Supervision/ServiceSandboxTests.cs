@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Sandbox;
+using Strongroom.Deployment.SystemdSandbox;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

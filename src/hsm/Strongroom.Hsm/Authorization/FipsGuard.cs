@@ -1,0 +1,26 @@
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Metrics;
+
+namespace Strongroom.Hsm.Authorization;
+
+/// <summary>Applies <see cref="FipsRules"/> as the cluster's mode and settings demand.</summary>
+internal sealed class FipsGuard(ClusterMode mode, bool hasProvider, Func<ClusterSettings> settings)
+{
+    /// <summary>Returns why the use is not approved, or null.</summary>
+    public Cause? Refuse(Use use, in MechanismCall call, KeyMaterial key, ReadOnlySpan<byte> data) =>
+        mode == ClusterMode.Fips && settings().StrictFips is var isStrict && (isStrict || hasProvider)
+            ? FipsRules.Refuse(use, call, key, data, onlyOfProvider: !isStrict)
+            : null;
+
+    /// <summary>Like the other overload, but the mechanism's own refusals come first.</summary>
+    public Cause? Refuse(Mechanism mechanism, Use use, in MechanismCall call, KeyLease key, ReadOnlySpan<byte> data) =>
+        mode == ClusterMode.Fips && key.HasMaterial && mechanism.Check(use, call, key.Material, mode).IsOk ? Refuse(use, call, key.Material, data) : null;
+
+    public Counter[] ReadCounters() =>
+        [
+            new("strongroom_fips_strict", settings().StrictFips ? 1UL : 0, IsGauge: true),
+            new("strongroom_fips_provider", hasProvider ? 1UL : 0, IsGauge: true),
+            new("strongroom_fips_provider_required", settings().RequireFipsProvider ? 1UL : 0, IsGauge: true),
+        ];
+}

@@ -1,0 +1,338 @@
+using System.Diagnostics.CodeAnalysis;
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
+
+namespace Strongroom.Hsm.Authorization;
+
+/// <summary>
+/// The only access to keys and objects. All code that uses, exports, reads, changes or destroys one must ask here, and is refused unless
+/// every check succeeds. The tests contain the same rules as a table that was written by hand.
+/// </summary>
+internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGate gate, TrustedWrapping trusted, SealedKeys sealedKeys, LiveKeys live)
+{
+    // Created once, because a new delegate for each use would need a memory allocation.
+    private readonly Func<HsmObject, KeyMaterial> _open = sealedKeys.Open;
+
+    /// <summary>Returns a key for one use with one mechanism.</summary>
+    /// <param name="mechanism">The mechanism's number; null for digesting a key's value.</param>
+    /// <param name="judgeOnly">Whether to check only. The operation does not start yet, so no context-specific login is required.</param>
+    /// <param name="session">The session of the operation; none for a single call.</param>
+    public Outcome<KeyLease> Use(ObjectHandle handle, Use use, CallingInstance caller, ulong? mechanism, bool judgeOnly = false, SessionId session = default)
+    {
+        if (UseRules.Of(use) is not { } rule)
+        {
+            return Refusals.UseUnknown;
+        }
+
+        Login? login = logins.Current(caller);
+        if (Permissions.Check(login, Permission.UseKeys) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (!TryFind(caller, handle, out HsmObject? item) || Standings.Of(login, item) is not (var standing and > Standing.Admin))
+        {
+            return rule.Unknown;
+        }
+
+        if ((Judge(item, standing, rule, mechanism) ?? trusted.RefuseUse(item, use, mechanism)) is { } cause)
+        {
+            return cause;
+        }
+
+        if (gate.Pass(caller, login, rule.Service, item, judgeOnly, out TakenApproval? approval) is { IsOk: false } unapproved)
+        {
+            return unapproved.Cause;
+        }
+
+        if (!judgeOnly && item.Has(ObjectFlags.AlwaysAuthenticate) && !caller.TakeContextLogin(session, use, handle))
+        {
+            approval?.End(Refusals.NeedsContextLogin);
+            return Refusals.NeedsContextLogin;
+        }
+
+        if (!judgeOnly)
+        {
+            tokenObjects.LastUses.Note(handle);
+        }
+
+        return Lease(item, caller, approval);
+    }
+
+    /// <summary>
+    /// Returns the time since this HSM last used a key from <see cref="Describe"/>. Returns null if it has not used the key since it started.
+    /// </summary>
+    public TimeSpan? UnusedFor(HsmObject key) => tokenObjects.LastUses.Since(key.Handle);
+
+    /// <summary>
+    /// Returns a key that will be wrapped with a wrapping key from <see cref="Use"/>. Only the owner of the key can get it, not users with
+    /// whom it is shared.
+    /// </summary>
+    public Outcome<KeyLease> Export(ObjectHandle handle, HsmObject wrapping, CallingInstance caller)
+    {
+        Login? login = logins.Current(caller);
+        if (Permissions.Check(login, Permission.UseKeys) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (!TryFind(caller, handle, out HsmObject? item) || Standings.Of(login, item) is not (var standing and > Standing.Admin))
+        {
+            return Refusals.KeyUnknown;
+        }
+
+        TakenApproval? approval = null;
+        return (item, standing) switch
+        {
+            ({ IsKey: false }, _) => Refusals.NotAKey,
+            ({ Class: ObjectClass.PublicKey }, _) => Refusals.PublicNotWrapped,
+            (_, not Standing.Owner) => Refusals.OwnerOnlyUse,
+            _ when !item.Has(ObjectFlags.Extractable) => Refusals.Unextractable,
+            _ when item.Has(ObjectFlags.WrapWithTrusted) && !wrapping.Has(ObjectFlags.Trusted) => Refusals.WrapsUnderTrustedOnly,
+            _ when trusted.RefuseExport(item, wrapping) is { } untrusted => untrusted,
+            _ when wrapping.Attributes.TryGet(AttributeType.WrapTemplate, out ReadOnlyMemory<byte> wanted)
+                    && !OpenAttributes.Match(item, AttributeBlob.Read(wanted.Span)) => Refusals.WrapTemplateRefuses,
+            _ when gate.Pass(caller, login, QuorumService.KeyManagement, item, judgeOnly: false, out approval) is { IsOk: false } unapproved =>
+                unapproved.Cause,
+            _ => Lease(item, caller, approval),
+        };
+    }
+
+    /// <summary>Checks whether an unwrapped key may have these flags.</summary>
+    public Outcome Unwrapped(ObjectFlags flags) => trusted.RefuseUnwrapped(flags) is { } refusal ? refusal : Outcome.Ok;
+
+    /// <summary>Checks whether the owner may change an object in this way.</summary>
+    public Outcome<HsmObject> Changed(HsmObject item, HsmObject changed) => trusted.RefuseChange(item, changed) is { } refusal ? refusal : changed;
+
+    /// <summary>Checks whether the owner may destroy an object.</summary>
+    public Outcome<HsmObject> Destroyed(HsmObject item) => trusted.RefuseDestruction(item) is { } refusal ? refusal : item;
+
+    /// <summary>Returns an object for copying.</summary>
+    public Outcome<KeyLease> Copy(ObjectHandle handle, CallingInstance caller)
+    {
+        Outcome<HsmObject> item = Own(handle, caller, Permission.MakeObjects);
+        if (!item.IsOk)
+        {
+            return item.Cause;
+        }
+
+        return trusted.RefuseCopy(item.Value) is { } refusal ? refusal
+            : !item.Value.Has(ObjectFlags.Copyable) ? Refusals.NotCopyable
+            : item.Value.TakesApprovals ? Refusals.QuorumKeyNotCopied
+            : item.Value.IsKey ? Lease(item.Value, caller, null)
+            : new KeyLease(item.Value, null, null);
+    }
+
+    /// <summary>Returns a key whose secret components the caller may read, because it is not sensitive and is extractable.</summary>
+    public Outcome<KeyLease> Reveal(HsmObject item, CallingInstance caller)
+    {
+        bool readable = logins.Current(caller) is { } login && Standings.Of(login, item) == Standing.Owner && OwnerMayRead(item);
+        return readable ? Lease(item, caller, null) : Refusals.Secret;
+    }
+
+    /// <summary>Whether the owner of a key may read its secret values.</summary>
+    public bool OwnerMayRead(HsmObject item) => item.IsRevealable && trusted.RefuseCopy(item) is null;
+
+    /// <summary>Returns the public key of a key that the caller can see. It may have to be computed from the private key.</summary>
+    public Outcome<ReadOnlyMemory<byte>> PublicHalf(HsmObject item, CallingInstance caller, AttributeType type)
+    {
+        Outcome<KeyLease> lease = Lease(item, caller, null);
+        if (!lease.IsOk)
+        {
+            return lease.Cause;
+        }
+
+        using KeyLease key = lease.Value;
+        foreach (RawAttribute attribute in key.Material.PublicAttributes())
+        {
+            if (attribute.Type == type)
+            {
+                return attribute.Value;
+            }
+        }
+
+        return Refusals.AttributeUnknown.On(type);
+    }
+
+    /// <summary>Returns an object whose public attributes the caller may read, and the caller's relation to it.</summary>
+    public Outcome<(HsmObject Object, Standing Standing)> See(ObjectHandle handle, CallingInstance caller)
+    {
+        Login? login = logins.Current(caller);
+        if (!TryFind(caller, handle, out HsmObject? item))
+        {
+            return Refusals.ObjectUnknown;
+        }
+
+        Standing standing = Standings.Of(login, item);
+        Permission permission = standing == Standing.Admin ? Permission.ListAllObjects : Permission.SeeObjects;
+        return standing == Standing.None || !Permissions.Check(login, permission).IsOk ? Refusals.ObjectUnknown : (item, standing);
+    }
+
+    /// <summary>Returns an object that the caller owns, to change, copy or destroy it.</summary>
+    public Outcome<HsmObject> Own(ObjectHandle handle, CallingInstance caller, Permission permission)
+    {
+        Login? login = logins.Current(caller);
+        if (Permissions.Check(login, permission) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (!TryFind(caller, handle, out HsmObject? item) || Standings.Of(login, item) is not (var standing and not Standing.None))
+        {
+            return Refusals.ObjectUnknown;
+        }
+
+        return standing == Standing.Owner ? item : Refusals.NotOwner;
+    }
+
+    /// <summary>Returns a key that the caller owns, to share it or end sharing it.</summary>
+    public Outcome<HsmObject> Share(ObjectHandle handle, CallingInstance caller)
+    {
+        Outcome<HsmObject> item = Own(handle, caller, Permission.ShareKeys);
+        return !item.IsOk ? item
+            : !item.Value.IsKey ? Refusals.NotAKey
+            : handle.IsSession ? Refusals.SessionKeyNotShared
+            : item;
+    }
+
+    /// <summary>
+    /// Returns the permission for one change to an object that the caller may change, with the approvals that the key needs. Admins can
+    /// only mark keys as trusted, and need no approvals for this.
+    /// </summary>
+    public Outcome<Mandate> Manage(HsmObject item, CallingInstance caller) =>
+        logins.Current(caller) is not { } login ? Refusals.NotLoggedIn
+        : login.Role == Role.Admin ? gate.Admit(caller, Permission.SetTrusted)
+        : gate.Admit(caller, login, item);
+
+    /// <summary>Returns a key for which the caller may request approvals, because the caller owns it or it is shared with the caller.</summary>
+    public Outcome<HsmObject> Approvable(ObjectHandle handle, CallingInstance caller)
+    {
+        if (Permissions.Check(logins.Current(caller), Permission.GenerateKeyTokens) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        Outcome<(HsmObject Object, Standing Standing)> seen = See(handle, caller);
+        return !seen.IsOk ? seen.Cause
+            : seen.Value.Standing < Standing.Shared ? Refusals.KeyUnknown
+            : seen.Value.Object;
+    }
+
+    /// <summary>Returns a key whose owner, shares and quorum values the caller may see.</summary>
+    public Outcome<HsmObject> Describe(ObjectHandle handle, CallingInstance caller)
+    {
+        if (Permissions.Check(logins.Current(caller), Permission.SeeKeyInfo) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        Outcome<(HsmObject Object, Standing Standing)> seen = See(handle, caller);
+        return !seen.IsOk ? seen.Cause
+            : seen.Value.Object.IsKey ? seen.Value.Object
+            : Refusals.NotAKey;
+    }
+
+    /// <summary>States that an operation in several requests starts to use a key. Call it before <see cref="Use"/>.</summary>
+    public HeldKey Hold(ObjectHandle handle, CallingInstance caller) => (handle.IsSession ? caller.Objects.InUse : tokenObjects.InUse).Hold(handle);
+
+    /// <summary>
+    /// Whether an operation may continue to use a key. This is the case if the caller may still use the key in this way, or could when the
+    /// key was destroyed.
+    /// </summary>
+    public Outcome GoOn(HeldKey key, Use use, CallingInstance caller, ulong mechanism)
+    {
+        if (UseRules.Of(use) is not { } rule)
+        {
+            return Refusals.UseUnknown;
+        }
+
+        HsmObject? item = TryFind(caller, key.Handle, out HsmObject? present) ? present : key.Destroyed;
+        return item is null || Standings.Of(logins.Current(caller), item) is not (var standing and > Standing.Admin) ? rule.Unknown
+            : (Judge(item, standing, rule, mechanism) ?? trusted.RefuseUse(item, use, mechanism)) is { } cause ? cause
+            : Outcome.Ok;
+    }
+
+    /// <summary>Returns a key that wraps, unwraps or derives with these parameters. A refusal leaves an approval unused.</summary>
+    public Outcome<KeyLease> UseWith(ObjectHandle handle, Use use, CallingInstance caller, in MechanismCall call)
+    {
+        Outcome<KeyLease> lease = Use(handle, use, caller, call.Number);
+        if (!lease.IsOk || trusted.RefuseTag(lease.Value.Object, use, call) is not { } cause)
+        {
+            return lease;
+        }
+
+        using KeyLease refused = lease.Value;
+        refused.End(cause);
+        return cause;
+    }
+
+    /// <summary>Returns an object that an admin may mark as trusted. <see cref="Manage"/> checks the approvals.</summary>
+    public Outcome<HsmObject> Trust(ObjectHandle handle, CallingInstance caller)
+    {
+        if (Permissions.CheckRole(logins.Current(caller), Permission.SetTrusted) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        return tokenObjects.TryGet(handle, out HsmObject? item) ? item : Refusals.ObjectUnknown;
+    }
+
+    private static Cause? Judge(HsmObject item, Standing standing, UseRule rule, ulong? mechanism)
+    {
+        if (!item.IsKey)
+        {
+            return Refusals.NotAKey;
+        }
+
+        if (standing < rule.Least)
+        {
+            return Refusals.OwnerOnlyUse;
+        }
+
+        if (!item.Has(rule.Flag))
+        {
+            return Refusals.KeyMayNot;
+        }
+
+        if (mechanism is null)
+        {
+            return item.Class == ObjectClass.SecretKey ? null : Refusals.KeyNotDigestible;
+        }
+
+        if (item.Has(ObjectFlags.Wrap | ObjectFlags.Unwrap) && Mechanisms.MechanismCatalog.Find(mechanism.Value) is { EncryptsChosenData: true })
+        {
+            return Refusals.WrappingKeyEncryptsNoData;
+        }
+
+        return item.Allows(mechanism.Value) ? null : Refusals.KeyNotForMechanism;
+    }
+
+    private bool TryFind(CallingInstance caller, ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) =>
+        handle.IsSession ? caller.Objects.TryGet(handle, out item) : tokenObjects.TryGet(handle, out item);
+
+    private Outcome<KeyLease> Lease(HsmObject item, CallingInstance caller, TakenApproval? approval)
+    {
+        KeyLease lease;
+        try
+        {
+            lease = new KeyLease(item, live.Retain(item, _open), approval);
+        }
+        catch (SecretArenaFullException)
+        {
+            approval?.End(KeyRefusals.ArenaFull);
+            return KeyRefusals.ArenaFull;
+        }
+
+        // The object was destroyed while its key was being opened. Remove the key from the cache.
+        if (!TryFind(caller, item.Handle, out _))
+        {
+            lease.Dispose();
+            live.Forget(item.Handle);
+            return Refusals.KeyUnknown;
+        }
+
+        return lease;
+    }
+}

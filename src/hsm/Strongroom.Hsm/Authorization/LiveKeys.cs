@@ -1,0 +1,38 @@
+using Strongroom.Hsm.Keys;
+
+namespace Strongroom.Hsm.Authorization;
+
+/// <summary>
+/// A limited number of open keys of objects. All other keys stay encrypted in memory, and are opened when they are used (6 to 18 µs).
+/// </summary>
+internal sealed class LiveKeys(int capacity) : IDisposable
+{
+    private readonly OpenedCache<ObjectHandle, LiveKey> _live = new(capacity);
+
+    /// <summary>Number of open keys.</summary>
+    public int Count => _live.Count;
+
+    /// <summary>Returns a reference to the open key. Opens the key if necessary. The caller must release the reference.</summary>
+    public KeyMaterial Retain(HsmObject item, Func<HsmObject, KeyMaterial> open)
+    {
+        if (_live.Retain(item.Handle) is { } live)
+        {
+            if (live.Version == item.Version)
+            {
+                return live.Material;
+            }
+
+            live.Release();
+        }
+
+        KeyMaterial material = open(item);
+        material.TryRetain();
+        _live.Keep(item.Handle, new LiveKey(item.Version, material));
+        return material;
+    }
+
+    /// <summary>Removes a key that was destroyed or changed. It is closed when its last user releases it.</summary>
+    public void Forget(ObjectHandle handle) => _live.Forget(handle);
+
+    public void Dispose() => _live.Dispose();
+}

@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+
+namespace Strongroom.Hsm.Authorization;
+
+/// <summary>
+/// A cache for a limited number of open keys. If it is full, keys that were not used since the last pass are closed first. (This is the
+/// CLOCK algorithm, an approximation of least-recently-used, in which a cache hit only sets a flag.)
+/// </summary>
+/// <typeparam name="TName">Identifies a key in the cache.</typeparam>
+/// <typeparam name="TValue">An open key with its data. The cache has one reference to it.</typeparam>
+internal sealed class OpenedCache<TName, TValue>(int capacity) : IDisposable
+    where TName : notnull
+    where TValue : class, IShared
+{
+    private readonly ConcurrentDictionary<TName, Entry> _entries = new();
+
+    // The order in which keys are checked. It is also the lock that guards itself. A cache hit does not need this lock.
+    private readonly Queue<Entry> _face = new();
+
+    /// <summary>Number of open keys.</summary>
+    public int Count => _entries.Count;
+
+    /// <summary>Returns the key with this name, with a reference for the caller; null if it is not in the cache.</summary>
+    public TValue? Retain(TName name)
+    {
+        if (!_entries.TryGetValue(name, out Entry? entry) || !entry.Value.TryRetain())
+        {
+            return null;
+        }
+
+        // A write would take the entry out of the caches of the other cores.
+        if (!entry.Touched)
+        {
+            entry.Touched = true;
+        }
+
+        return entry.Value;
+    }
+
+    /// <summary>Adds a key, and replaces one with the same name. The caller's reference becomes that of the cache.</summary>
+    public void Keep(TName name, TValue value)
+    {
+        var fresh = new Entry(name, value);
+
+        // Only the thread that takes an entry out may release it. The callback of AddOrUpdate also sees entries that another thread then removes.
+        while (!_entries.TryAdd(name, fresh))
+        {
+            if (_entries.TryGetValue(name, out Entry? old) && _entries.TryUpdate(name, fresh, old))
+            {
+                old.Value.Release();
+                break;
+            }
+        }
+
+        lock (_face)
+        {
+            _face.Enqueue(fresh);
+            while (_face.Count > capacity)
+            {
+                Turn(_face.Dequeue());
+            }
+        }
+    }
+
+    /// <summary>Removes a key. It is closed when its last user releases it.</summary>
+    public void Forget(TName name)
+    {
+        if (_entries.TryRemove(name, out Entry? entry))
+        {
+            entry.Value.Release();
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (TName name in _entries.Keys)
+        {
+            Forget(name);
+        }
+    }
+
+    // Checks one key. It stays for another pass if it was used. It is removed if it was not used, or was replaced.
+    private void Turn(Entry oldest)
+    {
+        if (oldest.Touched && _entries.TryGetValue(oldest.Name, out Entry? current) && ReferenceEquals(current, oldest))
+        {
+            oldest.Touched = false;
+            _face.Enqueue(oldest);
+        }
+        else if (_entries.TryRemove(KeyValuePair.Create(oldest.Name, oldest)))
+        {
+            oldest.Value.Release();
+        }
+    }
+
+    private sealed class Entry(TName name, TValue value)
+    {
+        public TName Name { get; } = name;
+
+        public TValue Value { get; } = value;
+
+        /// <summary>Set at each use, and cleared when the cache looks for keys to close. Keys whose flag is still clear are closed first.</summary>
+        public bool Touched { get; set; }
+    }
+}

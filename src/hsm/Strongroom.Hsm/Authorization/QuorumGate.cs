@@ -1,0 +1,259 @@
+using Strongroom.Files;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Authorization;
+
+/// <summary>
+/// Decides whether an operation has the approvals that it needs. It needs an approved token of the same login, for the same service and
+/// key, or an approved request that names the admin and the operation. The signers are counted again, because users may have been deleted since.
+/// </summary>
+internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens tokens, ApprovalRequests requests)
+{
+    /// <summary>Checks the caller's role and, if the operation needs approvals, takes an approved token.</summary>
+    /// <param name="operation">The operation with its target, for tokens that name an operation. Null: only tokens that name no operation are accepted.</param>
+    public Outcome<Mandate> Admit(CallingInstance caller, Permission permission, NamedOperation? operation = null)
+    {
+        Login? login = logins.Current(caller);
+        if (Permissions.CheckRole(login, permission) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (permission is Permission.ChangeOwnPassword or Permission.ChangeOwnMfa)
+        {
+            return Admit(login!);
+        }
+
+        QuorumService service = Permissions.ServiceOf(permission);
+        Outcome passed = Pass(caller, login, service, null, judgeOnly: false, out TakenApproval? approval, operation);
+        return passed.IsOk ? new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause))
+            : operation is var (name, target, role)
+            && requests.Permit(ApprovalActs.Operation(login!.Name, name.ToString(), (int)role, target), service) is { } requested
+                ? new Mandate(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.UseUp)
+            : passed.Cause;
+    }
+
+    /// <summary>
+    /// Returns the permission for one change to a key, with the approvals that the key needs. The user must be allowed to make this change.
+    /// </summary>
+    public Outcome<Mandate> Admit(CallingInstance caller, Login login, HsmObject key)
+    {
+        Outcome passed = Pass(caller, login, QuorumService.KeyManagement, key, judgeOnly: false, out TakenApproval? approval);
+        return passed.IsOk
+            ? new Mandate(view => Refuse(view, login, QuorumService.KeyManagement, key.Handle, approval?.Token), cause => approval?.End(cause))
+            : passed.Cause;
+    }
+
+    /// <summary>
+    /// Returns the permission to change the user's own credentials, which needs no approvals. A login with a <see cref="FormerPassword"/> is refused.
+    /// Otherwise the holder of a replaced password could keep the account, and lock out the holder of the new one.
+    /// </summary>
+    public Mandate Admit(Login proven) =>
+        new(view =>
+            Refuse(view, proven, QuorumService.None, ObjectHandle.None, null)
+            ?? (state.Users.Find(proven.User) is { } user && proven.IsOf(user) ? null : Refusals.PasswordReplaced)
+        );
+
+    /// <summary>Makes a change if the caller is permitted to, and reports the result to the approval that was taken for it.</summary>
+    public async ValueTask<Outcome> RunAsync(
+        CallingInstance caller,
+        Permission permission,
+        Func<Mandate, ValueTask<Outcome>> change,
+        NamedOperation? operation = null
+    )
+    {
+        Outcome<Mandate> permitted = Admit(caller, permission, operation);
+        if (!permitted.IsOk)
+        {
+            return permitted.Cause;
+        }
+
+        Outcome done = await change(permitted.Value);
+        permitted.Value.End(done.Cause);
+        return done;
+    }
+
+    public async ValueTask<Outcome<T>> RunAsync<T>(
+        CallingInstance caller,
+        Permission permission,
+        Func<Mandate, ValueTask<Outcome<T>>> change,
+        NamedOperation? operation = null
+    )
+    {
+        Outcome<Mandate> permitted = Admit(caller, permission, operation);
+        if (!permitted.IsOk)
+        {
+            return permitted.Cause;
+        }
+
+        Outcome<T> done = await change(permitted.Value);
+        permitted.Value.End(done.Cause);
+        return done;
+    }
+
+    /// <summary>Takes an approved token for an operation on a key, if the key needs approvals.</summary>
+    /// <param name="service">The quorum service to which the operation belongs.</param>
+    /// <param name="key">Null for the admins' services.</param>
+    /// <param name="judgeOnly">Only check: the operation does not start yet, so the token is not taken.</param>
+    /// <param name="approval">The token that was taken; report the operation's end to it. Null if none was needed.</param>
+    /// <param name="operation">The operation, for tokens that name one.</param>
+    public Outcome Pass(
+        CallingInstance caller,
+        Login? login,
+        QuorumService service,
+        HsmObject? key,
+        bool judgeOnly,
+        out TakenApproval? approval,
+        NamedOperation? operation = null
+    )
+    {
+        approval = null;
+        int required = Required(service, key);
+        return required < 2 ? Outcome.Ok : TakeToken(caller, login, service, key, operation, required, judgeOnly, out approval);
+    }
+
+    // This is a separate method, because its closure would otherwise be allocated at every use of a key.
+    private Outcome TakeToken(
+        CallingInstance caller,
+        Login? login,
+        QuorumService service,
+        HsmObject? key,
+        NamedOperation? operation,
+        int required,
+        bool judgeOnly,
+        out TakenApproval? approval
+    )
+    {
+        ObjectHandle handle = key?.Handle ?? ObjectHandle.None;
+        return tokens.Take(caller, login, service, handle, token => CountGood(token, key) >= required, judgeOnly, out approval, operation)
+            ? Outcome.Ok
+            : Refusals.QuorumNeeded;
+    }
+
+    /// <summary>Generates a token for a service, or for one operation of it.</summary>
+    /// <returns>The approval data. Approvers sign its SHA-256.</returns>
+    public Outcome<ReadOnlyMemory<byte>> Generate(CallingInstance caller, QuorumService service, HsmObject? key, NamedOperation? operation = null)
+    {
+        Login? login = logins.Current(caller);
+        if (Permissions.Check(login, key is null ? Permission.GenerateAdminTokens : Permission.GenerateKeyTokens) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (Required(service, key) < 2)
+        {
+            return Refusals.QuorumOff;
+        }
+
+        Outcome<QuorumToken> token = tokens.Issue(caller, login!, service, key?.Handle ?? ObjectHandle.None, state.Quorum.GeneratedFor, operation);
+        return token.IsOk ? (ReadOnlyMemory<byte>)token.Value.ApprovalData : token.Cause;
+    }
+
+    /// <summary>
+    /// Adds the approvals to a token. Every signature must be valid and from a different user. If there are enough, the operation can be
+    /// done once.
+    /// </summary>
+    public Outcome<IReadOnlyList<string>> Approve(CallingInstance caller, ReadOnlyMemory<byte> approvalData, IReadOnlyList<ApprovalSignature> signatures)
+    {
+        if (logins.Current(caller) is not { } login)
+        {
+            return Refusals.NotLoggedIn;
+        }
+
+        if (tokens.Find(caller, login, approvalData.Span) is not { } token)
+        {
+            return Refusals.QuorumTokenUnknown;
+        }
+
+        HsmObject? key = null;
+        if (token.Key != ObjectHandle.None && !state.Objects.TryGet(token.Key, out key))
+        {
+            return Refusals.KeyUnknown;
+        }
+
+        if (signatures.Count > ClusterLimits.MaxQuorumSignatures)
+        {
+            return Refusals.ApprovalWrong;
+        }
+
+        byte[] value = new byte[SignerKey.ValueSize];
+        Digest.Compute(DigestAlgorithm.Sha256, approvalData.Span, value);
+        var signers = new Dictionary<UserId, UserRecord>();
+        foreach (ApprovalSignature signature in signatures)
+        {
+            if (
+                UserNames.Normalize(signature.User) is not { IsOk: true, Value: var name }
+                || state.Users.Find(signature.Role, name) is not { } user
+                || !MayApprove(user, key)
+            )
+            {
+                return Refusals.ApproverWrong;
+            }
+
+            if (!SignerKey.Verify(user.TokenKey, value, signature.Signature.Span))
+            {
+                return Refusals.ApprovalWrong;
+            }
+
+            signers[user.Id] = user;
+        }
+
+        bool isEnough = signers.Count >= Required(token.Service, key);
+        tokens.Note(token, [.. signers.Values.Select(user => (user.Id, user.TokenKey))], isEnough, state.Quorum.ApprovedFor);
+        return isEnough ? signers.Values.Select(user => user.Name).Order(StringComparer.Ordinal).ToArray() : Refusals.TooFewApprovals;
+    }
+
+    /// <summary>Returns how many approvals a service needs; 0 or 1: none.</summary>
+    public int Required(QuorumService service, HsmObject? key) =>
+        service switch
+        {
+            QuorumService.None => 0,
+            QuorumService.KeyUsage => key!.UseQuorum,
+            QuorumService.KeyManagement => key!.ManageQuorum,
+            _ => state.Quorum.Of(service),
+        };
+
+    // Checks in the transaction whether a permission is still valid.
+    private Cause? Refuse(ISealedView view, Login login, QuorumService service, ObjectHandle handle, QuorumToken? token)
+    {
+        view.Version(UserRecord.PathOf(login.Role, login.Name));
+        if (!logins.IsGood(login))
+        {
+            return Refusals.LoginEnded;
+        }
+
+        if (service == QuorumService.None)
+        {
+            return null;
+        }
+
+        HsmObject? key = null;
+        if (handle == ObjectHandle.None)
+        {
+            view.Version(QuorumRecord.Path);
+        }
+        else if (view.Version(ObjectRecord.PathOf(handle)) is null || !state.Objects.TryGet(handle, out key))
+        {
+            return null; // The key was destroyed, so the change itself will be refused.
+        }
+
+        foreach ((UserId signer, _) in token?.Signers ?? [])
+        {
+            _ = state.Users.Find(signer) is { } user ? view.Version(user.Path) : null;
+        }
+
+        int required = Required(service, key);
+        return required < 2 || (token is not null && CountGood(token, key) >= required) ? null : Refusals.QuorumNeeded;
+    }
+
+    // Admins approve operations of the admins' services. Operations with a key are approved by its owner and by users with whom it is
+    // shared.
+    private static bool MayApprove(UserRecord user, HsmObject? key) =>
+        user.Approves && (key is null ? user.Role == Role.Admin : key.Owner == user.Id || key.SharedWith.Contains(user.Id));
+
+    private int CountGood(QuorumToken token, HsmObject? key) =>
+        token.Signers.Count(signer => state.Users.Find(signer.User) is { } user && MayApprove(user, key) && user.TokenKey.Span.SequenceEqual(signer.Key.Span));
+}

@@ -1,0 +1,32 @@
+using Strongroom.Hsm.Sessions;
+
+namespace Strongroom.Hsm.Authorization;
+
+/// <summary>
+/// Determines a caller's relation to an object. The rules are the same as in <see cref="Viewer.Of"/> for searches. It allocates no memory,
+/// because every use of a key calls it.
+/// </summary>
+internal static class Standings
+{
+    public static Standing Of(Login? login, HsmObject item)
+    {
+        if (login is { Role: Role.CryptoUser })
+        {
+            if (login.User == item.Owner)
+            {
+                return Standing.Owner;
+            }
+
+            if (!item.IsForEveryone && item.Class != ObjectClass.PublicKey)
+            {
+                return Array.IndexOf(item.SharedWith, login.User) >= 0 ? Standing.Shared : Standing.None;
+            }
+
+            return Standing.Public;
+        }
+
+        return item.IsForEveryone ? Standing.Public
+            : login is { Role: Role.Admin } ? Standing.Admin
+            : Standing.None;
+    }
+}

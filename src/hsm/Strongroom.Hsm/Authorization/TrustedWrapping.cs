@@ -1,0 +1,97 @@
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
+
+namespace Strongroom.Hsm.Authorization;
+
+/// <summary>
+/// Implements the cluster's setting wrap-with-trusted: sensitive keys can only be wrapped with keys that an admin has marked as trusted
+/// (CKA_TRUSTED). To protect them, nobody must be able to get a wrapped key in plaintext. So a trusted secret key can only wrap and unwrap.
+/// It can't be read, copied or wrapped itself, and every unwrapped key must be sensitive. The same applies to each key with the value of a
+/// trusted AES key, such as an earlier copy, and to the private half of a trusted RSA key. Only an admin can end this protection.
+/// Derivation needs no rule, because no mechanism of this HSM returns bytes of the base key.
+/// </summary>
+internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjects tokenObjects, SealedKeys sealedKeys)
+{
+    /// <summary>Returns why a key can't be wrapped with this wrapping key, or null if it can.</summary>
+    public Cause? RefuseExport(HsmObject item, HsmObject wrapping) =>
+        !settings().WrapWithTrusted ? null
+        : RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps) is { } refusal ? refusal
+        : item.Has(ObjectFlags.Sensitive) && !wrapping.Has(ObjectFlags.Trusted) ? Refusals.ClusterWrapsUnderTrustedOnly
+        : null;
+
+    /// <summary>Returns why a key can't be used in this way, or null if it can.</summary>
+    /// <param name="mechanism">The mechanism. Null for digesting the value of a key, which is refused because a dictionary attack could
+    /// find the key from its digest.</param>
+    public Cause? RefuseUse(HsmObject item, Use use, ulong? mechanism) =>
+        !settings().WrapWithTrusted ? null
+        : IsPrivateHalf(item)
+            ? use == Use.Unwrap && mechanism == Pkcs11.Ckm.RsaAesKeyWrap ? null
+                : Refusals.TrustedPairOnlyUnwraps
+        : mechanism is not { } number
+            ? item.Has(ObjectFlags.Sensitive) ? Refusals.SensitiveNotDigested
+                : null
+        : use is not (Use.Wrap or Use.Unwrap) ? RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps)
+        : MechanismCatalog.Find(number, use) is { HidesWrappedKeys: true } ? null
+        : item.Has(ObjectFlags.Trusted) ? Refusals.TrustedKeyWrapsSafely
+        : RefuseTrustedValue(item, Refusals.TrustedKeyWrapsSafely);
+
+    /// <summary>Returns why a key can't wrap or unwrap with this tag, or null if it can. Forging short tags reveals the hash key (SP 800-38D, appendix C).</summary>
+    public Cause? RefuseTag(HsmObject item, Use use, in MechanismCall call) =>
+        settings() is { WrapWithTrusted: true } present
+        && call.Number == Pkcs11.Ckm.CloudhsmAesGcm
+        && call.Bits < 128
+        && !(use == Use.Unwrap && present.ShortWrapTags)
+            ? RefuseTrustedValue(item, Refusals.TrustedKeyNeedsFullTag)
+            : null;
+
+    /// <summary>Returns why a key can't be copied or read, or null if it can.</summary>
+    public Cause? RefuseCopy(HsmObject item) => settings().WrapWithTrusted ? RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps) : null;
+
+    /// <summary>Returns why a key can't be unwrapped with these flags, or null if it can.</summary>
+    public Cause? RefuseUnwrapped(ObjectFlags flags) =>
+        settings().WrapWithTrusted && (flags & ObjectFlags.Sensitive) == 0 ? Refusals.UnwrappedIsSensitive : null;
+
+    /// <summary>Returns why the owner can't change an object in this way, or null if the owner can.</summary>
+    public Cause? RefuseChange(HsmObject item, HsmObject changed) =>
+        settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) && !changed.Has(ObjectFlags.Trusted) ? Refusals.AdminClearsTrusted : null;
+
+    /// <summary>Returns why the owner can't destroy an object, or null if the owner can. Without the trusted key, its copies could decrypt.</summary>
+    public Cause? RefuseDestruction(HsmObject item) =>
+        settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) && item.KeyType is KeyType.Aes or KeyType.Rsa ? Refusals.TrustedKeyNotDestroyed : null;
+
+    private static ReadOnlySpan<byte> ModulusOf(HsmObject item) =>
+        item.Attributes.TryGet(AttributeType.Modulus, out ReadOnlyMemory<byte> modulus) ? modulus.Span.TrimStart((byte)0) : default;
+
+    // Such a key must not unwrap with OAEP. That would give its owner the temporary AES key of a blob of CKM_RSA_AES_KEY_WRAP.
+    private bool IsPrivateHalf(HsmObject item) =>
+        item is { Class: ObjectClass.PrivateKey, KeyType: KeyType.Rsa }
+        && Array.Exists(tokenObjects.TrustedKeys, trusted => trusted.KeyType == KeyType.Rsa && ModulusOf(trusted).SequenceEqual(ModulusOf(item)));
+
+    // Other uses of a public key reveal nothing about the keys that it wraps.
+    // Values are compared, because a copy has no link to its original. It can also be a session object, or an unwrapped or imported key.
+    private Cause? RefuseTrustedValue(HsmObject item, Cause refusal)
+    {
+        if (item.Class != ObjectClass.SecretKey)
+        {
+            return IsPrivateHalf(item) ? Refusals.TrustedPairOnlyUnwraps : null;
+        }
+
+        try
+        {
+            bool isTrusted = item.Has(ObjectFlags.Trusted);
+            foreach (HsmObject trusted in tokenObjects.TrustedKeys)
+            {
+                if (trusted.KeyType == KeyType.Aes)
+                {
+                    isTrusted |= sealedKeys.HaveSameValue(item, trusted);
+                }
+            }
+
+            return isTrusted ? refusal : null;
+        }
+        catch (SecretArenaFullException)
+        {
+            return KeyRefusals.ArenaFull;
+        }
+    }
+}

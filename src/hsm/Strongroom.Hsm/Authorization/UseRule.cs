@@ -1,0 +1,10 @@
+using Strongroom.Hsm.Mechanisms;
+
+namespace Strongroom.Hsm.Authorization;
+
+/// <summary>The conditions for one use of a key. The mechanism checks later whether key, mechanism and cluster mode fit together.</summary>
+/// <param name="Flag">The attribute of the key that must be true.</param>
+/// <param name="Unknown">The refusal if the key does not exist.</param>
+/// <param name="Least">The minimum relation of the caller to the key.</param>
+/// <param name="Service">The service whose approvals are needed, if the key needs approvals.</param>
+internal sealed record UseRule(Use Use, ObjectFlags Flag, Cause Unknown, Standing Least, QuorumService Service);

@@ -1,0 +1,277 @@
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.Sessions;
+
+namespace Strongroom.Hsm.KeyLifecycle;
+
+/// <content>Creates objects from another key: copies, and results of mechanisms that use the key.</content>
+internal sealed partial class KeyMaker
+{
+    /// <summary>C_CopyObject.</summary>
+    public ValueTask<Outcome<ObjectHandle>> CopyAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        ObjectHandle source,
+        RawAttribute[] raw,
+        CancellationToken cancel
+    ) => MakeOneAsync(caller, session, creation, () => Copy(caller, source, raw), KeyTerms.None, cancel);
+
+    /// <summary>C_UnwrapKey.</summary>
+    public ValueTask<Outcome<ObjectHandle>> UnwrapAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall call,
+        ObjectHandle unwrappingKey,
+        ReadOnlyMemory<byte> wrapped,
+        RawAttribute[] raw,
+        KeyTerms terms,
+        CancellationToken cancel
+    ) =>
+        MakeOneAsync(
+            caller,
+            session,
+            creation,
+            () => MakeWith(Use.Unwrap, unwrappingKey, caller, call, (mechanism, key) => Unwrap(mechanism, call, key, wrapped, raw)),
+            terms,
+            cancel
+        );
+
+    /// <summary>C_DeriveKey.</summary>
+    public ValueTask<Outcome<ObjectHandle>> DeriveAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall call,
+        ObjectHandle baseKey,
+        RawAttribute[] raw,
+        CancellationToken cancel
+    ) =>
+        MakeOneAsync(
+            caller,
+            session,
+            creation,
+            () => MakeWith(Use.Derive, baseKey, caller, call, (mechanism, key) => Derive(caller, mechanism, call, key, raw)),
+            KeyTerms.None,
+            cancel
+        );
+
+    /// <summary>Derives a generic secret and returns its value, in pinned memory that the caller must clear. No object is created.</summary>
+    /// <param name="name">An unused session handle that names the secret in the audit log.</param>
+    public Outcome<byte[]> DeriveSecret(CallingInstance caller, MechanismCall call, ObjectHandle baseKey, ulong length, out ObjectHandle name)
+    {
+        name = keeper.NewSessionHandle();
+        if (Permissions.Check(logins.Current(caller), Permission.MakeObjects) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        RawAttribute[] raw =
+        [
+            new(AttributeType.Class, OpenAttributes.Number((ulong)ObjectClass.SecretKey)),
+            new(AttributeType.Sensitive, new byte[] { 0 }),
+            new(AttributeType.Extractable, new byte[] { 1 }),
+            new(AttributeType.ValueLen, OpenAttributes.Number(length)),
+        ];
+        Outcome<NewObject> made = MakeWith(Use.Derive, baseKey, caller, call, (mechanism, key) => Derive(caller, mechanism, call, key, raw));
+        if (!made.IsOk)
+        {
+            return made.Cause;
+        }
+
+        using NewObject secret = made.Value;
+        Outcome<byte[]> value = secret.Reveal(ring, sealedKeys);
+        secret.End(value.Cause);
+        return value;
+    }
+
+    /// <summary>C_EncapsulateKey.</summary>
+    public async ValueTask<Outcome<Encapsulation>> EncapsulateAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall call,
+        ObjectHandle publicKey,
+        RawAttribute[] raw,
+        CancellationToken cancel
+    )
+    {
+        byte[]? ciphertext = null;
+        Outcome<NewObject> Encapsulate(Mechanism mechanism, KeyLease key) =>
+            CheckSecret(raw, AttributeType.EncapsulateTemplate, key.Object)
+                .Then(template =>
+                    mechanism.Encapsulate(call, key.Material, TargetOf(template), mode, out ciphertext).Then(material => NewObject.Of(template, material))
+                );
+
+        Outcome<ObjectHandle> made = await MakeOneAsync(
+            caller,
+            session,
+            creation,
+            () => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate),
+            KeyTerms.None,
+            cancel
+        );
+        if (!made.IsOk)
+        {
+            return made.Cause;
+        }
+
+        // A repeated request must get the answer of the first one, including the same ciphertext.
+        if (ciphertext is not null)
+        {
+            caller.Ciphertexts.Add(creation, ciphertext);
+        }
+
+        return (ciphertext ?? caller.Ciphertexts.Find(creation)) is { } known ? new Encapsulation(known, made.Value) : Refusals.CiphertextLost;
+    }
+
+    /// <summary>C_DecapsulateKey.</summary>
+    public ValueTask<Outcome<ObjectHandle>> DecapsulateAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall call,
+        ObjectHandle privateKey,
+        ReadOnlyMemory<byte> ciphertext,
+        RawAttribute[] raw,
+        CancellationToken cancel
+    )
+    {
+        Outcome<NewObject> Decapsulate(Mechanism mechanism, KeyLease key) =>
+            CheckSecret(raw, AttributeType.DecapsulateTemplate, key.Object)
+                .Then(template =>
+                    mechanism.Decapsulate(call, key.Material, ciphertext.Span, TargetOf(template), mode).Then(material => NewObject.Of(template, material))
+                );
+
+        return MakeOneAsync(caller, session, creation, () => MakeWith(Use.Decapsulate, privateKey, caller, call, Decapsulate), KeyTerms.None, cancel);
+    }
+
+    private Outcome<NewObject> Copy(CallingInstance caller, ObjectHandle source, RawAttribute[] raw) =>
+        Template
+            .Decode(raw)
+            .Then(template =>
+                ring.Copy(source, caller)
+                    .Then(lease =>
+                    {
+                        using KeyLease key = lease;
+                        return Alteration.Copy(key.Object, template).Then<NewObject>(copy => NewObject.CopyOf(copy, key));
+                    })
+            );
+
+    private Outcome<NewObject> Unwrap(Mechanism mechanism, MechanismCall call, KeyLease key, ReadOnlyMemory<byte> wrapped, RawAttribute[] raw) =>
+        Merge(raw, AttributeType.UnwrapTemplate, key.Object)
+            .Then(merged => CheckedTemplate.From(merged, Origin.Unwrap, null))
+            .Then(template =>
+                ring.Unwrapped(template.Flags) is { IsOk: false } refusal ? refusal.Cause
+                : template.KeyType is null ? Refusals.KindUnknown
+                : mechanism.Unwrap(call, key.Material, wrapped.Span, TargetOf(template), mode).Then(material => NewObject.Of(template, material))
+            );
+
+    // The second key (the salt key of HKDF) must allow derivation like the base key, and its derive template also applies. Otherwise a
+    // caller could export an HMAC that is computed with this key.
+    private Outcome<NewObject> Derive(CallingInstance caller, Mechanism mechanism, MechanismCall call, KeyLease key, RawAttribute[] raw) =>
+        mechanism.OtherKeyOf(call) is { } handle
+            ? MakeWith(Use.Derive, handle, caller, call, (_, other) => Derive(mechanism, call with { OtherKey = other.Material }, key, other.Object, raw))
+            : Derive(mechanism, call, key, null, raw);
+
+    private Outcome<NewObject> Derive(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw) =>
+        mechanism.DerivesData
+            ? DeriveData(mechanism, call, key, other, raw)
+            : CheckSecret(raw, AttributeType.DeriveTemplate, key.Object, other)
+                .Then(template =>
+                    mechanism.Derive(call, key.Material, TargetOf(template), mode).Then(material => NewObject.Derived(template, material, key.Object))
+                );
+
+    // The template of the data object states the length of the value. If a key has a derive template, it can't derive data objects, because
+    // the derive template is for keys.
+    private Outcome<NewObject> DeriveData(Mechanism mechanism, MechanismCall call, KeyLease key, HsmObject? other, RawAttribute[] raw)
+    {
+        if (key.Object.Attributes.TryGet(AttributeType.DeriveTemplate, out _) || other?.Attributes.TryGet(AttributeType.DeriveTemplate, out _) == true)
+        {
+            return Refusals.TemplateOfKeyViolated;
+        }
+
+        return Template
+            .DecodeNew(raw)
+            .Then<NewObject>(template =>
+            {
+                if ((template.Class ?? ObjectClass.Data) != ObjectClass.Data)
+                {
+                    return Refusals.MechanismMakesOtherKind;
+                }
+
+                int? length = template.Number(AttributeType.ValueLen) is { } asked ? (int)Math.Min(asked, int.MaxValue) : null;
+                Outcome<KeyMaterial> derived = mechanism.Derive(call, key.Material, new KeyTarget(ObjectClass.SecretKey, KeyType.GenericSecret, length), mode);
+                if (!derived.IsOk)
+                {
+                    return derived.Cause;
+                }
+
+                using KeyMaterial secret = derived.Value;
+                return Create([
+                    .. raw.Where(attribute => attribute.Type is not (AttributeType.ValueLen or AttributeType.Class)),
+                    new RawAttribute(AttributeType.Class, OpenAttributes.Number((ulong)ObjectClass.Data)),
+                    new RawAttribute(AttributeType.Value, ((SecretKey)secret).Value.ToArray()),
+                ]);
+            });
+    }
+
+    // Creates an object with another key, if the caller may use that key for this. If the creation is refused, the key's approval can be
+    // used again at once. Otherwise it is reserved until the object is stored.
+    private Outcome<NewObject> MakeWith(
+        Use use,
+        ObjectHandle handle,
+        CallingInstance caller,
+        MechanismCall call,
+        Func<Mechanism, KeyLease, Outcome<NewObject>> make
+    )
+    {
+        if (MechanismCatalog.Find(call.Number, use) is not { } mechanism)
+        {
+            return Refusals.MechanismUnknown;
+        }
+
+        Outcome<KeyLease> lease = ring.UseWith(handle, use, caller, call);
+        if (!lease.IsOk)
+        {
+            return lease.Cause;
+        }
+
+        using KeyLease key = lease.Value;
+        Outcome<NewObject> made = fips.Refuse(mechanism, use, call, key, default) ?? MakeWithinArena(() => make(mechanism, key));
+        if (made.IsOk)
+        {
+            made.Value.Await(key.Approval);
+        }
+        else
+        {
+            key.End(made.Cause);
+        }
+
+        return made;
+    }
+
+    // Checks the template of a derived or shared secret. The default key type is a generic secret.
+    private static Outcome<CheckedTemplate> CheckSecret(RawAttribute[] raw, AttributeType asking, params ReadOnlySpan<HsmObject?> keys) =>
+        Merge(raw, asking, keys).Then(merged => CheckedTemplate.From(merged, Origin.Derive, (ObjectClass.SecretKey, merged.KeyType ?? KeyType.GenericSecret)));
+
+    private static KeyTarget TargetOf(CheckedTemplate template) =>
+        new(template.Class, template.KeyType!.Value, template.Source.Number(AttributeType.ValueLen) is { } length ? (int)Math.Min(length, int.MaxValue) : null);
+
+    // Adds the attributes that the used keys require for every key that is created with them.
+    private static Outcome<Template> Merge(RawAttribute[] raw, AttributeType asking, params ReadOnlySpan<HsmObject?> keys)
+    {
+        Outcome<Template> template = Template.DecodeNew(raw);
+        foreach (HsmObject? key in keys)
+        {
+            template =
+                template.IsOk && key is not null && key.Attributes.TryGet(asking, out ReadOnlyMemory<byte> asked)
+                    ? template.Value.MergedWith(asked.Span)
+                    : template;
+        }
+
+        return template;
+    }
+}

@@ -1,0 +1,120 @@
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Sessions;
+
+namespace Strongroom.Hsm.KeyLifecycle;
+
+/// <content>Creates objects from the caller's values, and generates keys.</content>
+internal sealed partial class KeyMaker
+{
+    /// <summary>C_CreateObject.</summary>
+    public ValueTask<Outcome<ObjectHandle>> CreateAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        RawAttribute[] raw,
+        CancellationToken cancel
+    ) => MakeOneAsync(caller, session, creation, () => Create(raw), KeyTerms.None, cancel);
+
+    /// <summary>C_GenerateKey.</summary>
+    public ValueTask<Outcome<ObjectHandle>> GenerateAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall call,
+        RawAttribute[] raw,
+        KeyTerms terms,
+        CancellationToken cancel
+    ) => MakeOneAsync(caller, session, creation, () => Generate(call, raw), terms, cancel);
+
+    /// <summary>C_GenerateKeyPair.</summary>
+    public async ValueTask<Outcome<KeyPairHandles>> GeneratePairAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        MechanismCall call,
+        RawAttribute[] rawPublic,
+        RawAttribute[] rawPrivate,
+        KeyTerms terms,
+        CancellationToken cancel
+    )
+    {
+        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => GeneratePair(call, rawPublic, rawPrivate), terms, cancel);
+        return made.IsOk ? new KeyPairHandles(made.Value.First, made.Value.Second) : made.Cause;
+    }
+
+    private Outcome<NewObject> Create(RawAttribute[] raw) =>
+        Template
+            .DecodeNew(raw)
+            .Then(given => CheckedTemplate.From(given, Origin.Create, null))
+            .Then(template =>
+                template.KeyType is { } keyType
+                    ? KeyImport.FromTemplate(template.Class, keyType, raw, mode).Then(material => NewObject.Of(template, material))
+                    : NewObject.WithoutKey(template)
+            );
+
+    private Outcome<NewObject> Generate(MechanismCall call, RawAttribute[] raw)
+    {
+        if (MechanismCatalog.Find(call.Number) is not { } mechanism || !mechanism.Supports(MechanismFlags.Generate))
+        {
+            return Refusals.MechanismUnknown;
+        }
+
+        return Template
+            .DecodeNew(raw)
+            .Then(given =>
+                (mechanism.GeneratesTypeOfTemplate ? given.KeyType : mechanism.GeneratedType) is { } keyType
+                    ? CheckedTemplate.From(given, Origin.Generate, (ObjectClass.SecretKey, keyType))
+                    : Refusals.AttributeMissing.On(AttributeType.KeyType)
+            )
+            .Then(template => mechanism.GenerateKey(call, raw, mode).Then(material => NewObject.Generated(template, material, mechanism)));
+    }
+
+    private Outcome<NewObject[]> GeneratePair(MechanismCall call, RawAttribute[] rawPublic, RawAttribute[] rawPrivate)
+    {
+        if (MechanismCatalog.Find(call.Number) is not { GeneratedType: { } keyType } mechanism || !mechanism.Supports(MechanismFlags.GenerateKeyPair))
+        {
+            return Refusals.MechanismUnknown;
+        }
+
+        return Both(Template.DecodeNew(rawPublic), Template.DecodeNew(rawPrivate))
+            .Then(given =>
+                Both(
+                    CheckedTemplate.From(given.Public, Origin.Generate, (ObjectClass.PublicKey, keyType)),
+                    CheckedTemplate.From(given.Private, Origin.Generate, (ObjectClass.PrivateKey, keyType))
+                )
+            )
+            .Then(templates => mechanism.GenerateKeyPair(call, rawPublic, mode).Then(pair => PairOf(pair, templates.Public, templates.Private, mechanism)));
+    }
+
+    private static Outcome<NewObject[]> PairOf(KeyPair pair, CheckedTemplate publicTemplate, CheckedTemplate privateTemplate, Mechanism mechanism)
+    {
+        // The key that must be released if the other half is refused or throws.
+        IDisposable? other = pair.Private;
+        try
+        {
+            Outcome<NewObject> publicKey = NewObject.Generated(publicTemplate, pair.Public, mechanism);
+            if (!publicKey.IsOk)
+            {
+                return publicKey.Cause;
+            }
+
+            other = publicKey.Value;
+            Outcome<NewObject> privateKey = NewObject.Generated(privateTemplate, pair.Private, mechanism);
+            if (!privateKey.IsOk)
+            {
+                return privateKey.Cause;
+            }
+
+            other = null;
+            return new[] { publicKey.Value, privateKey.Value };
+        }
+        finally
+        {
+            other?.Dispose();
+        }
+    }
+
+    private static Outcome<(T Public, T Private)> Both<T>(Outcome<T> publicHalf, Outcome<T> privateHalf) =>
+        publicHalf.IsOk && privateHalf.IsOk ? (publicHalf.Value, privateHalf.Value) : (publicHalf.Cause ?? privateHalf.Cause)!;
+}

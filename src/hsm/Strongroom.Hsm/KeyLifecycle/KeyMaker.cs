@@ -1,0 +1,106 @@
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.KeyLifecycle;
+
+/// <summary>
+/// Creates all objects. It checks the template against the tables, generates or imports the key, and stores both. This file contains the
+/// common steps. KeyMaker.New.cs creates objects without another key, KeyMaker.FromKey.cs with one.
+/// </summary>
+internal sealed partial class KeyMaker(
+    KeyRing ring,
+    ObjectKeeper keeper,
+    KeySharing sharing,
+    SealedKeys sealedKeys,
+    Logins logins,
+    FipsGuard fips,
+    ClusterMode mode
+)
+{
+    private async ValueTask<Outcome<ObjectHandle>> MakeOneAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        Func<Outcome<NewObject>> make,
+        KeyTerms terms,
+        CancellationToken cancel
+    )
+    {
+        Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => make().Then<NewObject[]>(one => new[] { one }), terms, cancel);
+        return made.IsOk ? made.Value.First : made.Cause;
+    }
+
+    // Generating an RSA key blocks the calling thread for seconds. The listener therefore runs these requests outside its reading loop.
+    private async ValueTask<Outcome<RecentCreations.Result>> MakeAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        Func<Outcome<NewObject[]>> make,
+        KeyTerms terms,
+        CancellationToken cancel
+    )
+    {
+        if (keeper.TryRecall(caller, creation, out RecentCreations.Result earlier))
+        {
+            return earlier.IsCancelled ? Refusals.CreationCancelled : earlier;
+        }
+
+        Login? login = logins.Current(caller);
+        if (Permissions.Check(login, Permission.MakeObjects) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        Outcome<UserRecord[]> shares = sharing.Named(terms.ShareWith, login!.User);
+        if (!shares.IsOk)
+        {
+            return shares.Cause;
+        }
+
+        if (!IsPossible(terms.ManageQuorum, shares.Value.Length) || !IsPossible(terms.UseQuorum, shares.Value.Length))
+        {
+            return Refusals.QuorumValue;
+        }
+
+        Outcome<NewObject[]> made = MakeWithinArena(make);
+        if (!made.IsOk)
+        {
+            return made.Cause;
+        }
+
+        try
+        {
+            (bool Token, ObjectKeeper.Build Build)[] parts =
+            [
+                .. made.Value.Select(one => (one.IsToken, one.BuilderFor(login.User, sealedKeys, shares.Value, terms))),
+            ];
+            Outcome<RecentCreations.Result> kept =
+                shares.Value.Length > 0 && parts.Any(part => !part.Token) ? Refusals.SessionKeyNotShared
+                : terms.IsUnique && parts.Any(part => !part.Token) ? Refusals.SessionKeyNotUnique
+                : await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
+            Array.ForEach(made.Value, one => one.End(kept.Cause));
+            return kept;
+        }
+        finally
+        {
+            Array.ForEach(made.Value, one => one.Dispose());
+        }
+    }
+
+    // As in CloudHSM: 2 to 8, and at most the number of users of the key.
+    private static bool IsPossible(int quorum, int shares) => quorum == 0 || (quorum is >= 2 and <= 8 && quorum <= 1 + shares);
+
+    private static Outcome<T> MakeWithinArena<T>(Func<Outcome<T>> make)
+    {
+        try
+        {
+            return make();
+        }
+        catch (SecretArenaFullException)
+        {
+            return KeyRefusals.ArenaFull;
+        }
+    }
+}

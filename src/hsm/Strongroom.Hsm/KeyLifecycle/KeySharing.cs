@@ -1,0 +1,136 @@
+using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.KeyLifecycle;
+
+/// <summary>
+/// Shares keys with other users. If a share is withdrawn, the next request is refused, because every use reads the key's current version.
+/// </summary>
+internal sealed class KeySharing(KeyRing ring, UserTable users, Committer committer)
+{
+    /// <summary>Lets a crypto-user use a key.</summary>
+    public ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
+        ChangeAsync(caller, handle, name, Share, cancel);
+
+    /// <summary>Withdraws a share.</summary>
+    public ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle handle, string name, CancellationToken cancel) =>
+        ChangeAsync(caller, handle, name, Unshare, cancel);
+
+    /// <summary>Returns the owner and users of a key, and how many approvals it needs.</summary>
+    public Outcome<KeyInfo> Describe(CallingInstance caller, ObjectHandle handle)
+    {
+        Outcome<HsmObject> item = ring.Describe(handle, caller);
+        if (!item.IsOk)
+        {
+            return item.Cause;
+        }
+
+        // A key's record may still have the id of a deleted user; it is ignored.
+        string[] shared = [.. item.Value.SharedWith.Select(users.Find).OfType<UserRecord>().Select(user => user.Name).Order(StringComparer.Ordinal)];
+        return new KeyInfo(users.Find(item.Value.Owner)?.Name ?? "", shared, item.Value.ManageQuorum, item.Value.UseQuorum)
+        {
+            Created = item.Value.Created,
+            UnusedFor = ring.UnusedFor(item.Value),
+        };
+    }
+
+    /// <summary>Returns the crypto-users with these names, each only once.</summary>
+    public Outcome<UserRecord[]> Named(IReadOnlyList<string> names, UserId owner)
+    {
+        var found = new List<UserRecord>(names.Count);
+        foreach (string name in names)
+        {
+            if (Find(name) is not { } user)
+            {
+                return Refusals.ShareUserUnknown;
+            }
+
+            if (user.Id == owner)
+            {
+                return Refusals.SharedWithOwner;
+            }
+
+            if (!found.Exists(other => other.Id == user.Id))
+            {
+                found.Add(user);
+            }
+        }
+
+        return found.Count <= ObjectRecord.MaxShares ? found.ToArray() : Refusals.TooManyShares;
+    }
+
+    private async ValueTask<Outcome> ChangeAsync(
+        CallingInstance caller,
+        ObjectHandle handle,
+        string name,
+        Func<HsmObject, UserRecord, Outcome<HsmObject>> change,
+        CancellationToken cancel
+    )
+    {
+        // The approval is taken only once, although the change may be evaluated several times. This is correct, because the number of
+        // approvals of a key never changes.
+        Outcome<HsmObject> judged = Judge(caller, handle, name, change, null);
+        Outcome<Mandate> permitted = judged.IsOk ? ring.Manage(judged.Value, caller) : judged.Cause;
+        if (!permitted.IsOk)
+        {
+            return permitted.Cause;
+        }
+
+        Outcome done = await committer.TryAsync(
+            permitted.Value,
+            view =>
+            {
+                Outcome<HsmObject> changed = Judge(caller, handle, name, change, view);
+                return changed.IsOk
+                    ? Proposal.Write(Outcome.Ok, Change.Put(ObjectRecord.PathOf(handle), ObjectRecord.Write(changed.Value)))
+                    : Proposal.Refuse(changed.WithoutValue());
+            },
+            cancel
+        );
+        permitted.Value.End(done.Cause);
+        return done;
+    }
+
+    private Outcome<HsmObject> Judge(
+        CallingInstance caller,
+        ObjectHandle handle,
+        string name,
+        Func<HsmObject, UserRecord, Outcome<HsmObject>> change,
+        ISealedView? view
+    )
+    {
+        Outcome<HsmObject> item = ring.Share(handle, caller);
+        if (!item.IsOk)
+        {
+            return item;
+        }
+
+        if (Find(name) is not { } user)
+        {
+            return Refusals.ShareUserUnknown;
+        }
+
+        // Makes the change depend on the user's record, so that the user can't be deleted at the same time.
+        view?.Version(user.Path);
+        return change(item.Value with { SharedWith = [.. item.Value.SharedWith.Where(other => users.Find(other) is not null)] }, user);
+    }
+
+    private static Outcome<HsmObject> Share(HsmObject item, UserRecord user) =>
+        user.Id == item.Owner ? Refusals.SharedWithOwner
+        : item.SharedWith.Contains(user.Id) ? Refusals.AlreadyShared
+        : item.SharedWith.Length >= ObjectRecord.MaxShares ? Refusals.TooManyShares
+        : item with { SharedWith = [.. item.SharedWith, user.Id] };
+
+    private static Outcome<HsmObject> Unshare(HsmObject item, UserRecord user) =>
+        !item.SharedWith.Contains(user.Id) ? Refusals.NotShared
+        : item.SharedWith.Length < Math.Max(item.ManageQuorum, item.UseQuorum) ? Refusals.QuorumNeedsUser
+        : item with { SharedWith = [.. item.SharedWith.Where(other => other != user.Id)] };
+
+    private UserRecord? Find(string name)
+    {
+        Outcome<string> normal = UserNames.Normalize(name);
+        return normal.IsOk ? users.Find(Role.CryptoUser, normal.Value) : null;
+    }
+}

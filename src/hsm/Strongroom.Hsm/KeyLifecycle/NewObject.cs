@@ -1,0 +1,202 @@
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.KeyLifecycle;
+
+/// <summary>A new object with its key and attributes, before it has a handle and an owner. The key stays open until this is disposed.</summary>
+internal sealed class NewObject : IDisposable
+{
+    private const int CheckValueSize = 3;
+
+    private readonly HsmObject _shape;
+    private readonly KeyMaterial? _material;
+    private readonly List<TakenApproval> _approvals = [];
+
+    private NewObject(HsmObject shape, KeyMaterial? material)
+    {
+        _shape = shape;
+        _material = material;
+    }
+
+    public bool IsToken => _shape.Has(ObjectFlags.Token);
+
+    /// <summary>Creates a certificate or data object.</summary>
+    public static Outcome<NewObject> WithoutKey(CheckedTemplate template) =>
+        template.Class == ObjectClass.Certificate && AddCertificateAttributes(template) is { } refusal ? refusal : new NewObject(Shape(template), null);
+
+    /// <summary>Creates an imported key. Takes ownership of the material, even if it refuses.</summary>
+    public static Outcome<NewObject> Of(CheckedTemplate template, KeyMaterial material) => Complete(template, material);
+
+    /// <summary>Creates a generated key. Takes ownership of the material, even if it refuses.</summary>
+    public static Outcome<NewObject> Generated(CheckedTemplate template, KeyMaterial material, Mechanism mechanism)
+    {
+        template.SetHistory(local: true, alwaysSensitive: template.Has(ObjectFlags.Sensitive), neverExtractable: !template.Has(ObjectFlags.Extractable));
+        template.Values[AttributeType.KeyGenMechanism] = OpenAttributes.Number(mechanism.Number);
+        bool isOfProvider = material is PostQuantumKey ? FipsModule.ComputesPostQuantum : FipsModule.Loaded is not null;
+        return Complete(template, material, isOfProvider ? ObjectFlags.OfFipsProvider : ObjectFlags.None);
+    }
+
+    /// <summary>
+    /// Creates a key that was derived from another one. Its history attributes (CKA_ALWAYS_SENSITIVE, CKA_NEVER_EXTRACTABLE) depend on the
+    /// base key and on its own template (PKCS#11 3.2, 6.3.17). Takes ownership of the material, even if it refuses.
+    /// </summary>
+    public static Outcome<NewObject> Derived(CheckedTemplate template, KeyMaterial material, HsmObject baseKey)
+    {
+        template.SetHistory(
+            local: false,
+            alwaysSensitive: baseKey.Has(ObjectFlags.AlwaysSensitive) && template.Has(ObjectFlags.Sensitive),
+            neverExtractable: baseKey.Has(ObjectFlags.NeverExtractable) && !template.Has(ObjectFlags.Extractable)
+        );
+        return Complete(template, material);
+    }
+
+    /// <summary>Copies an object. The caller must still dispose the lease.</summary>
+    public static NewObject CopyOf(HsmObject copy, KeyLease source) => new(copy, source.HasMaterial && source.Material.TryRetain() ? source.Material : null);
+
+    /// <summary>Adds an approval that was needed to create the key. Whether it is used up is decided when the object is stored.</summary>
+    public void Await(TakenApproval? approval)
+    {
+        if (approval is not null)
+        {
+            _approvals.Add(approval);
+        }
+    }
+
+    /// <summary>Tells the approvals whether the object was stored.</summary>
+    /// <param name="cause">The refusal; null if the object was stored.</param>
+    public void End(Cause? cause) => _approvals.ForEach(approval => approval.End(cause));
+
+    /// <summary>Returns the function that creates the object when its handle is known. The terms apply only to secret and private keys.</summary>
+    public ObjectKeeper.Build BuilderFor(UserId owner, SealedKeys sealedKeys, UserRecord[] shares, KeyTerms terms) =>
+        handle =>
+        {
+            HsmObject item = _shape with
+            {
+                Handle = handle,
+                Owner = owner,
+                Version = 0,
+                Sealed = _material is null ? null : sealedKeys.Seal(handle, _material),
+            };
+            return _shape.Class is ObjectClass.SecretKey or ObjectClass.PrivateKey
+                ? item with
+                {
+                    SharedWith = [.. shares.Select(user => user.Id)],
+                    ManageQuorum = terms.ManageQuorum,
+                    UseQuorum = terms.UseQuorum,
+                }
+                : item;
+        };
+
+    /// <summary>Returns the value of a secret key in pinned memory, if its owner could read it after it was stored.</summary>
+    public Outcome<byte[]> Reveal(KeyRing ring, SealedKeys sealedKeys)
+    {
+        if (_material is not SecretKey key || !ring.OwnerMayRead(_shape with { Sealed = sealedKeys.Seal(_shape.Handle, key) }))
+        {
+            return Refusals.Secret;
+        }
+
+        byte[] value = GC.AllocateUninitializedArray<byte>(key.Value.Length, pinned: true);
+        key.Value.CopyTo(value);
+        return value;
+    }
+
+    public void Dispose() => _material?.Release();
+
+    private static Outcome<NewObject> Complete(CheckedTemplate template, KeyMaterial material, ObjectFlags origin = ObjectFlags.None)
+    {
+        // The new object gets a reference of its own, so that an exception releases the key too.
+        using (material)
+        {
+            return AddKeyAttributes(template, material) is { } refusal
+                ? refusal
+                : new NewObject(Shape(template, origin), material.TryRetain() ? material : null);
+        }
+    }
+
+    // Adds the attributes that are computed from the key. If the template contains one of them, it must have the same value.
+    private static Cause? AddKeyAttributes(CheckedTemplate template, KeyMaterial material)
+    {
+        var rules = ObjectRules.Of(template.Class, template.KeyType)!;
+        foreach (RawAttribute told in material.PublicAttributes())
+        {
+            if (
+                told.Type == AttributeType.PublicKeyInfo
+                && template.Source.TryGet(told.Type, out ReadOnlyMemory<byte> info)
+                && !info.IsEmpty
+                && !info.Span.SequenceEqual(told.Value.Span)
+            )
+            {
+                return Refusals.AttributeContradictsKey.On(told.Type);
+            }
+
+            if (!rules.ContainsKey(told.Type) || told.Type is AttributeType.PublicKeyInfo or AttributeType.ModulusBits)
+            {
+                continue;
+            }
+
+            // Points have two encodings and curves several names, so the bytes can differ. The import has already compared their meaning.
+            if (
+                told.Type is not (AttributeType.EcPoint or AttributeType.EcParams)
+                && template.Source.TryGet(told.Type, out ReadOnlyMemory<byte> given)
+                && !given.Span.SequenceEqual(told.Value.Span)
+            )
+            {
+                return Refusals.AttributeContradictsKey.On(told.Type);
+            }
+
+            template.Values[told.Type] = told.Value;
+        }
+
+        return AddCheckValue(template, material.CheckValue());
+    }
+
+    // PKCS#11 3.2, 4.6: a certificate object has either the certificate, or a URL and the hashes of the public keys. The check value is the
+    // beginning of the certificate's SHA-1.
+    private static Cause? AddCertificateAttributes(CheckedTemplate template)
+    {
+        ReadOnlyMemory<byte> value = template.Source.Values[AttributeType.Value];
+        if (IsEmpty(AttributeType.Url) ? value.IsEmpty : IsEmpty(AttributeType.HashOfSubjectPublicKey) || IsEmpty(AttributeType.HashOfIssuerPublicKey))
+        {
+            return Refusals.CertificateNowhere;
+        }
+
+        Span<byte> hash = stackalloc byte[DigestAlgorithm.Sha1.Size];
+        Digest.Compute(DigestAlgorithm.Sha1, value.Span, hash);
+        return AddCheckValue(template, value.IsEmpty ? null : hash[..CheckValueSize].ToArray());
+
+        bool IsEmpty(AttributeType type) => !template.Source.TryGet(type, out ReadOnlyMemory<byte> given) || given.IsEmpty;
+    }
+
+    // PKCS#11 3.2, 4.10.2: if the template contains a check value, it must be correct. An empty one means that the object has none.
+    private static Cause? AddCheckValue(CheckedTemplate template, byte[]? computed)
+    {
+        bool isGiven = template.Source.TryGet(AttributeType.CheckValue, out ReadOnlyMemory<byte> given);
+        if (isGiven && given.Length > 0 && !given.Span.SequenceEqual(computed))
+        {
+            return (computed is null && template.KeyType == KeyType.Des3 ? Refusals.NoCheckValueInProvider : Refusals.AttributeContradictsKey).On(
+                AttributeType.CheckValue
+            );
+        }
+
+        if (computed is not null && !(isGiven && given.IsEmpty))
+        {
+            template.Values[AttributeType.CheckValue] = computed;
+        }
+
+        return null;
+    }
+
+    private static HsmObject Shape(CheckedTemplate template, ObjectFlags origin = ObjectFlags.None) =>
+        new()
+        {
+            Handle = ObjectHandle.None,
+            Class = template.Class,
+            KeyType = template.KeyType,
+            Flags = template.Flags | origin,
+            Owner = UserId.None,
+            Attributes = AttributeBlob.Pack(template.Values),
+        };
+}

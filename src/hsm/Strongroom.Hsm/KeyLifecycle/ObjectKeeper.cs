@@ -1,0 +1,390 @@
+using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Time;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.KeyLifecycle;
+
+/// <summary>
+/// Stores token objects in the store, and session objects in their instance. A repeated request does not repeat its creation, change or
+/// destruction.
+/// </summary>
+internal sealed class ObjectKeeper(
+    TokenObjects objects,
+    RecentCreations recent,
+    HandleSource handles,
+    KeyRing ring,
+    Logins logins,
+    Committer committer,
+    LiveKeys live,
+    Clock clock
+)
+{
+    private const int MaxHandleAttempts = 8;
+
+    /// <summary>Creates an object with a handle. It is called again with another handle if the first one is in use.</summary>
+    public delegate HsmObject Build(ObjectHandle handle);
+
+    public ObjectHandle NewSessionHandle() => handles.ForSession();
+
+    /// <summary>Returns the result of this request if it was already carried out.</summary>
+    public bool TryRecall(CallingInstance caller, CreationNumber creation, out RecentCreations.Result result)
+    {
+        var creationId = new CreationId(caller.Instance, creation);
+        return recent.TryGet(creationId, out result) || caller.Creations.TryGet(creationId, out result);
+    }
+
+    /// <summary>Stores one object, or both objects of a key pair.</summary>
+    /// <param name="creation">The number that the instance gave to this creation.</param>
+    /// <param name="parts">One or two objects.</param>
+    /// <param name="shares">Users with whom the objects are shared. All of them must exist when the objects are stored.</param>
+    /// <param name="isUnique">See <see cref="KeyTerms.IsUnique"/>. It applies to the last object.</param>
+    /// <param name="cancel">Stops waiting. The objects may exist after this.</param>
+    public async ValueTask<Outcome<RecentCreations.Result>> AddAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        (bool Token, Build Build)[] parts,
+        UserRecord[] shares,
+        bool isUnique,
+        CancellationToken cancel
+    )
+    {
+        var creationId = new CreationId(caller.Instance, creation);
+        if (parts.Any(part => part.Token) && !session.IsReadWrite)
+        {
+            return Refusals.SessionReadOnly;
+        }
+
+        if (logins.Current(caller) is not { } login)
+        {
+            return Refusals.NotLoggedIn;
+        }
+
+        var result = default(RecentCreations.Result);
+        var stored = new List<HsmObject>(parts.Length);
+        var kept = new List<HsmObject>(parts.Length);
+        for (int part = 0; part < parts.Length; part++)
+        {
+            ObjectHandle handle = parts[part].Token ? FreeHandle(creationId, part) : handles.ForSession();
+            HsmObject item = parts[part].Build(handle) with
+            {
+                Creation = creationId,
+                CreationPart = part,
+                Created = clock.Wall,
+                Session = parts[part].Token ? default : session,
+            };
+            (parts[part].Token ? stored : kept).Add(item);
+            result = result.With(part, handle);
+        }
+
+        if (caller.Objects.Count + kept.Count > SessionLimits.ObjectsPerInstance)
+        {
+            return Refusals.TooManyObjects;
+        }
+
+        if (stored.Count > 0)
+        {
+            Outcome<RecentCreations.Result> committed = await StoreAsync(caller, creationId, stored, result, login, shares, isUnique, cancel);
+            if (!committed.IsOk || committed.Value != result)
+            {
+                return committed;
+            }
+        }
+
+        Outcome inInstance = KeepInInstance(caller, creationId, kept);
+        return inInstance.IsOk ? result : inInstance.Cause;
+    }
+
+    /// <summary>Stops a request from storing token objects. Returns what it has already created, if anything.</summary>
+    public async ValueTask<Outcome<RecentCreations.Result>> CancelAsync(CallingInstance caller, CreationNumber creation, CancellationToken cancel)
+    {
+        if (Permissions.Check(logins.Current(caller), Permission.MakeObjects) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (!TryRecall(caller, creation, out _))
+        {
+            caller.Creations.Add(new CreationId(caller.Instance, creation), 0, ObjectHandle.None, TimeSpan.Zero, clock.Now.SinceBoot);
+        }
+
+        // The creation may be in a commit that has already begun.
+        return await committer.TryAsync<RecentCreations.Result>(
+            view =>
+            {
+                view.DependOnAll(ObjectRecord.Prefix);
+                return Proposal.Refuse<Outcome<RecentCreations.Result>>(TryRecall(caller, creation, out RecentCreations.Result made) ? made : default);
+            },
+            cancel
+        );
+    }
+
+    /// <summary>Destroys an object that the caller owns.</summary>
+    public async ValueTask<Outcome> DestroyAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber creation,
+        ObjectHandle handle,
+        CancellationToken cancel
+    )
+    {
+        var creationId = new CreationId(caller.Instance, creation);
+        if (TryRecall(caller, creation, out RecentCreations.Result earlier) && !earlier.IsCancelled && earlier.First == handle)
+        {
+            return Outcome.Ok;
+        }
+
+        if (handle.IsSession)
+        {
+            return DestroyInInstance(caller, creationId, handle);
+        }
+
+        if (logins.Current(caller) is not { } login)
+        {
+            return Refusals.NotLoggedIn;
+        }
+
+        return await committer.TryAsync(
+            view =>
+            {
+                if (IsDone(creationId, handle))
+                {
+                    return Proposal.Refuse(Outcome.Ok);
+                }
+
+                if (!IsGood(view, login))
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.LoginEnded);
+                }
+
+                Outcome<HsmObject> item = JudgeDestruction(caller, session, handle);
+                if (!item.IsOk)
+                {
+                    return Proposal.Refuse(item.WithoutValue());
+                }
+
+                return Proposal.Write(Outcome.Ok, Change.Delete(ObjectRecord.PathOf(handle)), Remember(creationId, handle));
+            },
+            cancel
+        );
+    }
+
+    /// <summary>Changes an object. When the change is committed, the rules are checked again for the object's current version.</summary>
+    /// <param name="creation">Identifies a repeated request. Without it, an HSM that was stopped for some time could repeat a change that
+    /// another HSM has already made, and overwrite a later change of another client. Null if the client does not number its
+    /// requests.</param>
+    /// <param name="template">The new attributes.</param>
+    /// <param name="cancel">Stops waiting. The object may be changed after this.</param>
+    public async ValueTask<Outcome> ChangeAsync(
+        CallingInstance caller,
+        SessionId session,
+        CreationNumber? creation,
+        ObjectHandle handle,
+        Template template,
+        CancellationToken cancel
+    )
+    {
+        if (handle.IsSession)
+        {
+            Outcome<HsmObject> changed = JudgeChange(caller, session, handle, template);
+            return changed.IsOk && !caller.Objects.TryPut(changed.Value) ? Refusals.TooManyObjects : changed.WithoutValue();
+        }
+
+        CreationId? creationId = creation is { } given ? new CreationId(caller.Instance, given) : null;
+        if (IsDone(creationId, handle))
+        {
+            return Outcome.Ok;
+        }
+
+        // The approval is taken only once, although the change may be evaluated several times. This is correct, because the number of
+        // approvals of a key never changes.
+        Outcome<HsmObject> judged = JudgeChange(caller, session, handle, template);
+        Outcome<Mandate> permitted = judged.IsOk ? ring.Manage(judged.Value, caller) : judged.Cause;
+        if (!permitted.IsOk)
+        {
+            return permitted.Cause;
+        }
+
+        Outcome done = await committer.TryAsync(
+            view =>
+            {
+                if (IsDone(creationId, handle))
+                {
+                    return Proposal.Refuse(Outcome.Ok);
+                }
+
+                if (permitted.Value.Refuse(view) is { } refusal)
+                {
+                    return Proposal.Refuse<Outcome>(refusal);
+                }
+
+                Outcome<HsmObject> changed = JudgeChange(caller, session, handle, template);
+                if (!changed.IsOk)
+                {
+                    return Proposal.Refuse(changed.WithoutValue());
+                }
+
+                Change put = Change.Put(ObjectRecord.PathOf(handle), ObjectRecord.Write(changed.Value));
+                return creationId is { } done ? Proposal.Write(Outcome.Ok, put, Remember(done, handle)) : Proposal.Write(Outcome.Ok, put);
+            },
+            cancel
+        );
+        permitted.Value.End(done.Cause);
+        return done;
+    }
+
+    // Whether an earlier attempt of this change or destruction took effect.
+    private bool IsDone(CreationId? creationId, ObjectHandle handle) =>
+        creationId is { } id && recent.TryGet(id, out RecentCreations.Result done) && done.First == handle;
+
+    private Change Remember(CreationId creationId, ObjectHandle handle)
+    {
+        var done = new DoneRequest(creationId, handle, clock.Wall);
+        return Change.Put(done.Path, done.Write());
+    }
+
+    private Outcome<HsmObject> JudgeDestruction(CallingInstance caller, SessionId session, ObjectHandle handle)
+    {
+        Outcome<HsmObject> item = ring.Own(handle, caller, Permission.DestroyObjects);
+        if (!item.IsOk)
+        {
+            return item;
+        }
+
+        if (item.Value.Has(ObjectFlags.Token) && !session.IsReadWrite)
+        {
+            return Refusals.SessionReadOnly;
+        }
+
+        return item.Value.Has(ObjectFlags.Destroyable) ? ring.Destroyed(item.Value) : Refusals.NotDestroyable;
+    }
+
+    private Outcome<HsmObject> JudgeChange(CallingInstance caller, SessionId session, ObjectHandle handle, Template template)
+    {
+        bool admin = logins.Current(caller)?.Role == Role.Admin;
+        Outcome<HsmObject> item = admin ? ring.Trust(handle, caller) : ring.Own(handle, caller, Permission.SetAttributes);
+        if (!item.IsOk)
+        {
+            return item;
+        }
+
+        if (item.Value.Has(ObjectFlags.Token) && !session.IsReadWrite)
+        {
+            return Refusals.SessionReadOnly;
+        }
+
+        return admin ? Alteration.SetByAdmin(item.Value, template) : Alteration.Set(item.Value, template).Then(changed => ring.Changed(item.Value, changed));
+    }
+
+    private ObjectHandle FreeHandle(CreationId creationId, int part)
+    {
+        for (int attempt = 0; attempt < MaxHandleAttempts; attempt++)
+        {
+            ObjectHandle handle = handles.ForToken(creationId, part, attempt);
+            if (!objects.TryGet(handle, out HsmObject? other) || other.Creation == creationId)
+            {
+                return handle;
+            }
+        }
+
+        throw new InvalidOperationException("Eight random handles in a row were already in use. This can't happen by chance.");
+    }
+
+    private async ValueTask<Outcome<RecentCreations.Result>> StoreAsync(
+        CallingInstance caller,
+        CreationId creationId,
+        List<HsmObject> items,
+        RecentCreations.Result result,
+        Login login,
+        UserRecord[] shares,
+        bool isUnique,
+        CancellationToken cancel
+    )
+    {
+        Change[] changes = [.. items.Select(ObjectRecord.Prepare)];
+        return await committer.TryAsync<RecentCreations.Result>(
+            view =>
+            {
+                // If a repeated request arrived while the first one was in progress, the result is found here.
+                if (recent.TryGet(creationId, out RecentCreations.Result earlier))
+                {
+                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(earlier);
+                }
+
+                // A repeated request is recognised even after ten minutes, because its handle is derived from the request.
+                if (items.TrueForAll(item => objects.TryGet(item.Handle, out HsmObject? made) && made.Creation == creationId))
+                {
+                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(result);
+                }
+
+                if (items.Exists(item => objects.TryGet(item.Handle, out _)))
+                {
+                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.CommitUnknown);
+                }
+
+                if (caller.Creations.TryGet(creationId, out earlier) && earlier.IsCancelled)
+                {
+                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.CreationCancelled);
+                }
+
+                if (isUnique)
+                {
+                    view.DependOnAll(ObjectRecord.Prefix);
+                    if (objects.HasNamesake(items[^1]))
+                    {
+                        return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.LabelInUse);
+                    }
+                }
+
+                bool isGood = IsGood(view, login);
+                if (Array.Exists(shares, user => view.Version(user.Path) is null))
+                {
+                    return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.ShareUserUnknown);
+                }
+
+                return isGood
+                    ? Proposal.Write<Outcome<RecentCreations.Result>>(result, changes)
+                    : Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.LoginEnded);
+            },
+            cancel
+        );
+    }
+
+    // Makes a change depend on the user's record, so that the user can't be deleted, or the login ended, at the same time.
+    private bool IsGood(ISealedView view, Login login)
+    {
+        view.Version(UserRecord.PathOf(login.Role, login.Name));
+        return logins.IsGood(login);
+    }
+
+    private Outcome KeepInInstance(CallingInstance caller, CreationId creationId, List<HsmObject> items)
+    {
+        TimeSpan now = clock.Now.SinceBoot;
+        foreach (HsmObject item in items)
+        {
+            if (!caller.Objects.TryPut(item))
+            {
+                return Refusals.TooManyObjects;
+            }
+
+            caller.Creations.Add(creationId, item.CreationPart, item.Handle, TimeSpan.Zero, now);
+        }
+
+        return Outcome.Ok;
+    }
+
+    private Outcome DestroyInInstance(CallingInstance caller, CreationId creationId, ObjectHandle handle)
+    {
+        Outcome<HsmObject> item = JudgeDestruction(caller, default, handle);
+        if (item.IsOk)
+        {
+            caller.Objects.Remove(handle);
+            live.Forget(handle);
+            caller.Creations.Add(creationId, 0, handle, TimeSpan.Zero, clock.Now.SinceBoot);
+        }
+
+        return item.WithoutValue();
+    }
+}

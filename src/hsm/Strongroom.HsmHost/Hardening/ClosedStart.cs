@@ -1,0 +1,120 @@
+using System.Collections;
+using System.Runtime.InteropServices;
+
+namespace Strongroom.HsmHost.Hardening;
+
+/// <summary>
+/// Protects the process from other programs of the same user, before it contains any secret. Some ways into a .NET process can't be closed
+/// later: environment variables control the diagnostic socket, start-up hooks and preloaded libraries. So the process accepts only an
+/// environment that the launcher has created. Afterwards it lets the kernel block the other ways: core dumps, ptrace and /proc/PID/mem.
+/// </summary>
+public static partial class ClosedStart
+{
+    private const int SetDumpable = 4; // PR_SET_DUMPABLE, prctl(2).
+    private const int Core = 4; // RLIMIT_CORE, getrlimit(2).
+
+    // The variables that the launcher can set. If a value is given here, the variable must have it. All other variables are refused,
+    // because a list of dangerous variables would never be complete.
+    private static readonly Dictionary<string, string?> Allowed = new()
+    {
+        ["PATH"] = null,
+        ["HOME"] = null,
+        ["LANG"] = "C",
+        [FreedMemory.Tunables] = FreedMemory.WithoutThreadCaches,
+        ["DOTNET_ROOT"] = null,
+        ["DOTNET_EnableDiagnostics"] = "0",
+        ["DOTNET_gcServer"] = "0",
+        ["DOTNET_TieredPGO"] = "1",
+    };
+
+    // Launchers of earlier releases set these too.
+    private static readonly Dictionary<string, string?> Tolerated = new()
+    {
+        ["DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS"] = "1",
+        ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = "64",
+    };
+
+    /// <summary>Returns the environment that the launcher passes on.</summary>
+    public static IReadOnlyDictionary<string, string> CleanEnvironment()
+    {
+        var clean = new Dictionary<string, string>();
+        foreach (var (name, value) in Allowed)
+        {
+            if ((value ?? Environment.GetEnvironmentVariable(name)) is { } text)
+            {
+                clean[name] = text;
+            }
+        }
+
+        return clean;
+    }
+
+    /// <summary>Returns why this environment can't come from the launcher, or null if it can.</summary>
+    public static string? Refuse(IDictionary environment)
+    {
+        ArgumentNullException.ThrowIfNull(environment);
+        foreach (var name in environment.Keys.Cast<string>().Order(StringComparer.Ordinal))
+        {
+            if (!Allowed.TryGetValue(name, out var value) && !Tolerated.TryGetValue(name, out value))
+            {
+                return $"the environment variable {name} is set; strongroom-hsm starts only with a cleared environment";
+            }
+
+            if (value is not null && (string?)environment[name] != value)
+            {
+                return $"the environment variable {name} must be {value}";
+            }
+        }
+
+        return environment switch
+        {
+            _ when !environment.Contains("DOTNET_EnableDiagnostics") =>
+                "the environment variable DOTNET_EnableDiagnostics must be 0: the diagnostic socket would let any program of this user in",
+            _ when !environment.Contains(FreedMemory.Tunables) =>
+                $"the environment variable {FreedMemory.Tunables} must be {FreedMemory.WithoutThreadCaches}: malloc would keep freed pieces of keys in its per-thread caches",
+            _ => null,
+        };
+    }
+
+    /// <summary>Checks the environment and protects the process.</summary>
+    /// <exception cref="StartRefusedException">The process can't be protected. The message says why.</exception>
+    public static void Require()
+    {
+        if ((Refuse(Environment.GetEnvironmentVariables()) ?? Refuse(AtStart())) is { } cause)
+        {
+            throw new StartRefusedException(cause);
+        }
+
+        if (prctl(SetDumpable, 0, 0, 0, 0) != 0)
+        {
+            throw new StartRefusedException($"prctl(PR_SET_DUMPABLE, 0): {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+
+        var none = default(ResourceLimit);
+        if (setrlimit(Core, in none) != 0)
+        {
+            throw new StartRefusedException($"setrlimit(RLIMIT_CORE, 0): {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+    }
+
+    // Reads the environment that execve passed, because a preloaded library may have removed its own variable from the C library's copy.
+    private static Dictionary<string, string> AtStart() =>
+        File.ReadAllText("/proc/self/environ")
+            .Split('\0', StringSplitOptions.RemoveEmptyEntries)
+            .Select(text => text.Split('=', 2))
+            .GroupBy(pair => pair[0])
+            .ToDictionary(pairs => pairs.Key, pairs => pairs.First() is [_, var value] ? value : "");
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int prctl(int option, nuint a, nuint b, nuint c, nuint d);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int setrlimit(int resource, in ResourceLimit limit);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly struct ResourceLimit
+    {
+        public readonly ulong Soft;
+        public readonly ulong Hard;
+    }
+}

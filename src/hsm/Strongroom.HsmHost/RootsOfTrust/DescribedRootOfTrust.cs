@@ -1,0 +1,193 @@
+using Strongroom.HsmHost.RootsOfTrust.External;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
+using Strongroom.Store.Heads;
+
+namespace Strongroom.HsmHost.RootsOfTrust;
+
+/// <summary>A root of trust that root.json describes: shares, a TPM, a TPM with a passphrase, an external key, or a passphrase after a change.</summary>
+internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFile file) : RootOfTrust
+{
+    public override RootOfTrustKind Kind => file.Kind;
+
+    public override RootFile Described => file;
+
+    public override string? Banner =>
+        file.Tpm switch
+        {
+            { Pcrs.Count: 0 } => "The root key is bound to no PCR, so any system that boots on this machine can get the TPM's part of it.",
+            { EmptyPcrs: [_, ..] empty } =>
+                $"This machine measures nothing into PCR {string.Join(", ", empty)}, so any system that boots on it can have the same value there. Choose other PCRs with --pcrs.",
+            _ => null,
+        };
+
+    public override string? WarningWhenChosen =>
+        file.External?.Key.MayBeInDeployment() == true
+            ? "If another Strongroom deployment has this HSM's external key, it must start without this one. Two deployments that unseal each other both stay sealed after a power cut, until people enter recovery shares."
+            : Banner;
+
+    /// <summary>
+    /// Prepares a root of trust for a root key: it gives the TPM or external key a secret, and checks that it gets it back. Nothing uses the result until
+    /// <see cref="Install"/> is called. Afterwards, call <see cref="TpmLeftovers.RemoveUnused"/>, whether it was installed or not.
+    /// </summary>
+    /// <param name="hsm">The HSM's id.</param>
+    /// <param name="passphrase">The new passphrase in UTF-8. Empty if the type has none.</param>
+    /// <param name="head">The store's newest head, which the TPM's counter protects from now on.</param>
+    /// <param name="cancel">Cancels the call before anything is written.</param>
+    public static async Task<DescribedRootOfTrust> PrepareAsync(
+        string directory,
+        string hsm,
+        RootKey root,
+        RootChoice choice,
+        ReadOnlyMemory<byte> passphrase,
+        (HeadPosition, HeadHash) head,
+        CancellationToken cancel
+    )
+    {
+        if (choice.Set is not null)
+        {
+            Shamir.Require();
+        }
+
+        var parameters = choice.Kind.HasPassphrase() ? PassphraseRootOfTrust.NewParameters(passphrase).Encoded.ToArray() : null;
+        using var known = await StretchAsync(parameters, passphrase, cancel);
+        using var secret = choice is { Device: null, External: null } ? null : SecretBuffer.Random(Aead.KeySize);
+        using var wrapping = Wrapping(secret, known, hsm);
+        var shares = choice.Set is null ? null : ShareSlot.Seal(choice.Set, root, hsm);
+        try
+        {
+            var (tpm, count) = choice.Device is null ? default : TpmSlot.Create(directory, choice.Device, choice.Pcrs, secret!, root);
+            var external = choice.External is { } key ? new ExternalKeyProgram(choice.Kind, key, directory, hsm).Wrap(secret!) : null;
+            var sealedKey = wrapping?.Seal(PassphraseRootOfTrust.Item, root.Bytes);
+            var file = new RootFile(external is null ? 1 : 2, choice.Kind.Name(), shares, tpm, parameters, sealedKey, []) { External = external };
+            var prepared = new DescribedRootOfTrust(directory, hsm, file.SignedBy(root));
+            prepared.CounterOf(root)?.Write(count, head);
+            using var opened =
+                external is not null ? prepared.OpenUnattended()
+                : tpm is null ? null
+                : prepared.Open(known) ?? throw new TpmException("the TPM returned another secret than it was given");
+            return prepared;
+        }
+        catch (Exception failed) when (failed is TpmException or StateException)
+        {
+            _ = TpmLeftovers.RemoveUnused(directory);
+            throw;
+        }
+    }
+
+    /// <summary>Makes this the HSM's root of trust in one step, and overwrites the files of the previous one.</summary>
+    public void Install()
+    {
+        if (RootFile.Find(directory)?.Tpm is { } replaced)
+        {
+            TpmLeftovers.Record(directory, replaced.Device, replaced.Secret);
+            TpmLeftovers.Record(directory, replaced.Device, replaced.Counter);
+        }
+
+        var path = Path.Combine(directory, RootFile.Item);
+        using var previous = File.Exists(path) ? File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete) : null;
+        StateFile.Write(path, file.Encode());
+        if (previous is not null)
+        {
+            Zeroization.Overwrite(previous, path);
+        }
+
+        RemoveEarlierFiles();
+    }
+
+    /// <summary>Destroys root.key and root.sealed. They can be left if a change was interrupted.</summary>
+    public override void RemoveEarlierFiles() => Zeroization.Shred(directory, FileRootOfTrust.Item, PassphraseRootOfTrust.Item);
+
+    public override RollbackCounter? CounterOf(RootKey root) => file.Tpm is null ? null : new RollbackCounter(directory, file.Tpm, root);
+
+    /// <summary>Opens the root key with the external key. It changes no state, so other processes can call it while the HSM runs.</summary>
+    /// <inheritdoc cref="ExternalKeyProgram.Unwrap" path="/param"/>
+    public RootKey OpenWithExternalKey(bool isTrial)
+    {
+        var (key, wrapped) = file.External!;
+        using var secret = new ExternalKeyProgram(Kind, key, directory, hsm).Unwrap(wrapped, isTrial);
+        var root = Envelope()!.TryOpen(secret.Span, hsm)
+            ?? throw new ExternalKeyException($"the key {key.ShortName} does not open {RootFile.Item}: the file was changed");
+        return Verified(root, checksCounter: false);
+    }
+
+    public override RootKey? OpenUnattended()
+    {
+        if (Kind.HasExternalKey())
+        {
+            return OpenWithExternalKey(isTrial: false);
+        }
+
+        if (Kind == RootOfTrustKind.Tpm2)
+        {
+            return Open(null) ?? throw new TpmException($"the TPM's secret does not open {RootFile.Item}: the file was changed");
+        }
+
+        // A stored passphrase is sent only if it opens the key. So the HSM must find out by itself that the TPM refuses.
+        file.Tpm?.Unseal().Dispose();
+        return null;
+    }
+
+    public override async Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    {
+        using var known = await StretchAsync(file.Passphrase, passphrase, cancel);
+        return known is null ? null : Open(known);
+    }
+
+    public override async Task<bool> IsPassphraseAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    {
+        using var known = await StretchAsync(file.Passphrase, passphrase, cancel);
+        using var root = known is null ? null : Open(known, checksCounter: false);
+        return root is not null;
+    }
+
+    public override RootKey? OpenWithShares(ReadOnlySpan<byte> combined) => file.Shares?.TryOpen(combined, hsm) is { } root ? Verified(root, false) : null;
+
+    // A backup must open on another machine, so it never depends on the TPM.
+    public override (string Name, byte[] Data) Opener() =>
+        file.Shares is { } shares
+            ? (RootOfTrustKind.Shares.Name(), (shares with { External = Envelope() }).Encode())
+            : (Name, [.. file.Passphrase!, .. file.SealedKey!]);
+
+    private static async Task<SecretBuffer?> StretchAsync(byte[]? parameters, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
+        parameters is null ? null : await PasswordHash.DeriveKeyAsync(passphrase, PasswordParameters.Parse(parameters), Aead.KeySize, cancel);
+
+    // The passphrase is mixed in here and is not the TPM's password. So wrong guesses never lock the TPM, and a broken TPM chip does not
+    // reveal the key.
+    private static RootKey? Wrapping(SecretBuffer? secret, SecretBuffer? known, string hsm) =>
+        secret is not null && known is not null ? new RootKey(Hkdf.DeriveKey(secret.Span, known.Span, "tpm2+passphrase"u8, Aead.KeySize), hsm)
+        : (secret ?? known) is { } only ? new RootKey(SecretBuffer.CopyOf(only.Span), hsm)
+        : null;
+
+    private ExternalEnvelope? Envelope() => file.External is { } slot ? new(1, slot.Wrapped, file.SealedKey!) : null;
+
+    private RootKey? Open(SecretBuffer? known, bool checksCounter = true)
+    {
+        using var secret = file.Tpm?.Unseal();
+        using var wrapping = Wrapping(secret, known, hsm)!;
+        return wrapping.TryOpen(PassphraseRootOfTrust.Item, file.SealedKey) is { } key ? Verified(new RootKey(key, hsm), checksCounter) : null;
+    }
+
+    private RootKey Verified(RootKey root, bool checksCounter)
+    {
+        try
+        {
+            if (!file.IsSignedBy(root))
+            {
+                throw new StateException($"{Path.Combine(directory, RootFile.Item)} was changed. Put back a copy of it, or restore a backup");
+            }
+
+            if (checksCounter)
+            {
+                CounterOf(root)?.Check();
+            }
+
+            return root;
+        }
+        catch
+        {
+            root.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text.Json.Serialization;
+
+namespace Strongroom.HsmHost.RootsOfTrust.External;
+
+/// <summary>Names a key in a device or in another KMS. It contains nothing secret.</summary>
+/// <param name="Name">A PKCS#11 URI or an ARN.</param>
+/// <param name="VariablesFile">The absolute path of the file with the module's settings or the KMS's credentials. Null if there is none.</param>
+internal sealed record ExternalKey(string Name, string? VariablesFile)
+{
+    private const int MaxNameLength = 512;
+    private const int MaxPathLength = 200;
+
+    /// <summary>The name for messages, without the paths of a URI.</summary>
+    [JsonIgnore]
+    public string ShortName => string.Concat(Name.Split('?')[0].Take(MaxPathLength));
+
+    /// <summary>Returns why the key must not be stored or logged, or null. The process that uses the key checks the rest.</summary>
+    public string? Check() =>
+        Name.Contains("pin-value", StringComparison.OrdinalIgnoreCase)
+            ? "pin-value is not supported, because the URI is not secret. Write the PIN into a file, and name it with pin-source"
+        : !IsPlain(Name, MaxNameLength) ? $"--external-key must have 1 to {MaxNameLength} printable ASCII characters. Write others as %XX"
+        : VariablesFile is { } file && !(IsPlain(file, MaxPathLength) && file[0] == '/')
+            ? $"--external-key-env must be a path of 1 to {MaxPathLength} printable ASCII characters"
+        : null;
+
+    /// <summary>Whether another deployment may have the key. ARNs look the same there and at AWS, so this reads the endpoint.</summary>
+    public bool MayBeInDeployment() =>
+        Name.StartsWith("arn:", StringComparison.Ordinal)
+            ? !(File.Exists(VariablesFile) && File.ReadLines(VariablesFile).Any(IsEndpointOfAws))
+            : Name.Contains("libstrongroom_pkcs11", StringComparison.Ordinal);
+
+    public override string ToString() => VariablesFile is null ? Name : $"{Name} with the variables in {VariablesFile}";
+
+    private static bool IsEndpointOfAws(string line) =>
+        line.Trim().TrimEnd('/').Split('=', '/', '.')
+            is ["AWS_ENDPOINT_URL", ..]
+                and ([.., "kms" or "kms-fips", _, "amazonaws", "com"] or [.., "kms", _, "vpce", "amazonaws", "com"]);
+
+    private static bool IsPlain(string text, int maxLength) => text.Length > 0 && text.Length <= maxLength && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
+}

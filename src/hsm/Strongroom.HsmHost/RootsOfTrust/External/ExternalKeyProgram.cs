@@ -1,0 +1,95 @@
+using System.Buffers.Binary;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Strongroom.HsmHost.RootsOfTrust.External;
+
+/// <summary>
+/// Uses an external key through a child process, so that no vendor's code runs beside the HSM's keys. ExternalKeyCall in Strongroom.Devices describes the
+/// exchange. Every failure is an <see cref="ExternalKeyException"/>.
+/// </summary>
+/// <param name="state">The state directory of the calling HSM.</param>
+/// <param name="hsm">The HSM to which the secret belongs.</param>
+internal sealed class ExternalKeyProgram(RootOfTrustKind kind, ExternalKey key, string state, string hsm)
+{
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(45);
+
+    // An HSM that belongs to no deployment shares no files with others.
+    private string Deployment => new DirectoryInfo(state).Parent is { Name: "hsms", Parent: { } deployment } ? deployment.FullName : Path.GetFullPath(state);
+
+    public ExternalSlot Wrap(SecretBuffer secret) => new(key, Call("wrap", secret.Span));
+
+    /// <summary>Returns the secret. The caller must dispose it.</summary>
+    /// <param name="isTrial">Whether to refuse a set-up that would not work when the machine starts.</param>
+    public SecretBuffer Unwrap(byte[] wrapped, bool isTrial = false)
+    {
+        var secret = Call(isTrial ? "try" : "unwrap", wrapped);
+        try
+        {
+            return secret.Length == Aead.KeySize ? SecretBuffer.CopyOf(secret) : throw Failure("it is not the key that encrypted this secret");
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(secret);
+        }
+    }
+
+    private byte[] Call(string verb, ReadOnlySpan<byte> input)
+    {
+        string[] arguments = ["external-key-call", verb, kind.Name(), key.Name, key.VariablesFile ?? "", hsm, Deployment];
+        var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, "strongroom"), arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            WorkingDirectory = "/", // Some modules read their settings from this folder.
+        };
+        try
+        {
+            using var child = Process.Start(start)!;
+            try
+            {
+                using (var pipe = child.StandardInput.BaseStream)
+                {
+                    pipe.Write(input);
+                }
+
+                return ReadAnswerAsync(child).GetAwaiter().GetResult();
+            }
+            finally
+            {
+                child.Kill();
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            throw Failure($"it did not answer within {Within.TotalSeconds:0} s. Check the device or the network");
+        }
+        catch (Exception failed) when (failed is Win32Exception or IOException)
+        {
+            throw Failure($"{start.FileName} does not run: {failed.Message}");
+        }
+    }
+
+    private async Task<byte[]> ReadAnswerAsync(Process child)
+    {
+        using var limit = new CancellationTokenSource(Within);
+        await using var pipe = child.StandardOutput.BaseStream;
+        try
+        {
+            var head = new byte[3];
+            await pipe.ReadExactlyAsync(head, limit.Token);
+            var answer = GC.AllocateArray<byte>(BinaryPrimitives.ReadUInt16BigEndian(head.AsSpan(1)), pinned: true);
+            await pipe.ReadExactlyAsync(answer, limit.Token);
+            return head[0] == 0 ? answer : throw Failure(Encoding.ASCII.GetString(answer));
+        }
+        catch (EndOfStreamException)
+        {
+            await child.WaitForExitAsync(limit.Token);
+            throw Failure($"the process that uses it ended with the status {child.ExitCode}. Try the key with the vendor's tool");
+        }
+    }
+
+    private ExternalKeyException Failure(string cause) => new($"the key {key.ShortName} can't be used: {cause}");
+}

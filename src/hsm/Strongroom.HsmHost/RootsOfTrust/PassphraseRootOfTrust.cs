@@ -1,0 +1,90 @@
+namespace Strongroom.HsmHost.RootsOfTrust;
+
+/// <summary>
+/// A root of trust that needs a passphrase. A person enters it at every start, directly into the HSM process. The state directory is
+/// encrypted under a random key. root.sealed contains this key, encrypted under a key that is derived from the passphrase (scrypt with 128
+/// MiB, RFC 7914; with a FIPS provider PBKDF2).
+/// </summary>
+internal sealed class PassphraseRootOfTrust(string directory, string hsm) : RootOfTrust
+{
+    /// <summary>
+    /// The minimum length of a passphrase in bytes. There must be a minimum, because anybody who steals the directory can try passphrases
+    /// offline.
+    /// </summary>
+    public const int MinPassphraseLength = 12;
+
+    public const string Item = "root.sealed";
+    private readonly string _path = Path.Combine(directory, Item);
+
+    public override RootOfTrustKind Kind => RootOfTrustKind.Passphrase;
+
+    /// <summary>Checks a new passphrase, and returns new parameters for it.</summary>
+    /// <exception cref="StateException">The passphrase is too short.</exception>
+    public static PasswordParameters NewParameters(ReadOnlyMemory<byte> passphrase) =>
+        passphrase.Length < MinPassphraseLength
+            ? throw new StateException(
+                $"the passphrase has {passphrase.Length} bytes; at least {MinPassphraseLength} are needed, because a thief of the directory can guess without limit"
+            )
+            : PasswordParameters.Draw(PasswordCost.RootOfTrust, fips: SelfTests.FipsProvider);
+
+    public async Task StoreAsync(RootKey root, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    {
+        var parameters = NewParameters(passphrase);
+        using var wrapping = new RootKey(await PasswordHash.DeriveKeyAsync(passphrase, parameters, Aead.KeySize, cancel), hsm);
+        StateFile.Write(_path, [.. parameters.Encoded, .. wrapping.Seal(Item, root.Bytes)]);
+    }
+
+    public override RootKey? OpenUnattended()
+    {
+        _ = Load();
+        return null;
+    }
+
+    public override Task<RootKey?> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel) => OpenAsync(Load(), hsm, passphrase, cancel);
+
+    public override (string Name, byte[] Data) Opener() => (Name, Load());
+
+    /// <summary>Opens the content of root.sealed. Returns null if the passphrase is wrong.</summary>
+    public static async Task<RootKey?> OpenAsync(byte[] content, string hsm, ReadOnlyMemory<byte> passphrase, CancellationToken cancel)
+    {
+        if (content.Length <= PasswordParameters.Size)
+        {
+            throw new StateException($"the content under the passphrase is truncated: {content.Length} bytes");
+        }
+
+        var parameters = PasswordParameters.Parse(content.AsSpan(0, PasswordParameters.Size));
+        using var wrapping = new RootKey(await PasswordHash.DeriveKeyAsync(passphrase, parameters, Aead.KeySize, cancel), hsm);
+        return wrapping.TryOpen(Item, content.AsSpan(PasswordParameters.Size)) is { } key ? new RootKey(key, hsm) : null;
+    }
+
+    private static byte[] ReadFile(string path)
+    {
+        try
+        {
+            return File.ReadAllBytes(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StateException($"{path}: {e.Message}", e);
+        }
+    }
+
+    private byte[] Load()
+    {
+        var content = ReadFile(_path);
+        if (content.Length <= PasswordParameters.Size)
+        {
+            throw new StateException($"{_path} is cut short: {content.Length} bytes");
+        }
+
+        try
+        {
+            _ = PasswordParameters.Parse(content.AsSpan(0, PasswordParameters.Size));
+            return content;
+        }
+        catch (CryptoException changed)
+        {
+            throw new StateException($"{_path} was changed: {changed.Message}", changed);
+        }
+    }
+}

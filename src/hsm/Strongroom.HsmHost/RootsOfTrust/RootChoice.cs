@@ -1,0 +1,100 @@
+using Strongroom.HsmHost.RootsOfTrust.External;
+using Strongroom.HsmHost.RootsOfTrust.Shares;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
+
+namespace Strongroom.HsmHost.RootsOfTrust;
+
+/// <summary>The root of trust that an HSM is to get.</summary>
+/// <param name="Set">Its shares or recovery shares. Null if the type has none.</param>
+/// <param name="Device">The TPM. Null if the type has none.</param>
+/// <param name="Pcrs">The PCRs to which the key is bound.</param>
+internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? Device, int[] Pcrs)
+{
+    /// <summary>Null if the type has none.</summary>
+    public ExternalKey? External { get; private init; }
+
+    /// <summary>Checks a user's options. Options that were not given are taken from an existing root of trust.</summary>
+    /// <exception cref="StateException">An option is missing, or does not apply to the type.</exception>
+    /// <exception cref="TpmException">The list of PCRs is invalid.</exception>
+    public static RootChoice Of(
+        RootOfTrustKind kind,
+        ShareSet? set,
+        string? device,
+        string? pcrs,
+        (string? Name, string? VariablesFile) external,
+        RootFile? existing
+    )
+    {
+        if (set is not null && !kind.HasShares())
+        {
+            throw new StateException(
+                $"the root of trust {kind.Name()} has no shares. Leave out --share-set, or choose {RootOfTrustKinds.NamesOf(RootOfTrustKinds.HasShares)}"
+            );
+        }
+
+        if ((device ?? pcrs) is not null && !kind.HasTpm())
+        {
+            throw new StateException($"the root of trust {kind.Name()} uses no TPM. Leave out --tpm and --pcrs, or choose tpm2 or tpm2+passphrase");
+        }
+
+        var key = ChooseKey(kind, external.Name, external.VariablesFile, existing?.Kind == kind ? existing.External?.Key : null);
+        set ??= kind.HasShares() ? existing?.Shares?.Set : null;
+        if (kind.HasShares() && set is null)
+        {
+            var neededShares =
+                kind.HasTpm() ? "recovery shares, because a TPM can fail"
+                : kind.HasExternalKey() ? "recovery shares, because its key can be lost"
+                : "shares";
+            throw new StateException(
+                $"the root of trust {kind.Name()} needs {neededShares}. Create them with `strongroom ceremony shares`, and add --share-set FOLDER"
+            );
+        }
+
+        if (kind == RootOfTrustKind.Shares && set!.Threshold < 2)
+        {
+            throw new StateException($"one share of {set.Summary} would unseal the HSM. Create a set with a threshold of at least 2, or choose passphrase");
+        }
+
+        return kind.HasTpm()
+            ? new(
+                kind,
+                set,
+                device ?? existing?.Tpm?.Device ?? TpmConnection.DefaultDevice,
+                TpmSlot.ParsePcrs(pcrs ?? existing?.Tpm?.PcrList ?? TpmSlot.DefaultPcrs)
+            )
+            : new(kind, set, null, []) { External = key };
+    }
+
+    /// <summary>
+    /// Whether the holders must show their shares before an HSM gets this root of trust. They must if the set is new, or if it becomes the
+    /// only way to start the HSM.
+    /// </summary>
+    /// <param name="present">The root of trust that the HSM has, or from which it takes its set.</param>
+    /// <param name="arePresentSharesGiven">Whether the same command checks the shares of <paramref name="present"/>.</param>
+    public bool NeedsProofOfShares(RootFile? present, bool arePresentSharesGiven) =>
+        Set is not null && (Set.Statement != present?.Shares?.Set.Statement || (Kind == RootOfTrustKind.Shares && !arePresentSharesGiven));
+
+    /// <summary>Describes the choice for people and the audit log.</summary>
+    public override string ToString() =>
+        Kind.Name() + (Device is null ? "" : $", PCRs {(Pcrs.Length == 0 ? "none" : string.Join(',', Pcrs))}") + (Set is null ? "" : $", {Set.Summary}");
+
+    private static ExternalKey? ChooseKey(RootOfTrustKind kind, string? name, string? variablesFile, ExternalKey? existing)
+    {
+        if (!kind.HasExternalKey())
+        {
+            return (name ?? variablesFile) is null
+                ? null
+                : throw new StateException(
+                    $"the root of trust {kind.Name()} uses no external key. Leave out --external-key and --external-key-env, or choose {RootOfTrustKinds.NamesOf(RootOfTrustKinds.HasExternalKey)}"
+                );
+        }
+
+        var key = new ExternalKey(
+            name
+                ?? existing?.Name
+                ?? throw new StateException($"the root of trust {kind.Name()} needs a key. Add --external-key, as docs/operate/external-keys.md describes"),
+            variablesFile ?? existing?.VariablesFile
+        );
+        return key.Check() is { } fault ? throw new StateException(fault) : key;
+    }
+}

@@ -1,0 +1,110 @@
+using Strongroom.Files;
+using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Membership;
+using Strongroom.HsmHost.RootsOfTrust.Tpm;
+using Strongroom.Store.Anchors;
+
+namespace Strongroom.HsmHost.RootsOfTrust;
+
+/// <summary>
+/// Encrypts a state directory under a new root key, in three steps:
+/// 1. A mark and a draft of each item are written under the new key.
+/// 2. The new root of trust is installed. This one write decides.
+/// 3. The drafts replace the items, and the mark is removed.
+/// After a crash, the installed root key opens the mark only if step 2 was done. The start then repeats step 3.
+/// </summary>
+internal sealed class RootKeyChange(StateDirectory state, RootKey root)
+{
+    private const string MarkItem = "root-change";
+    private const string Draft = ".next";
+
+    /// <summary>Gives the root key the value of <paramref name="next"/>. If this fails and <see cref="StateDirectory.IsBetweenKeys"/>, the HSM must stop.</summary>
+    /// <param name="anchor">Null if the HSM has no cluster.</param>
+    /// <param name="install">Step 2.</param>
+    /// <param name="isUnchanged">Whether the disk still has the previous root of trust.</param>
+    public void Run(RootKey next, Anchor? anchor, bool replacesMemberKey, Action install, Func<bool> isUnchanged)
+    {
+        lock (state.Sealing)
+        {
+            try
+            {
+                WriteDrafts(next, replacesMemberKey);
+                state.IsBetweenKeys = true;
+                if (anchor is null)
+                {
+                    Commit();
+                }
+                else
+                {
+                    using var anchorKey = next.Derive(AnchoredStore.AnchorItem);
+                    anchor.ReplaceKey(anchorKey, state.File(AnchoredStore.AnchorItem + Draft), Commit);
+                }
+
+                root.Take(next);
+                state.IsBetweenKeys = false;
+            }
+            catch when (isUnchanged())
+            {
+                state.IsBetweenKeys = false;
+                DiscardDrafts();
+                throw;
+            }
+        }
+
+        void Commit()
+        {
+            install();
+            UseDrafts();
+        }
+    }
+
+    /// <summary>Completes a change that was interrupted after step 2. Call it before any item is read.</summary>
+    public void Finish()
+    {
+        using var mark = state.Has(MarkItem) ? state.TryReadSealed(root, MarkItem) : null;
+        if (mark is not null)
+        {
+            DiskSync.Directory(state.Path); // The process may have ended before step 2 was durable.
+            UseDrafts();
+        }
+    }
+
+    /// <summary>Removes the files of a change that was interrupted before step 2. Call it only after the root key has opened the HSM.</summary>
+    public void DiscardDrafts() =>
+        Zeroization.Shred(state.Path, [MarkItem, RootFile.Item + ".new", .. Items("*.sealed" + Draft + "*"), AnchoredStore.AnchorItem + Draft]);
+
+    private void WriteDrafts(RootKey next, bool replacesMemberKey)
+    {
+        DiscardDrafts();
+        state.WriteSealed(next, MarkItem, []);
+
+        // The new root of trust has its own counter. Items that the root key does not open are damaged, or belong to the previous root of trust.
+        foreach (var item in Items("*.sealed").Where(item => !item.StartsWith(RollbackCounter.Prefix, StringComparison.Ordinal)))
+        {
+            using var content = state.TryReadSealed(root, item);
+            if (content is not null)
+            {
+                Write(item, content.Span);
+            }
+        }
+
+        if (replacesMemberKey)
+        {
+            MemberKey.Replace(state, root, Write);
+        }
+
+        void Write(string item, ReadOnlySpan<byte> content) => StateFile.Write(state.File(item + Draft), next.Seal(item, content));
+    }
+
+    private void UseDrafts()
+    {
+        foreach (var draft in Items("*.sealed" + Draft).Concat(Items(AnchoredStore.AnchorItem + Draft)))
+        {
+            DurableFile.Rename(state.File(draft), state.File(draft[..^Draft.Length]));
+        }
+
+        Zeroization.Shred(state.Path, MarkItem);
+    }
+
+    private string[] Items(string pattern) => [.. Directory.GetFiles(state.Path, pattern).Select(path => Path.GetFileName(path))];
+}

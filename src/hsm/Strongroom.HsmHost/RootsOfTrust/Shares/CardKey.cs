@@ -1,0 +1,80 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Files;
+
+namespace Strongroom.HsmHost.RootsOfTrust.Shares;
+
+/// <summary>The public RSA key of a holder's smart card.</summary>
+internal sealed class CardKey
+{
+    /// <summary>In --holders, this is followed by the key's file.</summary>
+    public const string Prefix = "card:";
+
+    private const int MaxFileLength = 1 << 16;
+
+    private readonly RSAParameters _numbers;
+
+    private CardKey(RSA key) => (_numbers, Sha256) = (key.ExportParameters(false), Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo())));
+
+    /// <summary>The SHA-256 of the SubjectPublicKeyInfo, in hexadecimal.</summary>
+    public string Sha256 { get; }
+
+    /// <summary>Reads a public key or a certificate, in PEM or DER.</summary>
+    /// <exception cref="ShareException">The file can't be read, or does not contain a suitable key.</exception>
+    public static CardKey Read(string holder, string path)
+    {
+        var failed = $"the card key of {holder} can't be read from '{path}'";
+        try
+        {
+            using var key = new FileInfo(path).Length is > 0 and <= MaxFileLength ? Parse(ReadDer(path)) : null;
+            return key?.KeySize is >= 2048 and <= 8192
+                ? new CardKey(key)
+                : throw new ShareException($"{failed}: the file must contain one public RSA key of at least 2048 bits, or its certificate");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new ShareException($"{failed}: {e.Message}");
+        }
+    }
+
+    /// <summary>Encrypts a share's text with RSA-OAEP.</summary>
+    public byte[] Encrypt(SecretBuffer text)
+    {
+        // OAEP does not depend on the collision resistance of its hash. Some tokens, such as SoftHSM 2.6, offer only SHA-1 for it.
+        var scheme = RsaEncryption.Oaep(DigestAlgorithm.Sha1, DigestAlgorithm.Sha1, default);
+        using var key = EvpKey.OpenRsaPublic([.. Enumerable.Reverse(_numbers.Modulus!)], [.. Enumerable.Reverse(_numbers.Exponent!)]);
+        var encrypted = new byte[_numbers.Modulus!.Length];
+        return key.IsPublicKeyValid() && key.TryEncrypt(scheme, text.Span, encrypted)
+            ? encrypted
+            : throw new ShareException($"the card key with SHA-256 {Sha256} is not a valid RSA key. No shares were created");
+    }
+
+    // Returns nothing for a file with several PEM blocks: with the certificate of a CA, its owner would get the share.
+    private static byte[] ReadDer(string path)
+    {
+        var text = SavedText.ReadPemFile(path);
+        return !PemEncoding.TryFind(text, out var block) ? File.ReadAllBytes(path)
+            : PemEncoding.TryFind(text.AsSpan(block.Location.End.Value), out _) ? []
+            : Convert.FromBase64String(text[block.Base64Data]);
+    }
+
+    private static RSA? Parse(byte[] der) =>
+        Try(() => PublicKey.CreateFromSubjectPublicKeyInfo(der, out _).GetRSAPublicKey())
+        ?? Try(() =>
+        {
+            using var certificate = X509CertificateLoader.LoadCertificate(der);
+            return certificate.GetRSAPublicKey();
+        });
+
+    private static RSA? Try(Func<RSA?> parse)
+    {
+        try
+        {
+            return parse();
+        }
+        catch (CryptographicException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,103 @@
+using System.Buffers.Binary;
+using Strongroom.Store.Heads;
+
+namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
+
+/// <summary>
+/// Detects that the store and the state directory were rolled back together. An encrypted file contains the value of the TPM's counter and
+/// the store's head at that time: value, epoch and sequence (8 bytes each, big-endian) and the head's hash. An old copy of the file has a
+/// lower value than the TPM. The current file makes the anchor refuse an older store.
+/// The file is written before the counter is incremented. So after a crash, the file can be ahead by one, but it is never behind.
+/// </summary>
+internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey root)
+{
+    public const string Prefix = "counter-";
+    private const int HashAt = 3 * sizeof(ulong);
+
+    private string Item => ItemOf(slot.Counter);
+
+    private string FilePath => Path.Combine(directory, Item);
+
+    /// <summary>Each counter has its own file, so that replacing root.json switches to the new counter in one step.</summary>
+    public static string ItemOf(TpmEntry counter) => $"{Prefix}{counter.Handle:x8}.sealed";
+
+    /// <summary>Returns the head that the counter protects. Null if the file is missing or damaged, which <see cref="Check"/> refuses.</summary>
+    public (HeadPosition Position, HeadHash Hash)? ReadHead() => Read()?.Head;
+
+    /// <summary>Writes the file.</summary>
+    public void Write(ulong value, (HeadPosition Position, HeadHash Hash) head)
+    {
+        Span<byte> content = stackalloc byte[HashAt + HeadHash.Length];
+        BinaryPrimitives.WriteUInt64BigEndian(content, value);
+        BinaryPrimitives.WriteUInt64BigEndian(content[8..], head.Position.Epoch);
+        BinaryPrimitives.WriteUInt64BigEndian(content[16..], head.Position.Sequence);
+        head.Hash.Write(content[HashAt..]);
+        StateFile.Write(FilePath, root.Seal(Item, content));
+    }
+
+    /// <exception cref="TpmException">The state directory was rolled back, or the TPM can't be used.</exception>
+    public void Check() => slot.Use(tpm => Match(TpmCounter.Open(tpm, slot.Counter, root)));
+
+    /// <summary>Makes all earlier copies of the state directory invalid. Each call writes the TPM's flash memory.</summary>
+    /// <exception cref="TpmException">The state directory was rolled back, or the TPM can't be used.</exception>
+    public void Advance((HeadPosition Position, HeadHash Hash) head) =>
+        slot.Use(tpm =>
+        {
+            var counter = TpmCounter.Open(tpm, slot.Counter, root);
+            var next = Match(counter) + 1;
+            Write(next, head);
+            counter.Increment();
+            return next;
+        });
+
+    /// <summary>Asks the TPM whether the disk is an older copy. This works whatever the values of the PCRs are.</summary>
+    /// <returns>The reason and the TPM's value. Null if the disk is current, or if the TPM was cleared, replaced or does not answer.</returns>
+    public (string Cause, ulong Value)? FindRollback()
+    {
+        try
+        {
+            return slot.Use<(string, ulong)?>(tpm =>
+            {
+                if (tpm.Find(slot.Counter) is null)
+                {
+                    return ("the disk names a counter that was removed from the TPM", 0);
+                }
+
+                var (stored, value) = (Read()?.Value, TpmCounter.Open(tpm, slot.Counter, root).Read());
+                return stored >= value ? null : ($"the TPM's counter is {value}, and the disk has {(stored is null ? "no valid value" : $"{stored}")}", value);
+            });
+        }
+        catch (TpmException)
+        {
+            return null;
+        }
+    }
+
+    private ulong Match(TpmCounter counter)
+    {
+        var (stored, _) = Read() ?? throw new TpmException($"{FilePath} is missing or was changed, so the TPM can't check for a rollback");
+        var value = counter.Read();
+        if (stored == value + 1)
+        {
+            counter.Increment();
+        }
+        else if (stored != value)
+        {
+            throw new TpmException(
+                stored < value
+                    ? $"this HSM's disk was rolled back, or a copy of the HSM has run: the TPM's counter is {value}, and the disk has {stored}. Deleted keys and old passwords may be back"
+                    : $"the TPM was rolled back: its counter is {value}, and the disk has {stored}"
+            );
+        }
+
+        return stored;
+    }
+
+    private (ulong Value, (HeadPosition Position, HeadHash Hash) Head)? Read()
+    {
+        using var item = new FileInfo(FilePath) is { Exists: true, Length: < 1024 } ? root.TryOpen(Item, File.ReadAllBytes(FilePath)) : null;
+        return item is { Length: HashAt + HeadHash.Length } ? (Number(0), (new HeadPosition(Number(8), Number(16)), HeadHash.Read(item.Span[HashAt..]))) : null;
+
+        ulong Number(int at) => BinaryPrimitives.ReadUInt64BigEndian(item.Span[at..]);
+    }
+}

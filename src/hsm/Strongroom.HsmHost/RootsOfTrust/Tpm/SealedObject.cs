@@ -1,0 +1,83 @@
+using static Strongroom.HsmHost.RootsOfTrust.Tpm.TpmConnection;
+using static Strongroom.HsmHost.RootsOfTrust.Tpm.Tss;
+
+namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
+
+/// <summary>
+/// A secret that a TPM returns only while some PCRs have certain values. The object is stored only in the TPM and never on disk. So after it
+/// is removed, no copy of the disk can bring it back.
+/// </summary>
+internal static unsafe class SealedObject
+{
+    // The persistent handles of the owner that the TCG's registry leaves to applications.
+    private const uint FirstHandle = 0x81008000;
+    private const uint Handles = 0x8000;
+
+    /// <summary>Stores a secret under the present values of the PCRs. Calls <paramref name="record"/> before the TPM keeps it.</summary>
+    public static TpmEntry Store(TpmConnection tpm, ReadOnlySpan<byte> secret, IEnumerable<int> pcrs, Action<TpmEntry> record)
+    {
+        var policy = StartPolicy(tpm, pcrs, Encrypts.Nothing);
+        tpm.Must(Esys_PolicyGetDigest(tpm.Context, policy, None, None, None, out var digest));
+        tpm.Unload(policy);
+
+        using var sensitive = TpmStructures.Sensitive(secret);
+        var (template, empty, session) = (TpmStructures.SealedData(TpmStructures.Take(digest)), TpmStructures.Empty, tpm.StartSession(false, Encrypts.Command));
+        tpm.Must(Esys_Create(tpm.Context, tpm.StorageKey, session, None, None, sensitive.Span, template, empty, empty, out var inner, out var outer, 0, 0, 0));
+        tpm.Unload(session);
+        var code = Esys_Load(tpm.Context, tpm.StorageKey, Password, None, None, inner, outer, out var loaded);
+        Esys_Free(inner);
+        Esys_Free(outer);
+        tpm.Must(code);
+
+        var name = tpm.NameOf(tpm.Loaded(loaded));
+        var handle = TpmEntry.StoreAnywhere(tpm, FirstHandle, Handles, at =>
+        {
+            record(new TpmEntry(at, name));
+            return Esys_EvictControl(tpm.Context, Owner, loaded, Password, None, None, at, out _);
+        });
+        tpm.Unload(loaded);
+        return new TpmEntry(handle, name);
+    }
+
+    /// <summary>Returns the secret, or null if the PCRs have other values.</summary>
+    public static SecretBuffer? TryUnseal(TpmConnection tpm, uint handle, IEnumerable<int> pcrs)
+    {
+        const uint PolicyFailed = 0x9D;
+        var policy = StartPolicy(tpm, pcrs, Encrypts.Response);
+        var code = Esys_Unseal(tpm.Context, handle, policy, None, None, out var secret);
+        tpm.Unload(policy);
+        if (Reason(code) == PolicyFailed)
+        {
+            return null;
+        }
+
+        tpm.Must(code);
+        return TpmStructures.TakeSecret(secret);
+    }
+
+    /// <summary>Removes the object, if the TPM has it.</summary>
+    public static void Remove(TpmConnection tpm, TpmEntry entry)
+    {
+        if (tpm.Find(entry) is { } handle && Esys_EvictControl(tpm.Context, Owner, handle, Password, None, None, entry.Handle, out _) is not 0 and var code)
+        {
+            tpm.Must(tpm.Find(entry) is null ? 0 : code); // Another process may have removed it at the same time.
+        }
+    }
+
+    /// <summary>Returns the value of a PCR in the SHA-256 bank.</summary>
+    /// <exception cref="TpmException">The TPM does not have it. A policy would silently ignore such a PCR.</exception>
+    public static byte[] ReadPcr(TpmConnection tpm, int pcr)
+    {
+        tpm.Must(Esys_PCR_Read(tpm.Context, None, None, None, TpmStructures.Pcrs([pcr]), out _, out var selected, out var values));
+        Esys_Free(selected);
+        return TpmStructures.TakeFirstDigest(values)
+            ?? throw new TpmException($"the TPM has no PCR {pcr} with SHA-256. Turn on its SHA-256 bank in the firmware's settings");
+    }
+
+    private static uint StartPolicy(TpmConnection tpm, IEnumerable<int> pcrs, Encrypts encrypts)
+    {
+        var session = tpm.StartSession(isPolicy: true, encrypts);
+        tpm.Must(Esys_PolicyPCR(tpm.Context, session, None, None, None, TpmStructures.Empty, TpmStructures.Pcrs(pcrs)));
+        return session;
+    }
+}

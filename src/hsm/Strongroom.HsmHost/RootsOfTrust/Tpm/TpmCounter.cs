@@ -1,0 +1,77 @@
+using System.Buffers.Binary;
+using static Strongroom.HsmHost.RootsOfTrust.Tpm.TpmConnection;
+using static Strongroom.HsmHost.RootsOfTrust.Tpm.Tss;
+
+namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
+
+/// <summary>
+/// A counter in a TPM's permanent memory. Its password is derived from the HSM's root key. So other programs can't advance it, and nobody
+/// can forge its value.
+/// </summary>
+internal sealed unsafe class TpmCounter
+{
+    // The NV indexes that the TCG's registry leaves to the owner.
+    private const uint FirstIndex = 0x01800000;
+    private const uint Indexes = 0x400000;
+
+    private readonly TpmConnection _tpm;
+    private readonly uint _handle;
+
+    private TpmCounter(TpmConnection tpm, uint handle, RootKey root)
+    {
+        (_tpm, _handle) = (tpm, handle);
+        using var password = PasswordOf(root);
+        tpm.Must(Esys_TR_SetAuth(tpm.Context, handle, password.Span));
+    }
+
+    /// <summary>Creates a counter, and returns it with its first value.</summary>
+    public static (TpmEntry Entry, ulong Value) Create(TpmConnection tpm, RootKey root)
+    {
+        using var password = PasswordOf(root);
+        var (session, handle) = (tpm.StartSession(isPolicy: false, Encrypts.Command), 0u);
+        var index = TpmEntry.StoreAnywhere(tpm, FirstIndex, Indexes, at =>
+            Esys_NV_DefineSpace(tpm.Context, Owner, session, None, None, password.Span, TpmStructures.Counter(at), out handle)
+        );
+        tpm.Unload(session);
+
+        // The first increment gives the counter a value, and changes its name.
+        var counter = new TpmCounter(tpm, handle, root);
+        counter.Increment();
+        return (new TpmEntry(index, tpm.NameOf(handle)), counter.Read());
+    }
+
+    /// <exception cref="TpmException">The TPM does not have the counter.</exception>
+    public static TpmCounter Open(TpmConnection tpm, TpmEntry entry, RootKey root) =>
+        new(tpm, tpm.Find(entry) ?? throw new TpmException($"this HSM's counter 0x{entry.Handle:x8} was removed from the TPM"), root);
+
+    /// <summary>Removes the counter, if the TPM has it.</summary>
+    public static void Remove(TpmConnection tpm, TpmEntry entry)
+    {
+        if (tpm.Find(entry) is { } handle && Esys_NV_UndefineSpace(tpm.Context, Owner, handle, Password, None, None) is not 0 and var code)
+        {
+            tpm.Must(tpm.Find(entry) is null ? 0 : code); // Another process may have removed it at the same time.
+        }
+    }
+
+    public ulong Read()
+    {
+        var session = _tpm.StartSession(isPolicy: false, Encrypts.Nothing);
+        _tpm.Must(Esys_NV_Read(_tpm.Context, _handle, _handle, session, None, None, sizeof(ulong), 0, out var data));
+        _tpm.Unload(session);
+        return BinaryPrimitives.ReadUInt64BigEndian(TpmStructures.Take(data));
+    }
+
+    public void Increment()
+    {
+        var session = _tpm.StartSession(isPolicy: false, Encrypts.Nothing);
+        _tpm.Must(Esys_NV_Increment(_tpm.Context, _handle, _handle, session, None, None));
+        _tpm.Unload(session);
+    }
+
+    private static SecretBuffer PasswordOf(RootKey root)
+    {
+        using var password = root.Derive("TPM counter");
+        password.Span[^1] |= 1; // A TPM removes zeros at the end of a password, and not every version of tpm2-tss does.
+        return TpmStructures.Auth(password.Span);
+    }
+}

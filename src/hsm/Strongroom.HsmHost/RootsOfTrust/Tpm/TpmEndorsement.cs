@@ -1,0 +1,63 @@
+using System.Buffers.Binary;
+using static Strongroom.HsmHost.RootsOfTrust.Tpm.Tss;
+
+namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
+
+/// <summary>The TPM's RSA endorsement key, and the certificate that the TPM's maker has issued for it (TCG EK Credential Profile).</summary>
+internal static unsafe class TpmEndorsement
+{
+    private const uint CertificateIndex = 0x01C00002;
+    private const uint StoredKey = 0x81010001;
+    private const int MaxCertificateLength = 4096;
+    private const int ReadAtOnce = 512; // TPMs limit the size of one read.
+
+    /// <summary>Returns the certificate in DER, or null if the TPM has none.</summary>
+    public static byte[]? ReadCertificate(TpmConnection tpm)
+    {
+        // Some makers pad the index, so the length comes from the certificate's own header.
+        if (tpm.Find(CertificateIndex) is not { } index || Read(tpm, index, 0, 4) is not [0x30, 0x82, .. var size])
+        {
+            return null;
+        }
+
+        var length = 4 + BinaryPrimitives.ReadUInt16BigEndian(size);
+        return length > MaxCertificateLength
+            ? null
+            : [.. Enumerable.Range(0, length).Chunk(ReadAtOnce).SelectMany(offsets => Read(tpm, index, offsets[0], offsets.Length))];
+    }
+
+    /// <summary>Decrypts a challenge that was encrypted for the endorsement key and for another key of this TPM.</summary>
+    /// <returns>Null if the TPM refuses.</returns>
+    public static byte[]? TryOpen(TpmConnection tpm, uint key, ReadOnlySpan<byte> credential, ReadOnlySpan<byte> seed)
+    {
+        // The policy of the endorsement key demands the password of the endorsement hierarchy.
+        var session = tpm.StartSession(isPolicy: true, TpmConnection.Encrypts.Nothing);
+        if (Esys_PolicySecret(tpm.Context, Endorsement, session, Password, None, None, 0, 0, 0, 0, 0, 0) != 0)
+        {
+            return null;
+        }
+
+        var endorsementKey = tpm.Find(StoredKey) ?? Derive(tpm);
+        using var credentialStructure = TpmStructures.Auth(credential);
+        using var seedStructure = TpmStructures.Auth(seed);
+        return
+            Esys_ActivateCredential(tpm.Context, key, endorsementKey, Password, session, None, credentialStructure.Span, seedStructure.Span, out var answer)
+            == 0
+            ? TpmStructures.Take(answer)
+            : null;
+    }
+
+    // A hardware TPM can need many seconds for this.
+    private static uint Derive(TpmConnection tpm)
+    {
+        var (empty, template) = (TpmStructures.Empty, TpmStructures.EndorsementKey());
+        tpm.Must(Esys_CreatePrimary(tpm.Context, Endorsement, Password, None, None, empty, template, empty, empty, out var key, null, 0, 0, 0));
+        return tpm.Loaded(key);
+    }
+
+    private static byte[] Read(TpmConnection tpm, uint index, int offset, int length)
+    {
+        tpm.Must(Esys_NV_Read(tpm.Context, index, index, Password, None, None, (ushort)length, (ushort)offset, out var data));
+        return TpmStructures.Take(data);
+    }
+}

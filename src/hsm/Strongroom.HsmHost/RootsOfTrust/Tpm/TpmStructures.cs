@@ -1,0 +1,147 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+
+namespace Strongroom.HsmHost.RootsOfTrust.Tpm;
+
+/// <summary>
+/// The C structures that tpm2-tss takes and returns. They contain large unions, so libtss2-mu fills them from their wire format (TPM 2.0
+/// Library, part 2).
+/// </summary>
+internal static unsafe class TpmStructures
+{
+    // Larger than each structure that is used here.
+    private const int Room = 1024;
+
+    /// <summary>An empty TPM2B or TPML of any type.</summary>
+    public static byte[] Empty => new byte[Room];
+
+    /// <summary>
+    /// A storage key: ECC P-256, SHA-256, AES-128-CFB; fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth, noDA, restricted, decrypt.
+    /// </summary>
+    public static byte[] StorageKey() => Public("0023" + "000B" + "00030472" + "0000" + "000600800043" + "0010" + "0003" + "0010" + "00000000");
+
+    /// <summary>
+    /// A key that signs only what the TPM itself has produced: ECDSA, P-256, SHA-256; fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth,
+    /// noDA, restricted, sign. The TPM derives a different key for each value of <paramref name="unique"/>, which has 32 bytes.
+    /// </summary>
+    public static byte[] AttestationKey(ReadOnlySpan<byte> unique) =>
+        Public("0023" + "000B" + "00050472" + "0000" + "0010" + "0018000B" + "0003" + "0010" + "0020" + Convert.ToHexString(unique) + "0000");
+
+    /// <summary>The RSA endorsement key: template L-1 of the TCG EK Credential Profile.</summary>
+    public static byte[] EndorsementKey()
+    {
+        const string Policy = "837197674484B3F81A90CC8D46A5D724FD52D76E06520B64F2A1DA1B331469AA";
+        return Public("0001" + "000B" + "000300B2" + "0020" + Policy + "000600800043" + "0010" + "0800" + "00000000" + "0100" + new string('0', 512));
+    }
+
+    /// <summary>Returns the coordinates of an <see cref="AttestationKey"/>, and frees its TPM2B_PUBLIC.</summary>
+    public static (byte[] X, byte[] Y) TakePoint(byte* publicPart)
+    {
+        const int PointAt = 22;
+        var wire = Empty;
+        var code = Tss.Tss2_MU_TPM2B_PUBLIC_Marshal(publicPart, wire, (nuint)wire.Length, 0);
+        Tss.Esys_Free(publicPart);
+        Must(code);
+        return TwoNumbers(wire.AsSpan(PointAt));
+    }
+
+    /// <summary>Returns the two numbers of an ECDSA signature, and frees its TPMT_SIGNATURE.</summary>
+    public static (byte[] R, byte[] S) TakeSignature(byte* signature)
+    {
+        const int NumbersAt = 4;
+        var wire = Empty;
+        var code = Tss.Tss2_MU_TPMT_SIGNATURE_Marshal(signature, wire, (nuint)wire.Length, 0);
+        Tss.Esys_Free(signature);
+        Must(code);
+        return TwoNumbers(wire.AsSpan(NumbersAt));
+    }
+
+    /// <summary>Sealed data that only a policy opens: fixedTPM, fixedParent, adminWithPolicy, noDA.</summary>
+    public static byte[] SealedData(ReadOnlySpan<byte> policy) => Public("0008" + "000B" + "00000492" + "0020" + Convert.ToHexString(policy) + "0010" + "0000");
+
+    /// <summary>A counter of 8 bytes that needs its password: authWrite, authRead, noDA.</summary>
+    public static byte[] Counter(uint index)
+    {
+        var (wire, structure) = (Convert.FromHexString($"000E{index:X8}000B0204001400000008"), Empty);
+        Must(Tss.Tss2_MU_TPM2B_NV_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
+        return structure;
+    }
+
+    /// <summary>A selection of PCRs in the SHA-256 bank.</summary>
+    public static byte[] Pcrs(IEnumerable<int> pcrs)
+    {
+        var bits = pcrs.Aggregate(0, (all, pcr) => all | (1 << pcr));
+        byte[] wire = [0, 0, 0, 1, 0, 0x0B, 3, (byte)bits, (byte)(bits >> 8), (byte)(bits >> 16)];
+        var structure = Empty;
+        Must(Tss.Tss2_MU_TPML_PCR_SELECTION_Unmarshal(wire, (nuint)wire.Length, 0, structure));
+        return structure;
+    }
+
+    /// <summary>The secret of an object that has no password.</summary>
+    public static SecretBuffer Sensitive(ReadOnlySpan<byte> secret)
+    {
+        using var wire = SecretBuffer.Allocate(6 + secret.Length);
+        BinaryPrimitives.WriteUInt16BigEndian(wire.Span, (ushort)(4 + secret.Length));
+        BinaryPrimitives.WriteUInt16BigEndian(wire.Span[4..], (ushort)secret.Length);
+        secret.CopyTo(wire.Span[6..]);
+        using var structure = SecretBuffer.Allocate(Room);
+        Must(Tss.Tss2_MU_TPM2B_SENSITIVE_CREATE_Unmarshal(wire.Span, (nuint)wire.Length, 0, structure.Span));
+        return structure.Move();
+    }
+
+    /// <summary>A TPM2B_AUTH, or another TPM2B of plain bytes.</summary>
+    public static SecretBuffer Auth(ReadOnlySpan<byte> password)
+    {
+        using var structure = SecretBuffer.Allocate(Room);
+        _ = BitConverter.TryWriteBytes(structure.Span, (ushort)password.Length);
+        password.CopyTo(structure.Span[sizeof(ushort)..]);
+        return structure.Move();
+    }
+
+    /// <summary>Copies the content of a TPM2B that tpm2-tss returned, and frees it.</summary>
+    public static byte[] Take(byte* result)
+    {
+        using var content = TakeSecret(result);
+        return content.Span.ToArray();
+    }
+
+    /// <inheritdoc cref="Take"/>
+    public static SecretBuffer TakeSecret(byte* result)
+    {
+        var content = new Span<byte>(result + sizeof(ushort), *(ushort*)result);
+        using var copy = SecretBuffer.CopyOf(content);
+        CryptographicOperations.ZeroMemory(content);
+        Tss.Esys_Free(result);
+        return copy.Move();
+    }
+
+    /// <summary>Copies the first digest of a TPML_DIGEST, and frees the list. Returns null if it is empty.</summary>
+    public static byte[]? TakeFirstDigest(byte* list)
+    {
+        var first = *(uint*)list == 0 ? null : new Span<byte>(list + sizeof(uint) + sizeof(ushort), *(ushort*)(list + sizeof(uint))).ToArray();
+        Tss.Esys_Free(list);
+        return first;
+    }
+
+    private static (byte[], byte[]) TwoNumbers(ReadOnlySpan<byte> wire)
+    {
+        var first = wire.Slice(2, BinaryPrimitives.ReadUInt16BigEndian(wire));
+        var rest = wire[(2 + first.Length)..];
+        return (first.ToArray(), rest.Slice(2, BinaryPrimitives.ReadUInt16BigEndian(rest)).ToArray());
+    }
+
+    private static byte[] Public(string hex)
+    {
+        var (wire, structure) = (Convert.FromHexString($"{hex.Length / 2:X4}{hex}"), Empty);
+        Must(Tss.Tss2_MU_TPM2B_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
+        return structure;
+    }
+
+    private static void Must(uint code)
+    {
+        if (code != 0)
+        {
+            throw new TpmException($"libtss2-mu refuses a structure (code 0x{code:x})");
+        }
+    }
+}

@@ -1,4 +1,0 @@
-namespace Strongroom.HsmHost.Trust.Shares;
-
-/// <summary>A share is refused. The message says why, and contains nothing secret.</summary>
-public sealed class ShareException(string message) : Exception(message);

@@ -1,0 +1,18 @@
+namespace Strongroom.Deployment.Backups.Repositories;
+
+/// <summary>A store for backups outside DIR. Several deployments can share it. If an operation fails, it throws an <see cref="IOException"/>.</summary>
+internal interface IRegionStore : IDisposable
+{
+    /// <param name="withVersions">Whether to include overwritten and hidden content, if the store keeps it and lets the caller list it.</param>
+    Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel);
+
+    /// <summary>Stores a seekable stream under a name. Readers never see an incomplete file.</summary>
+    Task PutAsync(string name, Stream content, CancellationToken cancel);
+
+    /// <param name="version">Null for the current content.</param>
+    Task GetAsync(string name, string? version, Stream target, CancellationToken cancel);
+
+    /// <summary>Deletes the file with this name and all its versions, if it exists.</summary>
+    /// <exception cref="DeletionRefusedException">The store keeps it.</exception>
+    Task DeleteAsync(string name, CancellationToken cancel);
+}

@@ -1,0 +1,118 @@
+using System.Text.Json.Serialization;
+using Strongroom.Aws.SigV4;
+using Strongroom.Deployment.Sharing;
+
+namespace Strongroom.Deployment.Backups.Repositories;
+
+/// <summary>region.json: where the backups of a region are stored.</summary>
+/// <param name="Store">The path of a folder, or s3://BUCKET/PREFIX.</param>
+public sealed record RegionRecord(int Format, string Store)
+{
+    /// <summary>The format that this version writes. Newer formats are refused.</summary>
+    public const int CurrentFormat = 1;
+
+    /// <summary>The URL of an S3 server that is not Amazon's.</summary>
+    public string? S3Endpoint { get; init; }
+
+    /// <summary>The region for which requests to the S3 server are signed.</summary>
+    public string S3Region { get; init; } = "us-east-1";
+
+    /// <summary>A file with the access key for S3, in the format of the AWS CLI.</summary>
+    public string? Credentials { get; init; }
+
+    /// <summary>Whether the folder got a mark when it was chosen. A folder without the mark and without backups is then only a mount point.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsMarked { get; init; }
+
+    /// <summary>The CAs of the S3 server in PEM. Null: the CAs that the machine trusts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? S3Authorities { get; init; }
+
+    /// <summary>The server-side encryption that uploads ask for: AES256 or aws:kms. Null: the bucket's default.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? S3Encryption { get; init; }
+
+    /// <summary>The key for aws:kms. Null: the server's default key.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? S3KmsKey { get; init; }
+
+    /// <summary>The bucket, and the prefix of the names in it. Null if the store is a folder.</summary>
+    [JsonIgnore]
+    public (string Name, string Prefix)? Bucket
+    {
+        get
+        {
+            const string Scheme = "s3://";
+            if (!Store.StartsWith(Scheme, StringComparison.Ordinal))
+            {
+                return null;
+            }
+
+            var place = Store[Scheme.Length..].Trim('/').Split('/', 2);
+            return (place[0], place.Length == 2 ? place[1] + "/" : "");
+        }
+    }
+
+    /// <summary>Adds the options for an S3 server with a private CA, and for server-side encryption.</summary>
+    /// <exception cref="RefusalException">An option is not valid for this store.</exception>
+    public RegionRecord WithS3Options(string? caFile, string? encryption, string? kmsKey) =>
+        (caFile, encryption, kmsKey) switch
+        {
+            (null, null, null) => this,
+            _ when Bucket is null => throw new RefusalException($"{Store} is a folder; S3's options are for a store in S3.", "--store s3://BUCKET/PREFIX"),
+            (not null, _, _) when S3Endpoint?.StartsWith("http:", StringComparison.OrdinalIgnoreCase) == true => throw new RefusalException(
+                $"{S3Endpoint} does not use TLS, so a CA has no effect.",
+                "--s3-endpoint https://HOST:PORT"
+            ),
+            (_, not (null or "AES256" or "aws:kms"), _) => throw new RefusalException($"Unknown server-side encryption {encryption}. Known: AES256, aws:kms."),
+            (_, "AES256", not null) => throw new RefusalException("AES256 uses no KMS key.", "--s3-encryption aws:kms"),
+            (_, _, { } id) when id.Length == 0 || id.AsSpan().ContainsAnyExceptInRange('!', '~') => throw new RefusalException(
+                $"'{id}' is not the id or ARN of a key."
+            ),
+            _ => this with
+            {
+                S3Authorities = caFile is null ? null : SettingFile.ReadAuthorities(caFile),
+                S3Encryption = kmsKey is null ? encryption : "aws:kms",
+                S3KmsKey = kmsKey,
+            },
+        };
+
+    /// <summary>Checks the settings of a region's backup store.</summary>
+    /// <param name="store">A folder, or a location in S3.</param>
+    /// <param name="endpoint">The URL of the S3 server. Null: Amazon's server.</param>
+    /// <param name="signedFor">The region for which requests to S3 are signed.</param>
+    /// <param name="credentials">The file with the access key for S3.</param>
+    /// <param name="folder">The folder in which relative paths start.</param>
+    /// <exception cref="RefusalException">A setting is not valid, or the settings contradict each other.</exception>
+    public static RegionRecord Parse(string region, string store, string? endpoint, string signedFor, string? credentials, string folder)
+    {
+        if (!RegionName.IsValid(region))
+        {
+            throw new RefusalException($"'{region}' is not a region as AWS names them, e.g. xx-west-1.");
+        }
+
+        var isFolder = !store.Contains("://", StringComparison.Ordinal);
+        var record = new RegionRecord(CurrentFormat, isFolder ? Path.GetFullPath(store, folder) : store)
+        {
+            IsMarked = isFolder,
+            S3Endpoint = endpoint,
+            S3Region = signedFor,
+            Credentials = credentials is null ? null : Path.GetFullPath(credentials, folder),
+        };
+        return record switch
+        {
+            _ when isFolder && endpoint is null && credentials is null => Directory.Exists(record.Store)
+                ? record
+                : throw new RefusalException($"There is no folder {record.Store}.", $"mkdir -m 700 {ShellWord.Quote(record.Store)}"),
+            _ when isFolder => throw new RefusalException($"{store} is a folder; S3's options are for a store in S3.", "--store s3://BUCKET/PREFIX"),
+            { Bucket: not { Name.Length: > 0 } } => throw new RefusalException($"{store} is neither a folder nor a place in S3.", "--store s3://BUCKET/PREFIX"),
+            { Credentials: null } => throw new RefusalException(
+                "S3 asks for an access key.",
+                "--s3-credentials FILE, with the lines [default], aws_access_key_id = …, aws_secret_access_key = …"
+            ),
+            _ when endpoint is not null && (!Uri.TryCreate(endpoint, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http")) =>
+                throw new RefusalException($"{endpoint} is not the URL of a server.", "--s3-endpoint https://HOST:PORT"),
+            _ => record,
+        };
+    }
+}

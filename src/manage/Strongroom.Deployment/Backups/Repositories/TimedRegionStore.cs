@@ -1,0 +1,95 @@
+using System.Globalization;
+
+namespace Strongroom.Deployment.Backups.Repositories;
+
+/// <summary>
+/// Gives up a request when the store has moved no data for some time. A large file can take as long as it needs. A call to a mounted folder can't be
+/// cancelled, so each request runs on a thread of the pool, and is left behind.
+/// </summary>
+/// <param name="place">Names the store in messages.</param>
+internal sealed class TimedRegionStore(IRegionStore store, string place, TimeProvider time) : IRegionStore
+{
+    public static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
+
+    // A listing can have many pages.
+    private static readonly TimeSpan ListWithin = TimeSpan.FromMinutes(2);
+
+    public async Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel)
+    {
+        IReadOnlyList<StoredFile> files = [];
+        await RunAsync(
+            "list its files",
+            withVersions ? ListWithin : MaxSilence,
+            async (_, limit) => files = await store.ListAsync(withVersions, limit),
+            cancel
+        );
+        return files;
+    }
+
+    public Task PutAsync(string name, Stream content, CancellationToken cancel) =>
+        RunAsync($"write {name}", MaxSilence, (moved, limit) => store.PutAsync(name, new WatchedStream(content, moved), limit), cancel);
+
+    public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) =>
+        RunAsync($"read {name}", MaxSilence, (moved, limit) => store.GetAsync(name, version, new WatchedStream(target, moved), limit), cancel);
+
+    public Task DeleteAsync(string name, CancellationToken cancel) =>
+        RunAsync($"delete {name}", MaxSilence, (_, limit) => store.DeleteAsync(name, limit), cancel);
+
+    public void Dispose() => store.Dispose();
+
+    private async Task RunAsync(string request, TimeSpan within, Func<Action, CancellationToken, Task> run, CancellationToken cancel)
+    {
+        using var deadline = new CancellationTokenSource(within, time);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel, deadline.Token);
+        var token = limit.Token;
+        try
+        {
+            await Task.Run(() => run(() => deadline.CancelAfter(within), token), token).WaitAsync(token);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new IOException(
+                string.Create(CultureInfo.InvariantCulture, $"{place} has not answered the request to {request} for {within.TotalSeconds} s.")
+            );
+        }
+        catch (UnauthorizedAccessException refusal)
+        {
+            throw new IOException(refusal.Message, refusal);
+        }
+    }
+
+    private sealed class WatchedStream(Stream inner, Action moved) : Stream
+    {
+        public override bool CanRead => inner.CanRead;
+
+        public override bool CanSeek => inner.CanSeek;
+
+        public override bool CanWrite => inner.CanWrite;
+
+        public override long Length => inner.Length;
+
+        public override long Position
+        {
+            get => inner.Position;
+            set => inner.Position = value;
+        }
+
+        public override int Read(byte[] buffer, int offset, int count)
+        {
+            moved();
+            return inner.Read(buffer, offset, count);
+        }
+
+        public override void Write(byte[] buffer, int offset, int count)
+        {
+            moved();
+            inner.Write(buffer, offset, count);
+        }
+
+        public override long Seek(long offset, SeekOrigin origin) => inner.Seek(offset, origin);
+
+        public override void SetLength(long value) => inner.SetLength(value);
+
+        public override void Flush() => inner.Flush();
+    }
+}

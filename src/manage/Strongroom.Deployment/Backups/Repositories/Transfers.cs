@@ -1,0 +1,69 @@
+using System.Security.Cryptography;
+
+namespace Strongroom.Deployment.Backups.Repositories;
+
+/// <summary>Moves files to and from a store. A store can confirm an upload and still damage it, so each upload is read back. Hashes are SHA-256 in hexadecimal digits.</summary>
+internal static class Transfers
+{
+    private const int MaxSmallBytes = 256 << 10;
+
+    public static async Task<Dictionary<string, StoredFile>> ListByNameAsync(this IRegionStore store, CancellationToken cancel) =>
+        (await store.ListAsync(withVersions: false, cancel)).DistinctBy(file => file.Name).ToDictionary(file => file.Name, StringComparer.Ordinal);
+
+    /// <returns>The hash of the content.</returns>
+    public static async Task<string> UploadAsync(this IRegionStore store, string name, Stream content, CancellationToken cancel)
+    {
+        var hash = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, cancel));
+        content.Position = 0;
+        await store.PutAsync(name, content, cancel);
+        return await store.HashAsync(name, null, Stream.Null, cancel) == hash
+            ? hash
+            : throw new IOException($"The copy of {name} was damaged when it was read back.");
+    }
+
+    public static async Task UploadAsync(this IRegionStore store, string name, byte[] content, CancellationToken cancel)
+    {
+        using var stream = new MemoryStream(content);
+        await store.UploadAsync(name, stream, cancel);
+    }
+
+    /// <summary>Writes a stored file to a local file that only its owner can read, and returns its hash.</summary>
+    public static async Task<string> DownloadAsync(this IRegionStore store, string name, string? version, string file, CancellationToken cancel)
+    {
+        await using var target = new FileStream(
+            file,
+            new FileStreamOptions
+            {
+                Mode = FileMode.Create,
+                Access = FileAccess.Write,
+                UnixCreateMode = PrivateFile.OwnerOnly,
+            }
+        );
+        return await store.HashAsync(name, version, target, cancel);
+    }
+
+    /// <summary>Reads a card or a probe.</summary>
+    public static async Task<byte[]> ReadSmallAsync(this IRegionStore store, string name, string? version, CancellationToken cancel)
+    {
+        var buffer = new byte[MaxSmallBytes];
+        using var target = new MemoryStream(buffer);
+        try
+        {
+            await store.GetAsync(name, version, target, cancel);
+            return buffer[..(int)target.Position];
+        }
+        catch (NotSupportedException)
+        {
+            throw new DamagedCardException($"{name} has more than {MaxSmallBytes} bytes.");
+        }
+    }
+
+    public static async Task<string> HashAsync(this IRegionStore store, string name, string? version, Stream copy, CancellationToken cancel)
+    {
+        using var hash = SHA256.Create();
+        await using var hashing = new CryptoStream(copy, hash, CryptoStreamMode.Write, leaveOpen: true);
+        await store.GetAsync(name, version, hashing, cancel);
+        await hashing.FlushFinalBlockAsync(cancel);
+        return Convert.ToHexStringLower(hash.Hash!);
+    }
+}

@@ -1,0 +1,87 @@
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>
+/// Keeps a backup's state equal to the notice of its deletion in the store. So every machine that uses the store shows a scheduled deletion, and can cancel
+/// it. A change of the state is written to the store. Otherwise, the state follows the store.
+/// </summary>
+public static class DeletionNotices
+{
+    /// <summary>How long a backup is kept after its deletion was announced.</summary>
+    public static readonly TimeSpan Period = TimeSpan.FromDays(7);
+
+    // A notice that is later than this gets its full period.
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
+
+    /// <param name="seen">The backup's entry from before the store was listed. So the listing is not older than the entry.</param>
+    internal static async Task UpdateAsync(
+        ApiFile records,
+        IRegionStore store,
+        IReadOnlyDictionary<string, StoredFile> files,
+        BackupEntry seen,
+        DateTimeOffset now,
+        CancellationToken cancel
+    )
+    {
+        var (name, isPending) = (seen.Backup + Notices.Deleting, seen.State == BackupState.PendingDeletion);
+        var isAnnounced = files.HasNotice(name);
+        if (seen.IsDeleted || seen.State == BackupState.Creating)
+        {
+            // As long as the store has refused the deletion, other machines can still cancel it.
+            if (seen.Refused is not null && isPending && !isAnnounced && RegionUpload.IsListed(files, seen))
+            {
+                records.ChangeBackup(seen.Backup, entry =>
+                    entry == seen ? Follow(entry, isAnnounced: false, now) with { IsDeleted = false, Refused = null } : entry
+                );
+            }
+
+            return;
+        }
+
+        // `strongroom backup expire` has deleted it. An empty listing may only be an empty mount point.
+        if (seen.IsAnnounced && files.Count > 0 && !files.Keys.Any(file => file.StartsWith(seen.Backup + ".", StringComparison.Ordinal)))
+        {
+            records.ChangeBackup(seen.Backup, entry => entry with { IsDeleted = true });
+        }
+        else if (isPending != seen.IsAnnounced)
+        {
+            await (
+                isPending == isAnnounced ? Task.CompletedTask
+                : isPending ? store.AnnounceAsync(name, cancel)
+                : store.WithdrawAsync(name, cancel)
+            );
+            records.ChangeBackup(seen.Backup, entry =>
+                entry with
+                {
+                    IsAnnounced = isPending,
+                    Deletion = now + Period - entry.Deletion > MaxDelay ? now + Period : entry.Deletion,
+                }
+            );
+        }
+        else if (isAnnounced != isPending && RegionUpload.IsListed(files, seen)) // An empty mount point has no notices either.
+        {
+            records.ChangeBackup(seen.Backup, entry =>
+                (entry.State, entry.IsAnnounced, entry.IsDeleted) == (seen.State, seen.IsAnnounced, false) ? Follow(entry, isAnnounced, now) : entry
+            );
+        }
+    }
+
+    private static BackupEntry Follow(BackupEntry entry, bool isAnnounced, DateTimeOffset now) =>
+        isAnnounced
+            ? entry with
+            {
+                State = BackupState.PendingDeletion,
+                Deletion = now + Period,
+                DeletionCause = DeletionCause.Announced,
+                IsAnnounced = true,
+            }
+            : entry with
+            {
+                State = BackupState.Ready,
+                Deletion = null,
+                Restored = now,
+                IsAnnounced = false,
+            };
+}

@@ -1,0 +1,52 @@
+using Strongroom.Deployment.Backups.Records;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>The backups that one other deployment has made of one cluster, in one region's store.</summary>
+/// <param name="Backups">Oldest first; never empty.</param>
+internal sealed record ForeignBackups(BackupEntry[] Backups)
+{
+    /// <summary>A deployment that runs makes a backup every day.</summary>
+    public static readonly TimeSpan SilentAfter = TimeSpan.FromDays(2);
+
+    public BackupEntry Newest => Backups[^1];
+
+    // A restored cluster has the id of its original, but its own time of creation.
+    public static IEnumerable<ForeignBackups> In(ApiRecord record, string region) =>
+        record
+            .Backups.Where(backup => backup.IsForeign && (backup.Store ?? backup.Region) == region)
+            .GroupBy(backup => (backup.Content, backup.ClusterMade))
+            .SelectMany(SplitByMachine)
+            .Select(made => new ForeignBackups([.. made.OrderBy(backup => backup.Created)]));
+
+    public bool IsSilent(DateTimeOffset now) => now - Newest.Created > SilentAfter;
+
+    /// <summary>Whether a backup is the newest, or the newest with the KMS, and no stored backup of this deployment replaces it.</summary>
+    public bool IsLastWayBack(BackupEntry backup, ApiRecord record, RegionFiles regions) =>
+        (backup == Backups.LastOrDefault(IsReady) || backup == Backups.LastOrDefault(other => IsReady(other) && other.HasKms != false))
+        && !record.Backups.Any(own =>
+            own is { IsForeign: false, State: BackupState.Ready, IsMissing: false, IsDeleted: false, Damage: null }
+            && own.Content == backup.Content
+            && own.Created > backup.Created
+            && (own.HasKms == true || backup.HasKms == false)
+            && regions.StoreOf(own) is not null
+            && !regions.IsWaiting(own)
+        );
+
+    // A cluster can have a deployment on each of several machines. Backups that name a common HSM are of the same machine.
+    private static List<List<BackupEntry>> SplitByMachine(IEnumerable<BackupEntry> backups)
+    {
+        var machines = new List<List<BackupEntry>>();
+        foreach (var backup in backups)
+        {
+            var same = machines.FindAll(machine => machine.SelectMany(HsmsOf).Intersect(HsmsOf(backup)).Any());
+            machines = [.. machines.Except(same), [.. same.SelectMany(machine => machine), backup]];
+        }
+
+        return machines;
+
+        static IEnumerable<string?> HsmsOf(BackupEntry backup) => [backup.Hsm, .. backup.Hsms ?? []];
+    }
+
+    private static bool IsReady(BackupEntry backup) => backup.State == BackupState.Ready;
+}

@@ -1,0 +1,129 @@
+using System.Globalization;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>A backup in a store, as one of its cards describes it. Nothing in it is verified.</summary>
+public sealed class ListedBackup
+{
+    internal ListedBackup(string id, StoredBackupCard? card, StoredFile[] files, string? fault) => (Id, Card, Files, Fault) = (id, card, files, fault);
+
+    public string Id { get; }
+
+    /// <summary>Null if the backup has no card that can be read.</summary>
+    public BackupEntry? Entry => Card?.Backup;
+
+    /// <summary>Why it can't be restored, as far as the listing shows that; null if it seems to be whole.</summary>
+    public string? Fault { get; }
+
+    /// <summary>Whether the store failed when its card was read. It may then be the newest whole backup of any cluster.</summary>
+    public bool IsUnread { get; private init; }
+
+    /// <summary>Whether the store has a notice of its deletion.</summary>
+    public bool IsDeletionScheduled { get; private init; }
+
+    /// <summary>The secret that a person must provide to open it.</summary>
+    public string OpensWith =>
+        Card switch
+        {
+            null => "",
+            { RootKey: not null } => $"the region key{(Card.RegionKeyId is { } id ? $" {id}" : "")}",
+            { RootOfTrust: "file" } => $"the root.key of {Entry!.Hsm}",
+            { Shares: { } shares } => string.Create(CultureInfo.InvariantCulture, $"{shares.Threshold} shares of set {shares.Set}"),
+            { RootOfTrust: "passphrase" } => $"the passphrase of {Entry!.Hsm}",
+            _ => $"the passphrase or shares of {Entry!.Hsm}",
+        };
+
+    internal StoredBackupCard? Card { get; }
+
+    /// <summary>When its file reached the store, by the store's clock.</summary>
+    internal DateTimeOffset? Arrived => Files.FirstOrDefault()?.Written;
+
+    /// <summary>The versions of its file that have the right size, the oldest first.</summary>
+    internal StoredFile[] Files { get; }
+
+    /// <summary>Returns the backups of a store, by cluster and then the newest first. Epoch and sequences decide. Dates only order equal states.</summary>
+    /// <exception cref="DeploymentException">The store can't be read.</exception>
+    public static async Task<ListedBackup[]> ListAsync(RegionRecord settings, CancellationToken cancel)
+    {
+        try
+        {
+            using var store = RegionFiles.Open(settings);
+            return await ListAsync(store, await store.ListAsync(withVersions: true, cancel), cancel);
+        }
+        catch (IOException failed)
+        {
+            throw new DeploymentException($"The store can't be read: {failed.Message}", inner: failed);
+        }
+    }
+
+    /// <summary>Refuses a listing that can't be trusted to show the store's backups. An empty one is usually that of a mistyped prefix.</summary>
+    public static void RequireComplete(IReadOnlyCollection<ListedBackup> listed, string store)
+    {
+        if (listed.Count == 0)
+        {
+            throw new RefusalException($"{store} has no backups.", "Check its name, and that it is mounted if it is a folder.");
+        }
+
+        if (listed.FirstOrDefault(backup => backup.IsUnread) is { } unread)
+        {
+            throw new RefusalException($"{unread.Id} may be the newest backup, but {unread.Fault}", "Repeat the command when the store works.");
+        }
+    }
+
+    internal static async Task<ListedBackup[]> ListAsync(IRegionStore store, IReadOnlyList<StoredFile> files, CancellationToken cancel)
+    {
+        var versions = files.OrderBy(file => file.Written).ThenBy(file => file.Version is null).ToLookup(file => file.Name);
+        var listed = new List<ListedBackup>();
+        foreach (var some in RegionUpload.IdsIn(files, RegionUpload.Ending).Union(RegionUpload.IdsIn(files, StoredBackupCard.Ending)).Chunk(8))
+        {
+            listed.AddRange(await Task.WhenAll(some.Select(id => ReadAsync(store, id, versions, cancel))));
+        }
+
+        return
+        [
+            .. listed
+                .OrderBy(backup => backup.Entry is null)
+                .ThenBy(backup => backup.Entry?.Content, StringComparer.Ordinal)
+                .ThenByDescending(backup => BackupPosition.Order(backup.Entry?.Position))
+                .ThenByDescending(backup => backup.Entry?.Created),
+        ];
+    }
+
+    // In a bucket with versions, a thief can add versions but not remove them. So the oldest card and the oldest file are tried first.
+    private static async Task<ListedBackup> ReadAsync(IRegionStore store, string id, ILookup<string, StoredFile> versions, CancellationToken cancel)
+    {
+        var (files, fault) = (versions[id + RegionUpload.Ending].ToArray(), "it has no card");
+        foreach (var version in versions[id + StoredBackupCard.Ending].Take(4))
+        {
+            try
+            {
+                var card = StoredBackupCard.Parse(await store.ReadSmallAsync(version.Name, version.Version, cancel), id);
+                var fitting = Array.FindAll(files, file => card.Backup.Bytes == 0 || file.Bytes == card.Backup.Bytes);
+                return new(
+                    id,
+                    card,
+                    fitting,
+                    files is [] ? "its file is missing"
+                        : fitting is [] ? "its size has changed"
+                        : null
+                )
+                {
+                    IsDeletionScheduled = versions[id + Notices.Deleting].Any(notice => notice is { Version: null, Bytes: 0 }),
+                };
+            }
+            catch (DamagedCardException damaged)
+            {
+                fault = damaged.Message;
+            }
+            catch (IOException failed)
+            {
+                return new(id, null, files, $"the store did not return its card: {failed.Message}") { IsUnread = true };
+            }
+        }
+
+        return new(id, null, files, fault);
+    }
+}

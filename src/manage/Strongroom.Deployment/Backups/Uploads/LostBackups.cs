@@ -1,0 +1,210 @@
+using System.Globalization;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Reporting;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>
+/// Expires the backups that a lost deployment has left in a region's store. Nothing can prove that a deployment is lost. So a person must request the expiry,
+/// and a notice in the store announces each deletion for at least 7 days. A deployment that still runs removes the notices of its backups.
+/// </summary>
+/// <param name="named">A region that uses the store.</param>
+public sealed class LostBackups(Layout layout, string named)
+{
+    private const int MaxKeptDays = 3650;
+
+    private readonly RegionFiles _regions = new(layout);
+    private readonly string _region = new RegionFiles(layout).TargetOf(named) ?? named;
+
+    /// <summary>Requests the expiry of a cluster's backups that other deployments have made. This replaces an earlier request.</summary>
+    /// <param name="keptDays">The age at which a backup is deleted.</param>
+    /// <param name="includesLast">Whether the last backups that can restore the cluster are deleted too.</param>
+    /// <param name="confirm">Called after the consequences were reported, and before anything is changed.</param>
+    public async Task RequestAsync(
+        string cluster,
+        int keptDays,
+        bool includesLast,
+        Func<bool> confirm,
+        IProgress<ProgressReport> progress,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        if (keptDays is < 0 or > MaxKeptDays)
+        {
+            throw new RefusalException($"Backups can be kept for 0 to {MaxKeptDays} days, not for {keptDays}.");
+        }
+
+        var (stored, record, now) = (RequireStore(), ApiFile.ReadFrom(layout), time.GetUtcNow());
+        var makers = Find(record, cluster).ToLookup(made => made.IsSilent(now));
+        foreach (var running in makers[false])
+        {
+            progress.Line($"Another deployment made a backup of {cluster} on {Day(running.Newest.Created)}, so it may still run. Its backups stay.");
+        }
+
+        var requests = new List<ExpiryRequest>();
+        foreach (var (made, backup) in makers[true].SelectMany(made => made.Backups.Select(backup => (made, backup))))
+        {
+            var request = new ExpiryRequest(backup.Backup, now, new[] { now + DeletionNotices.Period, backup.Created.AddDays(keptDays) }.Max(), includesLast);
+            var fate =
+                WhyKept(made, backup, request, record) is { } reason ? $"stays as long as {reason}"
+                : made.IsLastWayBack(backup, record, _regions) ? $"will be deleted on {Day(request.Due)}. No backup replaces it, so its keys are then lost"
+                : $"will be deleted on {Day(request.Due)}";
+            progress.Line($"{backup.Backup} of {Day(backup.Created)} {fate}.");
+            requests.Add(request);
+        }
+
+        if (requests.Count == 0)
+        {
+            throw new RefusalException(
+                "Nothing expires.",
+                $"If that deployment is lost, repeat the command {ForeignBackups.SilentAfter.Days} days after its last backup."
+            );
+        }
+
+        if (!confirm())
+        {
+            throw new RefusalException("Nothing was changed.");
+        }
+
+        await AnnounceAsync(stored, requests, cancel);
+        progress.Done("this deployment will delete the backups as listed, unless the deployment that made them uses the store before then");
+    }
+
+    /// <summary>Cancels the expiry of a cluster's backups, also if another deployment has requested it.</summary>
+    public async Task CancelAsync(string cluster, CancellationToken cancel)
+    {
+        var stored = RequireStore();
+        string[] backups = [.. Find(ApiFile.ReadFrom(layout), cluster).SelectMany(made => made.Backups).Select(backup => backup.Backup)];
+
+        // This deployment's requests end even if the store is unreachable. Otherwise they could be due when it returns.
+        Array.ForEach(backups, DeleteRequest);
+        using var store = RegionFiles.Open(stored);
+        var files = await store.ListByNameAsync(cancel);
+
+        // A deletion that the store has refused has left a notice of the second kind.
+        foreach (var notice in backups.SelectMany(backup => (string[])[backup + ExpiryRequest.Ending, backup + Notices.Deleting]).Where(files.HasNotice))
+        {
+            await store.WithdrawAsync(notice, cancel);
+        }
+    }
+
+    /// <summary>Does one round: deletes the backups that are due, and forgets requests whose deployment has turned out to run.</summary>
+    /// <param name="record">The API's record, just after it has taken up the store's backups.</param>
+    /// <returns>The ids of the deleted backups.</returns>
+    public async Task<IReadOnlyList<string>> DeleteDueAsync(ApiRecord record, PassedTime passed, CancellationToken cancel)
+    {
+        // The requests are read before the store, because a command writes the notice first.
+        if (ExpiryRequest.ReadAll(layout, _region) is not { Count: > 0 } requests || _regions.Read(_region) is not { } stored)
+        {
+            return [];
+        }
+
+        using var store = RegionFiles.Open(stored);
+        var names = await store.ListByNameAsync(cancel);
+        var known = ForeignBackups.In(record, _region).SelectMany(made => made.Backups.Select(backup => (made, backup))).ToDictionary(one => one.backup.Backup);
+        var deleted = new List<string>();
+        foreach (var (id, request) in requests)
+        {
+            var isKnown = known.TryGetValue(id, out var found);
+
+            // Earlier releases do not remove notices. Only a new backup shows that they run.
+            if (!names.HasNotice(id + ExpiryRequest.Ending) || (isKnown && !found.made.IsSilent(request.Asked)))
+            {
+                await ForgetAsync(store, id, cancel);
+                continue;
+            }
+
+            // The card is deleted first, so a backup without one is from an interrupted deletion.
+            var isUnneeded = isKnown ? WhyKept(found.made, found.backup, request, record) is null : !names.ContainsKey(id + StoredBackupCard.Ending);
+
+            // If the file of the last way back is gone, an older backup may be the only one that works.
+            var isLastMissing =
+                isKnown && found.made.Backups.Any(last => found.made.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(names, last));
+            if (isUnneeded && (request.IncludesLast || !isLastMissing) && passed.IsOver(request.Due, request.Due - request.Asked))
+            {
+                deleted.AddRange(await TryDeleteAsync(store, id, cancel) ? [id] : []);
+            }
+        }
+
+        return deleted;
+    }
+
+    // If the store refuses, its notice lets `strongroom backup expire` delete the backup. The request stays, so that `strongroom doctor` names it.
+    private async Task<bool> TryDeleteAsync(IRegionStore store, string id, CancellationToken cancel)
+    {
+        try
+        {
+            await RegionUpload.DeleteAsync(store, id, cancel);
+        }
+        catch (DeletionRefusedException)
+        {
+            return false;
+        }
+
+        await ForgetAsync(store, id, cancel);
+        return true;
+    }
+
+    /// <summary>Removes the notices of this deployment's own backups, so that no other deployment deletes them.</summary>
+    internal static async Task ObjectAsync(
+        IRegionStore store,
+        IReadOnlyDictionary<string, StoredFile> names,
+        IEnumerable<BackupEntry> known,
+        CancellationToken cancel
+    )
+    {
+        foreach (var notice in known.Where(backup => !backup.IsForeign).Select(backup => backup.Backup + ExpiryRequest.Ending).Where(names.HasNotice))
+        {
+            await store.WithdrawAsync(notice, cancel);
+        }
+    }
+
+    /// <summary>Why a backup stays despite a request; null if it does not.</summary>
+    internal string? WhyKept(ForeignBackups made, BackupEntry backup, ExpiryRequest request, ApiRecord record) =>
+        backup.NeverExpires ? "it is marked as NeverExpires"
+        : record.Clusters.Any(cluster => cluster.Deleted is null && record.BackupToRestore(cluster) == backup) ? "a cluster of this deployment needs it"
+        : !request.IncludesLast && made.IsLastWayBack(backup, record, _regions) ? "this deployment has stored no newer backup with the same parts"
+        : null;
+
+    private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+
+    private RegionRecord RequireStore() =>
+        _regions.Stored.Contains(_region)
+            ? _regions.Read(_region)!
+            : throw new RefusalException($"{_region} has no store.", OwnCommand.In(layout, "backup region list"));
+
+    private ForeignBackups[] Find(ApiRecord record, string cluster) =>
+        ForeignBackups.In(record, _region).Where(made => made.Newest.Content == cluster).ToArray() is { Length: > 0 } found
+            ? found
+            : throw new RefusalException(
+                $"This deployment knows no backup of {cluster} that another deployment has put into the store of {_region}. Its servers read the store every minute.",
+                OwnCommand.In(layout, "doctor")
+            );
+
+    private async Task AnnounceAsync(RegionRecord stored, List<ExpiryRequest> requests, CancellationToken cancel)
+    {
+        using var store = RegionFiles.Open(stored);
+
+        foreach (var request in requests)
+        {
+            // The new notice must not revive an earlier request whose notice was removed.
+            DeleteRequest(request.Backup);
+            await store.AnnounceAsync(request.Backup + ExpiryRequest.Ending, cancel);
+            request.Write(layout, _region);
+        }
+    }
+
+    private async Task ForgetAsync(IRegionStore store, string backup, CancellationToken cancel)
+    {
+        await store.WithdrawAsync(backup + ExpiryRequest.Ending, cancel);
+        DeleteRequest(backup);
+    }
+
+    private void DeleteRequest(string backup)
+    {
+        File.Delete(ExpiryRequest.FileOf(layout, _region, backup));
+        DiskSync.Directory(layout.RegionBackups(_region));
+    }
+}

@@ -1,0 +1,53 @@
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>Reads a stored backup again, to find damage that its size does not show.</summary>
+internal static class ReadBack
+{
+    public static readonly TimeSpan Every = TimeSpan.FromDays(1);
+
+    /// <summary>Compares the file with the hash from its upload, and opens its card. Returns what is wrong, or null.</summary>
+    /// <exception cref="IOException">The store does not return the files.</exception>
+    public static async Task<string?> FindDamageAsync(IRegionStore store, BackupEntry backup, byte[] regionKey, CancellationToken cancel)
+    {
+        // Earlier releases have recorded no hash.
+        var hash = await store.HashAsync(backup.Backup + RegionUpload.Ending, null, Stream.Null, cancel);
+        if (hash != (backup.Sha256 ?? hash))
+        {
+            return "its content has changed";
+        }
+
+        var text = await store.ReadSmallAsync(backup.Backup + StoredBackupCard.Ending, null, cancel);
+        try
+        {
+            var card = StoredBackupCard.Parse(text, backup.Backup);
+            card.OpenRootKey(regionKey);
+            return hash == (card.Backup.Sha256 ?? hash) && card.Backup.Position == backup.Position ? null : "its card describes other content";
+        }
+        catch (IOException damaged)
+        {
+            return damaged.Message;
+        }
+    }
+
+    /// <summary>The backups on which a restore of each cluster would rely: the newest that is whole, the newest whole one with the KMS, and the newest at all.</summary>
+    public static IEnumerable<BackupEntry> Newest(ApiRecord record, RegionFiles regions) =>
+        from cluster in record.Clusters
+        let stored = record
+            .BackupsOf(cluster)
+            .Where(backup =>
+                backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false } && regions.StoreOf(backup) is not null && !regions.IsWaiting(backup)
+            )
+            .ToArray()
+        from backup in new[]
+        {
+            stored.LastOrDefault(),
+            stored.LastOrDefault(one => one.Damage is null),
+            stored.LastOrDefault(one => one is { Damage: null, HasKms: true }),
+        }
+            .OfType<BackupEntry>()
+            .Distinct()
+        select backup;
+}

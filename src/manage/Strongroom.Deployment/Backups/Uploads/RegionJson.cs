@@ -1,0 +1,10 @@
+using System.Text.Json.Serialization;
+using Strongroom.Deployment.Backups.Repositories;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>Reads and writes the files that name a region's present and former stores.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, UseStringEnumConverter = true)]
+[JsonSerializable(typeof(RegionRecord))]
+[JsonSerializable(typeof(FormerStores.Originals))]
+internal sealed partial class RegionJson : JsonSerializerContext;

@@ -1,0 +1,68 @@
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Hsms;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>
+/// Writes and deletes a backup in a store. A backup's card is written last and deleted first, so a backup without a card is from an interrupted step.
+/// </summary>
+internal static class RegionUpload
+{
+    public const string Ending = ".backup";
+
+    /// <returns>The backup's entry with the size and hash of what was read back.</returns>
+    public static async Task<BackupEntry> PutAsync(
+        Layout layout,
+        IRegionStore store,
+        byte[] regionKey,
+        BackupEntry backup,
+        string file,
+        CancellationToken cancel
+    )
+    {
+        await using var content = File.OpenRead(file);
+        var stored = backup with { Bytes = content.Length, Sha256 = await store.UploadAsync(backup.Backup + Ending, content, cancel) };
+        var (copy, root) = (new RootKeyCopies(layout).FileOf(backup.Hsm!), BackupFile.ReadOrNull(file)?.RootOfTrust);
+        var rootKey = File.Exists(copy) && root is null or RootsOfTrust.InFile ? await File.ReadAllBytesAsync(copy, cancel) : null;
+        var card = StoredBackupCard.Of(stored, rootKey, regionKey) with { RootOfTrust = root, Shares = BackupShares.Read(file) };
+        await store.UploadAsync(backup.Backup + StoredBackupCard.Ending, card.Write(), cancel);
+        return stored;
+    }
+
+    /// <exception cref="DeletionRefusedException">The store keeps the backup. A notice then lets <c>strongroom backup expire</c> delete it.</exception>
+    public static async Task DeleteAsync(IRegionStore store, string backup, CancellationToken cancel, string ending = Notices.Deleting)
+    {
+        var notice = backup + ending;
+        try
+        {
+            await store.DeleteAsync(backup + StoredBackupCard.Ending, cancel);
+            await store.DeleteAsync(backup + Ending, cancel);
+        }
+        catch (DeletionRefusedException)
+        {
+            // Writing the notice again would restart its waiting period.
+            await ((await store.ListByNameAsync(cancel)).HasNotice(notice) ? Task.CompletedTask : store.AnnounceAsync(notice, cancel));
+            throw;
+        }
+
+        await store.WithdrawAsync(notice, cancel);
+    }
+
+    /// <summary>The ending of the notice with which a refused deletion is announced.</summary>
+    public static string NoticeOf(BackupEntry backup) => backup is { IsExtra: true, State: BackupState.Ready } ? Notices.Replaced : Notices.Deleting;
+
+    /// <summary>Whether a store's files include a backup and its card.</summary>
+    public static bool IsListed(IReadOnlyDictionary<string, StoredFile> files, BackupEntry backup) =>
+        files.ContainsKey(backup.Backup + Ending) && files.ContainsKey(backup.Backup + StoredBackupCard.Ending);
+
+    /// <summary>Returns the ids of the backups that have a file with this ending.</summary>
+    public static IEnumerable<string> IdsIn(IEnumerable<StoredFile> files, string ending) =>
+        files
+            .Select(file => file.Name)
+            .Where(name => name.EndsWith(ending, StringComparison.Ordinal))
+            .Select(name => name[..^ending.Length])
+            .Where(id => ResourceName.IsOf(id, "backup-"))
+            .Distinct();
+}

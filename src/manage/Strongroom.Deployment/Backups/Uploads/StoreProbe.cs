@@ -1,0 +1,90 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Endpoint;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>Tries a store and a region key before they are chosen.</summary>
+internal static class StoreProbe
+{
+    // Some gateways damage only files that exceed a block.
+    private const int ProbeBytes = 64 << 10;
+
+    /// <summary>Checks that the key fits the backups in the store. Then writes, reads and opens a probe.</summary>
+    /// <param name="keyFile">For messages.</param>
+    /// <exception cref="DeploymentException">The store or the key can't be used.</exception>
+    public static async Task RunAsync(RegionRecord record, byte[] key, string keyFile, CancellationToken cancel)
+    {
+        try
+        {
+            using var store = RegionFiles.Open(record with { IsMarked = false });
+            if (await FindMisfitAsync(store, key, cancel) is { } misfit)
+            {
+                throw new DeploymentException(
+                    $"{(File.Exists(keyFile) ? $"The key in {keyFile}" : $"{keyFile} does not exist, and a new key")} opens no backup in {record.Store}, such as {misfit}. "
+                        + "Nothing was changed. Give the key of these backups with --key, or choose an empty folder or prefix."
+                );
+            }
+
+            await TryAsync(store, key, cancel);
+            if (record.IsMarked)
+            {
+                FolderRegionStore.Mark(record.Store);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new DeploymentException($"The store can't be used: {error.Message}", inner: error);
+        }
+    }
+
+    // The key matters only for backups whose root of trust is a file. It may fit only some of them, because earlier releases let people change it.
+    private static async Task<string?> FindMisfitAsync(IRegionStore store, byte[] key, CancellationToken cancel)
+    {
+        (string? misfit, IOException? unread) = (null, null);
+        var files = await store.ListAsync(withVersions: false, cancel);
+        foreach (var id in RegionUpload.IdsIn(files.OrderByDescending(file => file.Written), StoredBackupCard.Ending))
+        {
+            StoredBackupCard? card = null;
+            try
+            {
+                card = StoredBackupCard.Parse(await store.ReadSmallAsync(id + StoredBackupCard.Ending, null, cancel), id);
+                if (card.OpenRootKey(key) is not null || card.RegionKeyId == StoredBackupCard.IdOf(key))
+                {
+                    return null;
+                }
+            }
+            catch (DamagedCardException)
+            {
+                misfit ??= card is null ? null : id;
+            }
+            catch (IOException failed)
+            {
+                unread = failed;
+            }
+        }
+
+        return unread is null ? misfit : throw unread;
+    }
+
+    private static async Task TryAsync(IRegionStore store, byte[] key, CancellationToken cancel)
+    {
+        var (id, secret) = ($"backup-{ResourceName.Draw()}", RandomNumberGenerator.GetBytes(ProbeBytes));
+        var entry = new BackupEntry(id, "", EndpointRecord.DefaultRegion, ClusterId.New().Value, "", "FIPS", BackupState.Creating, default)
+        {
+            Hsm = HsmId.New().Value,
+        };
+        var name = $"probe-{ResourceName.Draw()}";
+        try
+        {
+            await store.UploadAsync(name, StoredBackupCard.Of(entry, secret, key).Write(), cancel);
+            StoredBackupCard.Parse(await store.ReadSmallAsync(name, null, cancel), id).OpenRootKey(key);
+        }
+        finally
+        {
+            // If the store keeps the probe, `strongroom backup expire` deletes it.
+            await store.DeleteAsync(name, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

@@ -1,0 +1,205 @@
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>Every minute, the servers upload new backups, check the stored ones, and find those of other machines.</summary>
+/// <param name="name">The region that has the store.</param>
+internal sealed class StoreRound(Layout layout, ApiFile records, string name, IRegionStore store, DateTimeOffset now)
+{
+    private const string WrongSize = "its size has changed";
+
+    // Anybody who can write to the store can add cards. With these limits, they can't make cloudhsm-api.json too large to read.
+    private const int MaxForeign = 5000,
+        MaxEntryBytes = 8 << 10;
+
+    private static readonly TimeSpan ReadDamagedEvery = TimeSpan.FromHours(1),
+        DeleteAgainAfter = TimeSpan.FromDays(1);
+
+    private readonly RegionFiles _regions = new(layout);
+    private readonly byte[] _key = new RegionFiles(layout).ReadKey(name);
+
+    private BackupEntry[] Known => [.. records.Current.Backups.Where(backup => _regions.StoreOf(backup) == name)];
+
+    /// <param name="settings">Those with which the store was opened.</param>
+    public async Task<RegionSnapshot> RunAsync(RegionRecord settings, CancellationToken cancel)
+    {
+        foreach (var backup in Known.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false } && _regions.IsWaiting(backup)).Reverse())
+        {
+            await UploadAsync(settings, backup, cancel);
+        }
+
+        var uncopied = await CopyFromFormerStoresAsync(settings, cancel);
+        var known = Known.Where(backup => backup.State != BackupState.Creating && !File.Exists(_regions.FileOf(backup))).ToArray();
+        var files = await store.ListByNameAsync(cancel);
+        records.Change(record =>
+            known.Where(backup => !backup.IsForeign).Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => Compare(entry, files)))
+        );
+        await LostBackups.ObjectAsync(store, files, known, cancel);
+        foreach (var backup in known)
+        {
+            await DeletionNotices.UpdateAsync(records, store, files, backup, now, cancel);
+        }
+
+        await ReadNewestAsync(cancel);
+        RetryRefusedDeletions(known, files);
+        var (found, unreadable) = await FindOthersAsync(settings, files, cancel);
+        await new FormerStores(layout, name).ExpireAsync(
+            id => files.ContainsKey(id + RegionUpload.Ending) || records.Current.Backups.Any(backup => backup.Backup == id),
+            now,
+            cancel
+        );
+        string[] gone =
+        [
+            .. known.Where(backup => backup is { IsForeign: true, IsDeleted: false } && !IsOffered(files, backup.Backup)).Select(backup => backup.Backup),
+        ];
+        return new(found, gone, uncopied ?? unreadable);
+    }
+
+    private static bool IsOffered(Dictionary<string, StoredFile> files, string id) =>
+        files.ContainsKey(id + StoredBackupCard.Ending) && !files.HasNotice(id + Notices.Replaced);
+
+    private static BackupEntry Compare(BackupEntry entry, Dictionary<string, StoredFile> files)
+    {
+        var isWrong = entry.Bytes > 0 && files.GetValueOrDefault(entry.Backup + RegionUpload.Ending) is { } file && file.Bytes != entry.Bytes;
+        var compared = entry with { IsMissing = entry is { State: BackupState.Ready, IsDeleted: false } && !RegionUpload.IsListed(files, entry) };
+        return isWrong ? compared with { Damage = WrongSize }
+            : entry.Damage == WrongSize ? compared with { Damage = null, Checked = null }
+            : compared;
+    }
+
+    private async Task UploadAsync(RegionRecord settings, BackupEntry backup, CancellationToken cancel)
+    {
+        var stored = await RegionUpload.PutAsync(layout, store, _key, backup, _regions.FileOf(backup), cancel);
+
+        // If the region has got another store meanwhile, the next round puts the file there.
+        if (_regions.Read(name) == settings)
+        {
+            records.ChangeBackup(backup.Backup, entry =>
+                entry with
+                {
+                    Store = name,
+                    Bytes = stored.Bytes,
+                    Sha256 = stored.Sha256,
+                    Checked = now,
+                    Damage = null,
+                    IsMissing = false,
+                }
+            );
+            File.Delete(_regions.FileOf(backup));
+        }
+    }
+
+    // Returns why some were not copied. That must not hold up the rest of the round, and the status reports it.
+    private async Task<string?> CopyFromFormerStoresAsync(RegionRecord settings, CancellationToken cancel)
+    {
+        try
+        {
+            await (new FormerStores(layout, name).Pending is [] ? Task.CompletedTask : _regions.CopyBackupsAsync(name, settings, cancel));
+            return null;
+        }
+        catch (Exception failed) when (failed is DeploymentException or IOException)
+        {
+            return failed.Message;
+        }
+    }
+
+    // If a backup turns out to be damaged, the one before it becomes the newest that is whole.
+    private async Task ReadNewestAsync(CancellationToken cancel)
+    {
+        while (ReadBack.Newest(records.Current, _regions).FirstOrDefault(IsDue) is { } backup)
+        {
+            var damage = await ReadBack.FindDamageAsync(store, backup, _key, cancel);
+            records.ChangeBackup(backup.Backup, entry => entry with { Checked = now, Damage = damage });
+        }
+
+        bool IsDue(BackupEntry backup) =>
+            _regions.StoreOf(backup) == name
+            && backup.Damage != WrongSize
+            && !((now - backup.Checked)?.Duration() < (backup.Damage is null ? ReadBack.Every : ReadDamagedEvery));
+    }
+
+    // `strongroom backup expire` deletes the notice last. An object lock ends without a sign, so one backup is tried again in each round.
+    private void RetryRefusedDeletions(BackupEntry[] known, Dictionary<string, StoredFile> files)
+    {
+        var refused = known.Where(backup => backup.Refused is not null).ToArray();
+        var due = refused
+            .Where(backup => !files.HasNotice(backup.Backup + RegionUpload.NoticeOf(backup)))
+            .Concat(refused.Where(backup => (now - backup.Refused!.Value).Duration() > DeleteAgainAfter).OrderBy(backup => backup.Refused).Take(1));
+        records.Change(record => due.Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => entry with { Refused = null })));
+    }
+
+    private async Task<(BackupEntry[] Found, string Unreadable)> FindOthersAsync(
+        RegionRecord settings,
+        Dictionary<string, StoredFile> files,
+        CancellationToken cancel
+    )
+    {
+        var (found, unreadable) = (new List<BackupEntry>(), "");
+        var room = MaxForeign - records.Current.Backups.Count(backup => backup.IsForeign);
+        foreach (
+            var id in RegionUpload
+                .IdsIn(files.Values.OrderBy(file => file.Written), StoredBackupCard.Ending)
+                .Except(records.Current.Backups.Select(backup => backup.Backup))
+                .Where(id => IsOffered(files, id))
+        )
+        {
+            if (found.Count >= room)
+            {
+                return ([.. found], $"{settings.Store} has more than {MaxForeign} backups of other machines. The API lists no further ones");
+            }
+
+            try
+            {
+                found.Add(await TakeUpAsync(settings, id, files.HasNotice(id + Notices.Deleting), cancel));
+            }
+            catch (IOException refusal)
+            {
+                unreadable = $"{id} in {settings.Store} can't be used: {refusal.Message}";
+            }
+        }
+
+        return ([.. found], unreadable);
+    }
+
+    // A backup of this deployment's cluster keeps its region if that region uses this store. Other backups are listed in the store's region.
+    private async Task<BackupEntry> TakeUpAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
+    {
+        var card = StoredBackupCard.Parse(await store.ReadSmallAsync(id + StoredBackupCard.Ending, null, cancel), id);
+        var (backup, copy) = (card.Backup, new RootKeyCopies(layout).FileOf(card.Backup.Hsm!));
+        backup = backup with { Policy = null, PolicyIds = null };
+        backup = SizeOf(backup) > MaxEntryBytes ? backup with { Tags = [] } : backup;
+        if (SizeOf(backup) > MaxEntryBytes)
+        {
+            throw new IOException("its card is too large");
+        }
+
+        var isSamePlace = _regions.ReadTarget(backup.Region) is { } target && (target.Store, target.S3Endpoint) == (settings.Store, settings.S3Endpoint);
+        var isOfThisCluster = isSamePlace && records.Current.Find(backup.Content) is { Deleted: null };
+        if (card.OpenRootKey(_key) is { } rootKey && !File.Exists(copy))
+        {
+            Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
+            DurableFile.Replace(copy, rootKey, PrivateFile.OwnerOnly);
+        }
+
+        return backup with
+        {
+            Region = isOfThisCluster ? backup.Region : name,
+            Store = isOfThisCluster ? _regions.TargetOf(backup.Region) : name,
+            IsForeign = true,
+            State = isAnnounced ? BackupState.PendingDeletion : BackupState.Ready,
+            Deletion = isAnnounced ? now + DeletionNotices.Period : null,
+            DeletionCause = DeletionCause.Announced,
+            IsAnnounced = isAnnounced,
+            IsDeleted = false,
+            Refused = null,
+            IsMissing = false,
+            Checked = null,
+            Damage = null,
+            Sharing = new(),
+        };
+
+        static int SizeOf(BackupEntry entry) => new StoredBackupCard(StoredBackupCard.CurrentFormat, entry, null).Write().Length;
+    }
+}

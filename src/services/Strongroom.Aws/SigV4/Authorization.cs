@@ -1,0 +1,195 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Microsoft.AspNetCore.Http;
+using Strongroom.Files;
+
+namespace Strongroom.Aws.SigV4;
+
+/// <summary>The description of a request's signature. It is in the header Authorization, or in the query string of a presigned request.</summary>
+/// <param name="AccessKeyId">The first part of the credential.</param>
+/// <param name="Date">The day in the credential, yyyyMMdd.</param>
+/// <param name="Region">The region that the request was signed for.</param>
+/// <param name="Service">The service that the request was signed for.</param>
+/// <param name="Terminator">aws4_request.</param>
+/// <param name="SignedHeaders">The names of the signed headers as sent, in lower case.</param>
+/// <param name="Signature">64 hexadecimal digits.</param>
+/// <param name="Time">When the request was signed, yyyyMMddTHHmmssZ.</param>
+/// <param name="Token">The token of a session, or null.</param>
+/// <param name="ValidFor">X-Amz-Expires of a presigned request. Null for other requests.</param>
+internal sealed record Authorization(
+    string AccessKeyId,
+    string Date,
+    string Region,
+    string Service,
+    string Terminator,
+    string[] SignedHeaders,
+    string Signature,
+    string Time,
+    string? Token,
+    TimeSpan? ValidFor
+)
+{
+    public const string Algorithm = RequestSigner.Algorithm;
+    public const string SignatureParameter = "X-Amz-Signature";
+    public const string TimeFormat = RequestSigner.TimeFormat;
+    private const int MaxValidity = 604800;
+
+    // On the same day, a client's requests have the same header except for its last part, the signature. So the first part is parsed only
+    // once and cached.
+    private const string LastPart = ", Signature=";
+    private const int SignatureLength = 64,
+        MaxKeptLength = 512,
+        MaxKept = 1000;
+    private static readonly ConcurrentDictionary<string, Authorization> Kept = new(StringComparer.Ordinal);
+
+    /// <exception cref="SignatureException">The request has no signature, or the description of its signature is incomplete.</exception>
+    public static Authorization Read(SignedRequest request, bool mayBePresigned)
+    {
+        if (request.Headers.Authorization is [{ Length: > 0 } header, ..])
+        {
+            return ReadHeader(header, request.Headers);
+        }
+
+        return mayBePresigned && request.Query.Contains(SignatureParameter, StringComparison.Ordinal)
+            ? ReadQuery(request.Query)
+            : throw new SignatureException(SignatureProblem.Missing, "Missing Authentication Token");
+    }
+
+    private static Authorization ReadHeader(string header, IHeaderDictionary headers)
+    {
+        var end = header.Length - SignatureLength - LastPart.Length;
+        if (end is <= 0 or > MaxKeptLength || !header.AsSpan(end).StartsWith(LastPart) || header.AsSpan(end + LastPart.Length).Contains(','))
+        {
+            return ReadAll(header, headers);
+        }
+
+        if (!Kept.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(header.AsSpan(0, end), out var known))
+        {
+            known = ReadAll(header, headers);
+            if (Kept.Count >= MaxKept)
+            {
+                Kept.Clear();
+            }
+
+            Kept[header[..end]] = known with { Token = null };
+        }
+
+        return TimeOf(headers) is { } time
+            ? known with
+            {
+                Signature = header[^SignatureLength..],
+                Time = time,
+                Token = headers["X-Amz-Security-Token"],
+            }
+            : ReadAll(header, headers);
+    }
+
+    private static Authorization ReadAll(string header, IHeaderDictionary headers)
+    {
+        var algorithm = header.Split(' ', 2)[0];
+        if (algorithm != Algorithm)
+        {
+            throw Incomplete($"Unsupported AWS 'algorithm': '{algorithm}'.");
+        }
+
+        var parts = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var part in header[algorithm.Length..].Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        {
+            var equals = part.IndexOf('=', StringComparison.Ordinal);
+            if (equals <= 0 || !parts.TryAdd(part[..equals], part[(equals + 1)..]))
+            {
+                throw Incomplete($"'{part}' not a valid key=value pair (missing equal-sign) in Authorization header.");
+            }
+        }
+
+        string[] missing =
+        [
+            .. ((string[])["Credential", "Signature", "SignedHeaders"])
+                .Where(name => !parts.ContainsKey(name))
+                .Select(name => $"Authorization header requires '{name}' parameter."),
+        ];
+        var time = TimeOf(headers);
+        if (missing.Length > 0 || time is null)
+        {
+            throw Incomplete(
+                string.Join(' ', time is null ? [.. missing, "Authorization header requires existence of either a 'X-Amz-Date' or a 'Date' header."] : missing)
+            );
+        }
+
+        return Of(parts["Credential"], parts["SignedHeaders"], parts["Signature"], time, headers["X-Amz-Security-Token"], validFor: null);
+    }
+
+    private static Authorization ReadQuery(string query)
+    {
+        Dictionary<string, string> parts;
+        try
+        {
+            parts = QueryParameters.Parse(query).GroupBy(pair => pair.Key).ToDictionary(same => same.Key, same => same.First().Value, StringComparer.Ordinal);
+        }
+        catch (FormatException error)
+        {
+            throw Incomplete(error.Message);
+        }
+
+        string[] missing =
+        [
+            .. ((string[])["X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date", "X-Amz-Expires", "X-Amz-SignedHeaders", SignatureParameter])
+                .Where(name => !parts.ContainsKey(name))
+                .Select(name => $"AWS query-string parameters must include '{name}'."),
+        ];
+        if (missing.Length > 0)
+        {
+            throw Incomplete(string.Join(' ', missing));
+        }
+
+        if (parts["X-Amz-Algorithm"] != Algorithm)
+        {
+            throw Incomplete($"Unsupported AWS 'algorithm': '{parts["X-Amz-Algorithm"]}'.");
+        }
+
+        return int.TryParse(parts["X-Amz-Expires"], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= MaxValidity
+            ? Of(
+                parts["X-Amz-Credential"],
+                parts["X-Amz-SignedHeaders"],
+                parts[SignatureParameter],
+                parts["X-Amz-Date"],
+                parts.GetValueOrDefault("X-Amz-Security-Token"),
+                TimeSpan.FromSeconds(seconds)
+            )
+            : throw Incomplete($"X-Amz-Expires must be a number of seconds from 0 to {MaxValidity}.");
+    }
+
+    private static Authorization Of(string credential, string signedHeaders, string signature, string time, string? token, TimeSpan? validFor) =>
+        credential.Split('/') switch
+        {
+            [var key, var date, var region, var service, var terminator] => new(
+                key,
+                date,
+                region,
+                service,
+                terminator,
+                signedHeaders.Split(';'),
+                signature,
+                time,
+                token,
+                validFor
+            ),
+            _ => throw Incomplete($"Credential must have exactly 5 slash-delimited elements, e.g. keyid/date/region/service/term, got '{credential}'."),
+        };
+
+    // X-Amz-Date is preferred to Date. Date has the format of RFC 9110 if the client's HTTP library wrote it.
+    private static string? TimeOf(IHeaderDictionary headers)
+    {
+        if (headers["X-Amz-Date"] is [{ Length: > 0 } time, ..])
+        {
+            return time;
+        }
+
+        return headers.Date is not [{ Length: > 0 } date, ..] ? null
+            : DateTimeOffset.TryParseExact(date, "r", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var parsed)
+                ? parsed.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)
+            : date;
+    }
+
+    private static SignatureException Incomplete(string message) => new(SignatureProblem.Incomplete, message);
+}

@@ -1,0 +1,32 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Strongroom.Aws.SigV4;
+
+/// <summary>Checks Signature Version 4 for services that have their own credentials.</summary>
+public static class IncomingSignature
+{
+    /// <returns>The reason why the signature is not valid, or null if it is valid. It may be logged.</returns>
+    /// <param name="body">The complete body.</param>
+    /// <param name="service">The service that the request must be signed for.</param>
+    /// <param name="secretOf">Returns the secret of an access key, or null if the key is unknown.</param>
+    public static string? Refuse(HttpRequest http, ReadOnlySpan<byte> body, string service, Func<string, string?> secretOf, DateTimeOffset now)
+    {
+        try
+        {
+            var request = SignedRequest.Of(http);
+            var authorization = Authorization.Read(request, mayBePresigned: false);
+            if (secretOf(authorization.AccessKeyId) is not { } secret)
+            {
+                return "The access key is unknown.";
+            }
+
+            SignatureCheck.CheckScope(request, authorization, service, now, mayOmitHeaders: true);
+            SignatureCheck.Check(request, authorization, secret, body);
+            return null;
+        }
+        catch (SignatureException refusal)
+        {
+            return refusal.Summary;
+        }
+    }
+}

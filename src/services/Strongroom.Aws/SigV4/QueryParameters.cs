@@ -1,0 +1,53 @@
+namespace Strongroom.Aws.SigV4;
+
+/// <summary>Parses the parameters of a query string or form, and returns the canonical form for signatures.</summary>
+internal static class QueryParameters
+{
+    private const int MaxPairs = 256;
+
+    /// <exception cref="FormatException">There are more than 256 parameters.</exception>
+    public static IReadOnlyList<KeyValuePair<string, string>> Parse(string text)
+    {
+        var pairs = new List<KeyValuePair<string, string>>();
+        foreach (var range in text.AsSpan().Split('&'))
+        {
+            var pair = text[range];
+            if (pair.Length == 0)
+            {
+                continue;
+            }
+
+            if (pairs.Count == MaxPairs)
+            {
+                throw new FormatException($"There are more than {MaxPairs} parameters.");
+            }
+
+            var equals = pair.IndexOf('=', StringComparison.Ordinal);
+            pairs.Add(equals < 0 ? new(Decode(pair), "") : new(Decode(pair[..equals]), Decode(pair[(equals + 1)..])));
+        }
+
+        return pairs;
+    }
+
+    /// <summary>
+    /// Returns the parameters, sorted by name and then by value, both in the URI encoding of RFC 3986. The parameter with the signature
+    /// itself is omitted.
+    /// </summary>
+    public static string Canonical(string query) =>
+        query.Length == 0
+            ? ""
+            : string.Join(
+                '&',
+                Parse(query)
+                    .Where(pair => pair.Key != Authorization.SignatureParameter)
+                    .Select(pair => (Name: Encode(pair.Key), Value: Encode(pair.Value)))
+                    .OrderBy(pair => pair.Name, StringComparer.Ordinal)
+                    .ThenBy(pair => pair.Value, StringComparer.Ordinal)
+                    .Select(pair => $"{pair.Name}={pair.Value}")
+            );
+
+    private static string Decode(string text) => Uri.UnescapeDataString(text.Replace('+', ' '));
+
+    // Uri.EscapeDataString does not change exactly the unreserved characters of RFC 3986.
+    private static string Encode(string text) => Uri.EscapeDataString(text);
+}

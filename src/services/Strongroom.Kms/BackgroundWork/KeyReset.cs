@@ -1,0 +1,40 @@
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Kms.BackgroundWork;
+
+/// <summary>Deletes all keys at once, with their aliases and grants. Only development mode has it.</summary>
+internal sealed class KeyReset(RecordStore records, LastUses uses)
+{
+    /// <returns>False if the KMS has custom key stores or KMIP clients. Then nothing is deleted.</returns>
+    public async Task<bool> TryAsync(CancellationToken cancel)
+    {
+        var state = records.State;
+        if (state.Stores.Any() || state.Kmip.Clients.Count > 0)
+        {
+            return false;
+        }
+
+        uses.Forget();
+        KeyName[] keys = [.. state.Keys.Select(key => key.Record.Name)];
+        string[] paths =
+        [
+            .. state.AliasPaths,
+            .. keys.SelectMany(key => state.GrantsOf(key).ById.Values).Select(grant => grant.Path),
+            .. keys.Where(key => state.LastUseOf(key) is not null).Select(LastUse.PathOf),
+            .. keys.Select(key => key.Path),
+        ];
+        foreach (var some in paths.Chunk(Committer.ChangesPerProposal))
+        {
+            await records.ChangeAsync(
+                set =>
+                {
+                    Array.ForEach(Array.FindAll(some, set.Has), set.Delete);
+                    return true;
+                },
+                cancel
+            );
+        }
+
+        return true;
+    }
+}

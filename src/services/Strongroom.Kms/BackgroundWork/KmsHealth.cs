@@ -1,0 +1,89 @@
+using Strongroom.Aws.Serving;
+using Strongroom.Files;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Trail;
+
+namespace Strongroom.Kms.BackgroundWork;
+
+/// <summary>Checks whether calls would succeed now. The check of the KMS itself is not logged, because load balancers repeat it every few seconds.</summary>
+internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fleet, KeyStoreConnections connections, string trailFolder)
+{
+    private const int Tries = 3;
+
+    /// <returns>Null if calls succeed; otherwise the cause.</returns>
+    public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await records.LookAsync().WaitAsync(cancel);
+        }
+        catch (AwsException away)
+        {
+            return new Trouble("the KMS can't read its records", away.Message);
+        }
+
+        return FindTroubleOfTrail() is { } cause ? new Trouble("the log of calls can't be written", cause) : await fleet.FindTroubleAsync(cancel);
+    }
+
+    /// <summary>Returns the custom key stores whose keys can't be used, and the causes. Stores that somebody has disconnected are not included.</summary>
+    public async Task<IReadOnlyList<(KeyStoreRecord Store, string Cause)>> FindStoreTroublesAsync(CancellationToken cancel)
+    {
+        var found = await Task.WhenAll(state.Stores.ToArray().Select(async store => (Store: store, Cause: await FindTroubleAsync(store, cancel))));
+        return [.. found.Where(one => one.Cause is not null).Select(one => (one.Store, one.Cause!))];
+    }
+
+    private async Task<string?> FindTroubleAsync(KeyStoreRecord store, CancellationToken cancel)
+    {
+        if (store.State != KeyStoreRecord.Connected)
+        {
+            return store.State == KeyStoreRecord.Failed ? $"it could not be connected: {store.Error}" : null;
+        }
+
+        for (var tries = 1; ; tries++)
+        {
+            try
+            {
+                var connected = await connections.OfAsync(store.Place, store.Id, cancel);
+                await connected.CheckHealthAsync(cancel);
+                return null;
+            }
+            catch (OperationCanceledException)
+            {
+                return "it does not answer in time";
+            }
+            catch (ProxyRefusal) when (tries < Tries)
+            {
+                // A proxy has 250 ms to answer, so one late answer does not count as a failure.
+            }
+            catch (Exception failed) when (failed is AwsException or KeyStoreFailure or ProxyRefusal)
+            {
+                // Somebody may have disconnected the store meanwhile.
+                return state.Store(store.Place)?.State == KeyStoreRecord.Connected ? failed.Message : null;
+            }
+        }
+    }
+
+    // Checks whether the disk has space, and whether the newest part can be written.
+    private string? FindTroubleOfTrail()
+    {
+        try
+        {
+            if (DiskRoom.IsFull(trailFolder))
+            {
+                return "the disk is full, or the quota used up";
+            }
+
+            if (TrailPart.In(trailFolder) is [.., { Form: PartForm.Plain } newest])
+            {
+                using var file = File.OpenHandle(newest.File, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+            }
+
+            return null;
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            return failed.Message;
+        }
+    }
+}

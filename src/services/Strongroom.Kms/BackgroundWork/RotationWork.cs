@@ -1,0 +1,119 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Files;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.Maintenance;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.BackgroundWork;
+
+/// <summary>
+/// Replaces this server's identity and re-encrypts the records when the HSMs say so. The HSMs and the records have the whole state of a
+/// rotation. So every round continues an interrupted one, and several servers can re-encrypt the same records.
+/// </summary>
+internal sealed class RotationWork(KmsSetup setup, KeyFleet fleet, MetadataKeys keys, RecordStore records, ILogger log) : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Allows one round at a time, and guards the writing of the fields below.
+    private readonly SemaphoreSlim _round = new(1);
+    private ulong _finishedEpoch = 1;
+    private string? _failure;
+    private volatile RotationProgress _progress = new();
+
+    public RotationProgress Progress => _progress;
+
+    /// <summary>Completes if the records are still under a key that other servers have replaced. They must not be served.</summary>
+    public Task Outdated => _outdated.Task;
+
+    /// <summary>The oldest epoch whose key the records may need. The first metadata key does not depend on a domain key.</summary>
+    public ulong OldestNeeded => keys.Keys.CurrentEpoch == 1 ? ulong.MaxValue : Volatile.Read(ref _finishedEpoch);
+
+    public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, DoDueAsync, stop);
+
+    /// <summary>Does everything that is due now. Failures are logged.</summary>
+    public async Task DoDueAsync(CancellationToken cancel)
+    {
+        await _round.WaitAsync(cancel);
+        try
+        {
+            var orders = await FollowKeyAsync(cancel);
+            if (setup.Identity is { } identity && await ReplaceIdentityAsync(identity, orders, cancel))
+            {
+                await FollowKeyAsync(cancel);
+            }
+
+            _failure = null;
+        }
+        catch (Exception failed) when (!cancel.IsCancellationRequested)
+        {
+            if (failed.Message != _failure)
+            {
+                log.RotationWaits(_failure = failed.Message);
+            }
+        }
+        catch (Exception) when (cancel.IsCancellationRequested)
+        {
+            // The next process continues.
+        }
+        finally
+        {
+            _round.Release();
+        }
+    }
+
+    public void Dispose() => _round.Dispose();
+
+    private async Task<bool> ReplaceIdentityAsync(IServerIdentity identity, FollowKmsRotationReply orders, CancellationToken cancel)
+    {
+        var next = orders.NextKey;
+        if (orders.IsDue)
+        {
+            await identity.RotateAsync(key => TellAsync(next = key), cancel);
+        }
+
+        if (next.IsEmpty || await identity.AdoptAsync(next, cancel) is not { } instanceKey)
+        {
+            return false;
+        }
+
+        await fleet.SwitchAsync(setup.Hsms with { InstanceKey = instanceKey }, cancel);
+        await TellAsync(next);
+        return true;
+
+        Task TellAsync(ReadOnlyMemory<byte> key) => fleet.AskAsync<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>(new(key), cancel);
+    }
+
+    private async Task<FollowKmsRotationReply> FollowKeyAsync(CancellationToken cancel)
+    {
+        var orders = await fleet.FollowRotationAsync(records.Epoch, cancel);
+        if (records.Epoch < orders.Reached)
+        {
+            await records.LookAsync();
+        }
+
+        // A withdrawn server could have written such records. Re-encrypting them would make them valid for all servers.
+        if (records.Epoch < orders.Reached)
+        {
+            _outdated.TrySetResult();
+            throw KmsErrors.Unavailable("the records are encrypted under a metadata key that was replaced");
+        }
+
+        await keys.FetchAsync(orders.Epoch, cancel);
+        for (var epoch = keys.Keys.CurrentEpoch; _finishedEpoch < epoch; )
+        {
+            var left = await records.ResealAsync(cancel);
+            await fleet.FollowRotationAsync(records.Epoch, cancel);
+            _progress = new(epoch, left);
+            if (left == 0)
+            {
+                Volatile.Write(ref _finishedEpoch, epoch);
+                log.Rotated(epoch);
+            }
+        }
+
+        keys.Keys.DropBefore(Math.Min(orders.Oldest, _finishedEpoch));
+        return orders;
+    }
+}

@@ -1,0 +1,60 @@
+namespace Strongroom.Kms.CryptoOperations;
+
+/// <summary>
+/// The beginning of every symmetric ciphertext. It identifies the key, and which of the key's materials was used. The HSM checks the
+/// rest. The layout is described in docs/reference/kms-formats.md.
+/// </summary>
+/// <param name="Key">The key's id.</param>
+/// <param name="Material">The material's id.</param>
+internal sealed record CiphertextName(string Key, string Material)
+{
+    /// <summary>The length of this beginning in bytes.</summary>
+    public const int Size = MaterialAt + MaterialSize;
+
+    /// <summary>
+    /// The formats. Data is encrypted by the KMS's own HSMs, by a customer's cluster, or by the HSMs and then by an external key behind a proxy.
+    /// </summary>
+    public const byte InHsms = 1,
+        InCluster = 2,
+        BehindProxy = 3;
+
+    private const int IdAt = 2,
+        MaterialAt = 18,
+        MaterialSize = 32,
+        IvAndTag = 28,
+        Salt = 32;
+    private const string MultiRegion = "mrk-";
+
+    /// <returns>Null if the data is not a ciphertext of this KMS.</returns>
+    public static CiphertextName? Read(ReadOnlySpan<byte> ciphertext)
+    {
+        if (
+            ciphertext.Length < Size + IvAndTag
+            || ciphertext[0] is not (InHsms or InCluster or BehindProxy)
+            || ciphertext[1] > 1
+            || (ciphertext[0] == InHsms && ciphertext.Length < Size + Salt + IvAndTag)
+        )
+        {
+            return null;
+        }
+
+        var number = new Guid(ciphertext.Slice(IdAt, MaterialAt - IdAt), bigEndian: true);
+        return new CiphertextName(
+            ciphertext[1] == 1 ? $"{MultiRegion}{number:N}" : number.ToString("D"),
+            Convert.ToHexStringLower(ciphertext.Slice(MaterialAt, MaterialSize))
+        );
+    }
+
+    /// <summary>Returns the beginning of a ciphertext that the KMS assembles itself.</summary>
+    public static byte[] Write(byte format, string key, string material)
+    {
+        var isMultiRegion = key.StartsWith(MultiRegion, StringComparison.Ordinal);
+        return
+        [
+            format,
+            isMultiRegion ? (byte)1 : (byte)0,
+            .. Guid.Parse(isMultiRegion ? key[MultiRegion.Length..] : key).ToByteArray(bigEndian: true),
+            .. Convert.FromHexString(material),
+        ];
+    }
+}

@@ -1,0 +1,102 @@
+using Strongroom.Kms.Access;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.BackgroundWork;
+
+namespace Strongroom.Kms.CryptoOperations;
+
+/// <summary>GenerateDataKey and its variants, and GenerateRandom.</summary>
+internal sealed class DataKeyOperations(
+    KmsState state,
+    KeyAccess access,
+    KeyFleet fleet,
+    SymmetricEncryption symmetric,
+    KeyStoreConnections connections,
+    LastUses uses
+)
+{
+    public Task<JsonObject> GenerateAsync(AwsCall call, CancellationToken cancel) => GenerateAsync(call, reveal: true, cancel);
+
+    public Task<JsonObject> GenerateWithoutPlaintextAsync(AwsCall call, CancellationToken cancel) => GenerateAsync(call, reveal: false, cancel);
+
+    public Task<JsonObject> GeneratePairAsync(AwsCall call, CancellationToken cancel) => GeneratePairAsync(call, reveal: true, cancel);
+
+    public Task<JsonObject> GeneratePairWithoutPlaintextAsync(AwsCall call, CancellationToken cancel) => GeneratePairAsync(call, reveal: false, cancel);
+
+    public async Task<JsonObject> GenerateRandomAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require("kms:GenerateRandom", "*");
+        call.Proof?.Invoke();
+        var length = call.Input.Number("NumberOfBytes") ?? throw KmsErrors.Invalid("NumberOfBytes is required.");
+        var drawn = call.Input.OptionalText("CustomKeyStoreId") is { } id
+            ? DrawInAsync(KeyStoreOperations.Find(state, call, id), length, cancel)
+            : fleet.DrawRandomAsync(length, cancel);
+        return new JsonObject { ["Plaintext"] = Plaintexts.Move(await drawn) };
+    }
+
+    private async Task<ReadOnlyMemory<byte>> DrawInAsync(KeyStoreRecord store, int length, CancellationToken cancel) =>
+        store.State == KeyStoreRecord.Connected
+            ? await (await connections.OfAsync(store.Place, store.Id, cancel)).DrawAsync(length, cancel)
+            : throw KeyStoreOperations.State(store, "must be connected");
+
+    private async Task<JsonObject> GenerateAsync(AwsCall call, bool reveal, CancellationToken cancel)
+    {
+        var (key, context) = RequireSymmetric(call);
+        var length = (call.Input.OptionalText("KeySpec"), call.Input.Number("NumberOfBytes")) switch
+        {
+            ("AES_256", null) => 32,
+            ("AES_128", null) => 16,
+            (null, { } bytes) => bytes,
+            _ => throw KmsErrors.Invalid("Please specify either number of bytes or key spec."),
+        };
+        UseRequest.EndDryRun(call);
+        var (ciphertext, plaintext) = await symmetric.DrawAsync(UseRequest.Current(call, key), context.Canonical, length, reveal, cancel);
+        uses.Note(call, key);
+        return Members.Compact(
+            new JsonObject
+            {
+                ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
+                ["Plaintext"] = reveal ? Plaintexts.Move(plaintext) : null,
+                ["KeyId"] = key.Arn,
+                ["KeyMaterialId"] = key.Record.ShownId(key.Record.Current),
+            }
+        );
+    }
+
+    private async Task<JsonObject> GeneratePairAsync(AwsCall call, bool reveal, CancellationToken cancel)
+    {
+        var (key, context) = RequireSymmetric(call);
+        var spec = call.Input.Text("KeyPairSpec");
+        if (key.Record.Store is not null)
+        {
+            throw KmsErrors.Origin(key.Arn, key.Record.Origin);
+        }
+
+        if (spec == "SM2")
+        {
+            throw KmsErrors.Unsupported("KeyPairSpec SM2 is not supported in this region.");
+        }
+
+        UseRequest.EndDryRun(call);
+        var made = await fleet.DrawPairAsync(UseRequest.Current(call, key), context.Canonical, spec, reveal, cancel);
+        uses.Note(call, key);
+        return Members.Compact(
+            new JsonObject
+            {
+                ["PrivateKeyCiphertextBlob"] = Convert.ToBase64String(made.Ciphertext.Span),
+                ["PrivateKeyPlaintext"] = reveal ? Plaintexts.Move(made.Plaintext) : null,
+                ["PublicKey"] = Convert.ToBase64String(made.PublicKey.Span),
+                ["KeyId"] = key.Arn,
+                ["KeyPairSpec"] = spec,
+                ["KeyMaterialId"] = key.Record.ShownId(key.Record.Current),
+            }
+        );
+    }
+
+    private (KnownKey Key, EncryptionContext Context) RequireSymmetric(AwsCall call)
+    {
+        var context = EncryptionContext.Read(call.Input);
+        var key = access.Require(call, context);
+        return key.Record.Spec == KeyKinds.Symmetric ? (key, context) : throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
+    }
+}

@@ -1,0 +1,90 @@
+using Strongroom.Kms.Access;
+using Strongroom.Kms.HsmCalls;
+
+namespace Strongroom.Kms.CryptoOperations;
+
+/// <summary>A ciphertext and the key that decrypts it. Decrypt and ReEncrypt begin with this.</summary>
+/// <param name="Material">The key's material; null for an asymmetric key.</param>
+/// <param name="Algorithm">The algorithm with which the data was encrypted. Empty if the caller only checks its permissions. Then nothing is decrypted.</param>
+/// <param name="Context">The encryption context to which the ciphertext is bound.</param>
+/// <param name="Ciphertext">The ciphertext that the client sent.</param>
+internal sealed record Decryption(KnownKey Key, Material? Material, string Algorithm, EncryptionContext Context, byte[] Ciphertext)
+{
+    private const string Unknown =
+        "The ciphertext refers to a customer master key that does not exist, does not exist in this region, or you are not allowed to access.";
+
+    /// <summary>The materials to try if <see cref="Material"/> does not decrypt the ciphertext.</summary>
+    private Material[] Others { get; init; } = [];
+
+    /// <summary>Decrypts with each possible material until one fits. Returns that material too.</summary>
+    public async Task<(ReadOnlyMemory<byte> Result, Material? Material)> RunAsync(Func<Decryption, Task<ReadOnlyMemory<byte>>> decrypt)
+    {
+        for (var attempt = this; ; attempt = attempt with { Material = attempt.Others[0], Others = attempt.Others[1..] })
+        {
+            try
+            {
+                return (await decrypt(attempt), attempt.Material);
+            }
+            catch (AwsException refused) when (attempt.Others.Length > 0 && refused.Code == KmsErrors.InvalidCiphertext.Code) { }
+        }
+    }
+
+    public KeyFleet.Sealed Sealed(AwsCall call) => new(call, Key.Record, Material ?? Key.Record.Current!);
+
+    /// <summary>Returns the key with which a request decrypts, for conditions that compare keys; null if the key can't be found.</summary>
+    /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
+    public static KnownKey? KeyOf(KeyAccess access, KmsState state, AwsCall call, string prefix) =>
+        call.Input.OptionalText($"{prefix}KeyId") is { } named ? access.Find(call, named)
+        : call.Input.Blob("CiphertextBlob") is { } ciphertext && CiphertextName.Read(ciphertext) is { } name ? state.Key(new KeyName(call.Region, name.Key))
+        : null;
+
+    /// <summary>Finds the key and checks that the caller can decrypt with it.</summary>
+    /// <param name="operation">Decrypt or ReEncryptFrom.</param>
+    /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
+    public static Decryption Begin(KeyAccess access, KmsState state, AwsCall call, string operation, string prefix)
+    {
+        var context = EncryptionContext.Read(call.Input, $"{prefix}EncryptionContext");
+        var named = call.Input.OptionalText($"{prefix}KeyId");
+        if (call.Input.Flag("DryRun") && call.Input.Texts("DryRunModifiers").Contains("IGNORE_CIPHERTEXT"))
+        {
+            var asked = named ?? KeyOf(access, state, call, prefix)?.Arn ?? throw KmsErrors.Invalid($"{prefix}KeyId is required if the ciphertext is ignored.");
+            return new Decryption(access.Require(call, operation, asked, context), null, "", context, []);
+        }
+
+        var ciphertext = call.Input.Blob("CiphertextBlob")
+            ?? throw KmsErrors.Invalid("1 validation error detected: Value null at 'ciphertextBlob' failed to satisfy constraint: Member must not be null");
+
+        var algorithm = call.Input.OptionalText($"{prefix}EncryptionAlgorithm") ?? KeyKinds.Symmetric;
+        if (algorithm != KeyKinds.Symmetric)
+        {
+            var asymmetric = access.Require(call, operation, named ?? throw KmsErrors.Invalid("KeyId is required for asymmetric algorithms."), context);
+            return context.Entries.Count > 0
+                ? throw KmsErrors.Invalid("EncryptionContext is not supported with asymmetric algorithms.")
+                : new Decryption(asymmetric, null, UseRequest.AlgorithmOf(call, asymmetric, $"{prefix}EncryptionAlgorithm"), context, ciphertext);
+        }
+
+        var name = CiphertextName.Read(ciphertext);
+        if (name is null && named is null)
+        {
+            throw KmsErrors.InvalidCiphertext;
+        }
+
+        if (named is null && state.Key(new KeyName(call.Region, name!.Key)) is not { })
+        {
+            throw new AwsException("AccessDeniedException", Unknown);
+        }
+
+        var key = access.Require(call, operation, named ?? state.Key(new KeyName(call.Region, name!.Key))!.Arn, context, name?.Key);
+        _ = UseRequest.AlgorithmOf(call, key, $"{prefix}EncryptionAlgorithm");
+        if (Array.Find(key.Record.Materials, material => material.Id == name?.Material) is { } own)
+        {
+            return new Decryption(key, own, algorithm, context, ciphertext);
+        }
+
+        // Each cluster gives the same material another id. So a ciphertext from another deployment does not show which material it needs.
+        var canBeElsewhere = name is not null && key.Record.Store is null && (key.Record.Origin == KeyRecord.Imported || access.IsForTests);
+        return canBeElsewhere && Array.FindAll(key.Record.Materials, material => material is { IsThere: true, IsPending: false }) is [var first, .. var others]
+            ? new Decryption(key, first, algorithm, context, ciphertext) { Others = others }
+            : throw KmsErrors.InvalidCiphertext;
+    }
+}

@@ -1,0 +1,149 @@
+using Strongroom.Kms.Access;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.BackgroundWork;
+
+namespace Strongroom.Kms.CryptoOperations;
+
+/// <summary>Encrypt, Decrypt and ReEncrypt.</summary>
+internal sealed class EncryptionOperations(KmsState state, KeyAccess access, KeyFleet fleet, SymmetricEncryption symmetric, LastUses uses)
+{
+    public async Task<JsonObject> EncryptAsync(AwsCall call, CancellationToken cancel)
+    {
+        var context = EncryptionContext.Read(call.Input);
+        var key = access.Require(call, context);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "EncryptionAlgorithm");
+        var plaintext = call.Input.Blob("Plaintext")!;
+        CheckLength(key, algorithm, plaintext.Length, context);
+        UseRequest.EndDryRun(call);
+        var ciphertext = await EncryptAsync(call, key, algorithm, context, plaintext, cancel);
+        uses.Note(call, key);
+        return new JsonObject
+        {
+            ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
+            ["KeyId"] = key.Arn,
+            ["EncryptionAlgorithm"] = algorithm,
+        };
+    }
+
+    public async Task<JsonObject> DecryptAsync(AwsCall call, CancellationToken cancel)
+    {
+        var from = Decryption.Begin(access, state, call, call.Operation, "");
+        EndQuestion(from);
+        var (plaintext, material) = await from.RunAsync(attempt => DecryptAsync(call, attempt, cancel));
+        using var clearedOnExit = new ClearedBytes(plaintext);
+        UseRequest.EndDryRun(call);
+        uses.Note(call, from.Key);
+        return Members.Compact(
+            new JsonObject
+            {
+                ["KeyId"] = from.Key.Arn,
+                ["Plaintext"] = Plaintexts.Move(plaintext),
+                ["EncryptionAlgorithm"] = from.Algorithm,
+                ["KeyMaterialId"] = from.Key.Record.ShownId(material),
+            }
+        );
+    }
+
+    public async Task<JsonObject> ReEncryptAsync(AwsCall call, CancellationToken cancel)
+    {
+        var isSameKey =
+            Decryption.KeyOf(access, state, call, "Source") is { } known && known.Arn == access.Find(call, call.Input.Text("DestinationKeyId"))?.Arn;
+        call.Rights.Context["kms:ReEncryptOnSameKey"] = [isSameKey ? "true" : "false"];
+        var source = Decryption.Begin(access, state, call, "ReEncryptFrom", "Source");
+        var context = EncryptionContext.Read(call.Input, "DestinationEncryptionContext");
+        var key = access.Require(call, "ReEncryptTo", call.Input.Text("DestinationKeyId"), context);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "DestinationEncryptionAlgorithm");
+        EndQuestion(source);
+        var (ciphertext, material) = await source.RunAsync(attempt => ReEncryptAsync(call, attempt, key, algorithm, context, cancel));
+        UseRequest.EndDryRun(call);
+        uses.Note(call, source.Key);
+        uses.Note(call, key);
+        return Members.Compact(
+            new JsonObject
+            {
+                ["CiphertextBlob"] = Convert.ToBase64String(ciphertext.Span),
+                ["SourceKeyId"] = source.Key.Arn,
+                ["KeyId"] = key.Arn,
+                ["SourceEncryptionAlgorithm"] = source.Algorithm,
+                ["DestinationEncryptionAlgorithm"] = algorithm,
+                ["SourceKeyMaterialId"] = source.Key.Record.ShownId(material),
+                ["DestinationKeyMaterialId"] = algorithm == KeyKinds.Symmetric ? key.Record.ShownId(key.Record.Current) : null,
+            }
+        );
+    }
+
+    private static void EndQuestion(Decryption from)
+    {
+        if (from.Algorithm.Length == 0)
+        {
+            throw KmsErrors.DryRun;
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>> ReEncryptAsync(
+        AwsCall call,
+        Decryption source,
+        KnownKey key,
+        string algorithm,
+        EncryptionContext context,
+        CancellationToken cancel
+    )
+    {
+        if (source.Algorithm == KeyKinds.Symmetric && algorithm == KeyKinds.Symmetric)
+        {
+            return await symmetric.ReEncryptAsync(
+                source.Sealed(call),
+                source.Context.Canonical,
+                source.Ciphertext,
+                UseRequest.Current(call, key),
+                context.Canonical,
+                cancel
+            );
+        }
+
+        using var plaintext = new ClearedBytes(await DecryptAsync(call, source, cancel));
+        CheckLength(key, algorithm, plaintext.Bytes.Length, context);
+        return await EncryptAsync(call, key, algorithm, context, plaintext.Bytes, cancel);
+    }
+
+    private Task<ReadOnlyMemory<byte>> EncryptAsync(
+        AwsCall call,
+        KnownKey key,
+        string algorithm,
+        EncryptionContext context,
+        ReadOnlyMemory<byte> plaintext,
+        CancellationToken cancel
+    ) =>
+        algorithm != KeyKinds.Symmetric ? fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel)
+        : key.Record.Store is null ? fleet.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel)
+        : symmetric.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
+
+    private Task<ReadOnlyMemory<byte>> DecryptAsync(AwsCall call, Decryption from, CancellationToken cancel) =>
+        from.Algorithm == KeyKinds.Symmetric
+            ? symmetric.DecryptAsync(from.Sealed(call), from.Context.Canonical, from.Ciphertext, cancel)
+            : fleet.UseAsync(from.Sealed(call), Wire.Use.Decrypt, from.Algorithm, isDigest: false, from.Ciphertext, cancel);
+
+    // RFC 8017, 7.1.1: The maximum length for OAEP is the length of the modulus, minus twice the length of the hash, minus 2 bytes.
+    private static void CheckLength(KnownKey key, string algorithm, int length, EncryptionContext context)
+    {
+        if (algorithm == KeyKinds.Symmetric)
+        {
+            return;
+        }
+
+        if (context.Entries.Count > 0)
+        {
+            throw KmsErrors.Invalid("EncryptionContext is not supported with asymmetric algorithms.");
+        }
+
+        var longest =
+            (int.Parse(key.Record.Spec["RSA_".Length..], System.Globalization.CultureInfo.InvariantCulture) / 8)
+            - (2 * (algorithm == "RSAES_OAEP_SHA_1" ? 20 : 32))
+            - 2;
+        if (length > longest)
+        {
+            throw KmsErrors.Invalid($"Algorithm {algorithm} and key spec {key.Record.Spec} cannot encrypt data larger than {longest} bytes.");
+        }
+    }
+}

@@ -1,0 +1,111 @@
+using Strongroom.Kms.Access;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.BackgroundWork;
+
+namespace Strongroom.Kms.CryptoOperations;
+
+/// <summary>Sign and Verify, GenerateMac and VerifyMac.</summary>
+internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUses uses)
+{
+    public async Task<JsonObject> SignAsync(AwsCall call, CancellationToken cancel)
+    {
+        var (key, algorithm, isDigest, message) = Read(call);
+        UseRequest.EndDryRun(call);
+        var signature = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest, message, cancel);
+        uses.Note(call, key);
+        return new JsonObject
+        {
+            ["KeyId"] = key.Arn,
+            ["Signature"] = Convert.ToBase64String(signature.Span),
+            ["SigningAlgorithm"] = algorithm,
+        };
+    }
+
+    public async Task<JsonObject> VerifyAsync(AwsCall call, CancellationToken cancel)
+    {
+        var (key, algorithm, isDigest, message) = Read(call);
+        var scheme =
+            (bool?)call.Input["AnySaltLength"] != true ? algorithm
+            : algorithm.StartsWith("RSASSA_PSS_", StringComparison.Ordinal) ? algorithm + KeyFleet.AnySalt
+            : throw KmsErrors.Invalid($"AnySaltLength is not valid for algorithm {algorithm}.");
+        if (!await fleet.VerifyAsync(UseRequest.Current(call, key), scheme, isDigest, message, call.Input.Blob("Signature"), cancel))
+        {
+            throw new AwsException("KMSInvalidSignatureException", "");
+        }
+
+        UseRequest.EndDryRun(call);
+        uses.Note(call, key);
+        return new JsonObject
+        {
+            ["KeyId"] = key.Arn,
+            ["SignatureValid"] = true,
+            ["SigningAlgorithm"] = algorithm,
+        };
+    }
+
+    public async Task<JsonObject> GenerateMacAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "MacAlgorithm");
+        UseRequest.EndDryRun(call);
+        var mac = await fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Sign, algorithm, isDigest: false, call.Input.Blob("Message"), cancel);
+        uses.Note(call, key);
+        return new JsonObject
+        {
+            ["Mac"] = Convert.ToBase64String(mac.Span),
+            ["MacAlgorithm"] = algorithm,
+            ["KeyId"] = key.Arn,
+        };
+    }
+
+    public async Task<JsonObject> VerifyMacAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "MacAlgorithm");
+        if (!await fleet.VerifyAsync(UseRequest.Current(call, key), algorithm, isDigest: false, call.Input.Blob("Message"), call.Input.Blob("Mac"), cancel))
+        {
+            throw new AwsException("KMSInvalidMacException", "");
+        }
+
+        UseRequest.EndDryRun(call);
+        uses.Note(call, key);
+        return new JsonObject
+        {
+            ["KeyId"] = key.Arn,
+            ["MacValid"] = true,
+            ["MacAlgorithm"] = algorithm,
+        };
+    }
+
+    private (KnownKey Key, string Algorithm, bool IsDigest, byte[] Message) Read(AwsCall call)
+    {
+        var key = access.Require(call);
+        var algorithm = UseRequest.AlgorithmOf(call, key, "SigningAlgorithm");
+        var type = call.Input.OptionalText("MessageType") ?? "RAW";
+        var message = call.Input.Blob("Message")!;
+        var fits = (algorithm, type) switch
+        {
+            ("ED25519_SHA_512", _) => type == "RAW",
+            ("ED25519_PH_SHA_512", _) => type == "DIGEST",
+            ("ML_DSA_SHAKE_256", _) => type != "DIGEST",
+            _ => type != "EXTERNAL_MU",
+        };
+        if (!fits)
+        {
+            throw KmsErrors.Invalid($"Message type {type} is not valid for algorithm {algorithm}.");
+        }
+
+        return type == "RAW" || message.Length == DigestLength(algorithm)
+            ? (key, algorithm, type != "RAW", message)
+            : throw KmsErrors.Invalid($"Digest is invalid length for algorithm {algorithm}.");
+    }
+
+    private static int DigestLength(string algorithm) =>
+        algorithm switch
+        {
+            "ML_DSA_SHAKE_256" => 64,
+            _ when algorithm.EndsWith("_256", StringComparison.Ordinal) => 32,
+            _ when algorithm.EndsWith("_384", StringComparison.Ordinal) => 48,
+            _ => 64,
+        };
+}

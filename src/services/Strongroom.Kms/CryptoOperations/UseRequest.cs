@@ -1,0 +1,27 @@
+using Strongroom.Kms.HsmCalls;
+
+namespace Strongroom.Kms.CryptoOperations;
+
+/// <summary>Reads the members that the requests of all cryptographic operations have.</summary>
+internal static class UseRequest
+{
+    /// <summary>The key's current material, which encrypts and signs, for one request.</summary>
+    public static KeyFleet.Sealed Current(AwsCall call, KnownKey key) => new(call, key.Record, key.Record.Current!);
+
+    /// <summary>Ends a request that only asks whether it would succeed.</summary>
+    public static void EndDryRun(AwsCall call)
+    {
+        if (call.Input.Flag("DryRun"))
+        {
+            throw KmsErrors.DryRun;
+        }
+    }
+
+    /// <summary>Returns the algorithm that a request names, if the key supports it.</summary>
+    /// <param name="member">The member that names the algorithm. If the request does not have it, the algorithm is SYMMETRIC_DEFAULT.</param>
+    public static string AlgorithmOf(AwsCall call, KnownKey key, string member)
+    {
+        var named = call.Input.OptionalText(member) ?? KeyKinds.Symmetric;
+        return KeyKinds.AlgorithmsOf(key.Record.Spec, key.Record.Usage).Contains(named) ? named : throw KmsErrors.Algorithm(named, key.Record.Spec);
+    }
+}

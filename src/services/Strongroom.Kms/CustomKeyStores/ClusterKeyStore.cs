@@ -1,0 +1,157 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.CryptoOperations;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>
+/// Keys in a customer's own cluster, which the KMS uses as the crypto user kmsuser. As in AWS, they are AES keys that can't be
+/// extracted, and their label is the ARN of the KMS key. The customer sees them with every tool of the cluster.
+/// </summary>
+/// <param name="hsms">The cluster's HSMs, with a login as <see cref="User"/>.</param>
+/// <param name="isOutdated">Returns whether the store has got other settings since this object was created.</param>
+/// <param name="noteRefusal">Records that the cluster has refused the password.</param>
+internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOutdated, Func<Task>? noteRefusal = null) : IKeyStore
+{
+    public const string User = "kmsuser";
+
+    // Attributes, mechanisms and return values of PKCS#11.
+    private const ulong GcmShape = 2;
+    private const ulong KeySize = 32,
+        TagBits = 128;
+    private volatile bool _isLost;
+
+    public bool IsLost => _isLost;
+
+    /// <summary>Returns the error for a store whose user can't log in.</summary>
+    public static AwsException LoginRefused(string cause) =>
+        new(
+            "KMSInvalidStateException",
+            $"{User} can't log in to the CloudHSM cluster any more: {cause}. Ask an admin of the cluster to set a new password for {User}. Then disconnect the key store, update its password, and connect it again."
+        );
+
+    /// <summary>Returns the material of a new key. It contains the label and id by which the key will be found in the cluster.</summary>
+    public static Material NewMaterial(KeyRecord key) => new(Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32)), Encoding.UTF8.GetBytes(key.Arn), []);
+
+    public async Task<Material> BeginKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel)
+    {
+        var material = key.Current!;
+        WireAttribute[] template =
+        [
+            Flag(Cka.Token, true),
+            Flag(Cka.Private, true),
+            new(Cka.Label, material.Token),
+            new(Cka.Id, Convert.FromHexString(material.Id)),
+            new(Cka.ValueLen, BitConverter.GetBytes(KeySize)),
+            Flag(Cka.Sensitive, true),
+            Flag(Cka.Extractable, false),
+            Flag(Cka.Encrypt, true),
+            Flag(Cka.Decrypt, true),
+            Flag(Cka.Wrap, false),
+            Flag(Cka.Unwrap, false),
+            Flag(Cka.Sign, false),
+            Flag(Cka.Verify, false),
+            Flag(Cka.Derive, false),
+        ];
+        await AskAsync(key.Arn, hsms.AskAsync(session => session.GenerateKeyAsync(new WireMechanism(Ckm.AesKeyGen, 0), template, cancel), cancel));
+        return material;
+    }
+
+    public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
+    {
+        var header = CiphertextName.Write(CiphertextName.InCluster, key.Key.Id, key.Material.Id);
+        var encrypted = await UseAsync(key, Wire.Use.Encrypt, [.. header, .. context], data, cancel);
+        return (byte[])[.. header, .. encrypted.Span];
+    }
+
+    public Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>
+        UseAsync(key, Wire.Use.Decrypt, [.. ciphertext[..CiphertextName.Size].Span, .. context], ciphertext[CiphertextName.Size..], cancel);
+
+    public Task<ReadOnlyMemory<byte>> DrawAsync(int length, CancellationToken cancel) => AskAsync("The key store", hsms.GenerateRandomAsync(length, cancel));
+
+    public async Task EndKeyAsync(KeyRecord key, CancellationToken cancel)
+    {
+        foreach (var handle in await AskAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)))
+        {
+            await AskAsync(key.Arn, hsms.AskAsync(session => EndAsync(session, handle, cancel), cancel));
+        }
+    }
+
+    /// <exception cref="KeyStoreFailure">The user can't log in, or no HSM answers.</exception>
+    public async Task CheckHealthAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await AskAsync("The key store", hsms.GetSettingsAsync(cancel));
+        }
+        catch (AwsException refused)
+        {
+            throw new KeyStoreFailure(KeyStoreFailure.Internal, refused.Message);
+        }
+    }
+
+    public ValueTask DisposeAsync() => hsms.DisposeAsync();
+
+    // Keys of older versions have the id of the KMS key as label.
+    private static string LabelOf(Material material) => Encoding.UTF8.GetString(material.Token);
+
+    private static async Task<bool> EndAsync(HsmSession session, ulong handle, CancellationToken cancel)
+    {
+        await session.DestroyObjectAsync(handle, cancel);
+        return true;
+    }
+
+    private async Task<ReadOnlyMemory<byte>> UseAsync(KeyFleet.Sealed key, Wire.Use use, byte[] bound, ReadOnlyMemory<byte> data, CancellationToken cancel)
+    {
+        var (request, label, arn) = (Guid.Parse(key.Call.RequestId), LabelOf(key.Material), key.Key.Arn);
+        var done = await AskAsync(
+            arn,
+            hsms.PerformAsync(request, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), label, data, cancel)
+        );
+        return done?.Data
+            ?? throw new AwsException(
+                "KMSInvalidStateException",
+                $"{arn} has no key in its CloudHSM cluster: the key with the label {label} was deleted there, or does not belong to {User}."
+            );
+    }
+
+    private async Task<T> AskAsync<T>(string subject, Task<T> answer)
+    {
+        try
+        {
+            return await answer;
+        }
+        catch (HsmRefusedException refusal)
+        {
+            if (refusal.Rv == Ckr.PinIncorrect && noteRefusal is not null)
+            {
+                await noteRefusal();
+            }
+
+            throw refusal.Rv switch
+            {
+                Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange => KmsErrors.InvalidCiphertext,
+                Ckr.PinIncorrect or Ckr.PinLocked when await isOutdated() => KmsErrors.Unavailable("its key store was reconnected a moment ago"),
+                Ckr.PinIncorrect or Ckr.PinLocked => LoginRefused(refusal.Cause),
+                _ => new AwsException("KMSInvalidStateException", $"{subject} can't be used: its CloudHSM cluster refused: {refusal.Cause}."),
+            };
+        }
+        catch (HsmUnreachableException refusal) when (refusal.IsCertificateRefused)
+        {
+            // SDKs do not retry after this error. The next connection reads the certificate again.
+            _isLost = true;
+            throw new AwsException("KMSInvalidStateException", $"{subject} can't be used: {KmsUserLogin.CertificateRefused(refusal)}");
+        }
+        catch (Exception lost) when (lost is HsmUnreachableException or HsmNotTrustedException or ObjectDisposedException)
+        {
+            _isLost = true;
+            throw KmsErrors.Unavailable(lost.Message);
+        }
+    }
+
+    private static WireAttribute Flag(ulong type, bool value) => new(type, new[] { value ? (byte)1 : (byte)0 });
+}

@@ -1,0 +1,193 @@
+using System.Collections.Concurrent;
+using Strongroom.Kms.HsmCalls;
+
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>
+/// This server's connections to custom key stores. Each connection is opened when it is first needed, with the settings in the
+/// store's record. If the settings change, the connection is replaced. So all servers that share the records use the same stores, and
+/// a new password or credential that was set on one server applies to all.
+/// </summary>
+internal sealed class KeyStoreConnections(RecordStore records, KeyFleet fleet, ICustomerClusters clusters, ProxyNetwork network) : IAsyncDisposable
+{
+    // A new key must immediately survive the loss of an HSM.
+    private const int ZonesForNewKeys = 2;
+
+    // The time that calls have to finish if they began before a store was disconnected or changed.
+    private static readonly TimeSpan CallsEndWithin = TimeSpan.FromSeconds(1);
+    private readonly ConcurrentDictionary<KeyName, Connection> _connections = new();
+    private readonly ConcurrentDictionary<Task, bool> _closing = new();
+
+    // Never disposed, because calls may still use it. It has no handle and no timer.
+    private readonly CancellationTokenSource _ending = new();
+
+    private sealed record Connection(KeyStoreRecord Record, Lazy<Task<IKeyStore>> Store)
+    {
+        /// <summary>Whether the connection has the settings of this record and still works.</summary>
+        public bool IsGoodFor(KeyStoreRecord record) =>
+            IsSame(Record, record)
+            && !(Store is { IsValueCreated: true, Value: { IsCompleted: true } opened } && (!opened.IsCompletedSuccessfully || opened.Result.IsLost));
+    }
+
+    public ICustomerClusters Clusters => clusters;
+
+    /// <exception cref="AwsException">The store is not connected, or can't be reached.</exception>
+    public Task<IKeyStore> OfAsync(KeyRecord key, CancellationToken cancel) => OfAsync(new KeyName(key.Region, key.Store!), key.Arn, cancel);
+
+    /// <param name="subject">The object that can't be used without the store, for the error message.</param>
+    public async Task<IKeyStore> OfAsync(KeyName store, string subject, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var record = records.State.Store(store) is { State: KeyStoreRecord.Connected } connected
+                ? connected
+                : throw KmsErrors.State(subject, "unavailable");
+            var connection = _connections.GetOrAdd(store, _ => new Connection(record, new Lazy<Task<IKeyStore>>(() => OpenAsync(record))));
+            if (connection.IsGoodFor(record))
+            {
+                return await connection.Store.Value.WaitAsync(cancel);
+            }
+
+            Close(store, connection);
+        }
+    }
+
+    /// <summary>
+    /// Checks that a cluster has HSMs in two zones. This is required to create or change a key store, and to create keys in it. To
+    /// connect the store and to use its keys, one HSM is sufficient.
+    /// </summary>
+    /// <exception cref="AwsException">The cluster has HSMs in fewer zones.</exception>
+    public static void RequireZones(string id, CustomerCluster? cluster)
+    {
+        if (cluster is null || cluster.Zones.Distinct().Count() < ZonesForNewKeys)
+        {
+            throw new AwsException(
+                "CloudHsmClusterInvalidConfigurationException",
+                $"CloudHSM cluster {id} must have {ZonesForNewKeys} active HSMs in different Availability Zones."
+            );
+        }
+    }
+
+    /// <summary>Returns the store in which a key will be created.</summary>
+    /// <exception cref="AwsException">The store is not ready for new keys.</exception>
+    public async Task<IKeyStore> OfNewKeyAsync(KeyRecord key, CancellationToken cancel)
+    {
+        var place = new KeyName(key.Region, key.Store!);
+        if (records.State.Store(place)?.Cluster is { } cluster)
+        {
+            RequireZones(cluster.Id, await FindAsync(cluster.Id, cancel));
+        }
+
+        return await OfAsync(place, place.Id, cancel);
+    }
+
+    /// <summary>Returns a client for a proxy. The settings need not be stored yet.</summary>
+    public XksProxy Proxy(ProxySettings settings, string region) => new(settings, region, network);
+
+    /// <summary>Closes the connections to stores that are no longer connected, even if another server has disconnected them.</summary>
+    public void CloseDisconnected()
+    {
+        foreach (var (store, connection) in _connections)
+        {
+            if (records.State.Store(store)?.State != KeyStoreRecord.Connected)
+            {
+                Close(store, connection);
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ending.CancelAsync();
+        foreach (var (store, connection) in _connections)
+        {
+            Close(store, connection);
+        }
+
+        await Task.WhenAll(_closing.Keys).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private static bool IsSame(KeyStoreRecord one, KeyStoreRecord? other) =>
+        ReferenceEquals(one, other) || (other is not null && one.Cluster == other.Cluster && one.Proxy == other.Proxy);
+
+    private void Close(KeyName store, Connection connection)
+    {
+        // Another thread may be opening this connection right now, so it must be closed even if it is not open yet.
+        if (_connections.TryRemove(KeyValuePair.Create(store, connection)))
+        {
+            var closing = CloseAsync(connection.Store.Value);
+            _closing[closing] = true;
+            _ = closing.ContinueWith(done => _closing.TryRemove(done, out _), TaskScheduler.Default);
+        }
+    }
+
+    private async Task CloseAsync(Task<IKeyStore> opened)
+    {
+        await Task.Delay(CallsEndWithin, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)opened).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (opened.IsCompletedSuccessfully)
+        {
+            await (await opened).DisposeAsync();
+        }
+    }
+
+    private async Task<CustomerCluster?> FindAsync(string cluster, CancellationToken cancel)
+    {
+        try
+        {
+            return await clusters.FindAsync(cluster, cancel);
+        }
+        catch (Exception failed) when (failed is not OperationCanceledException)
+        {
+            // The cluster's HSMs may just be starting or stopping.
+            throw KmsErrors.Unavailable(failed.Message);
+        }
+    }
+
+    private async Task<IKeyStore> OpenAsync(KeyStoreRecord record)
+    {
+        if (record.Proxy is { } proxy)
+        {
+            return new ProxyKeyStore(Proxy(proxy, record.Region), fleet);
+        }
+
+        var settings = record.Cluster!;
+        if (settings.IsRefused == true)
+        {
+            throw ClusterKeyStore.LoginRefused("the cluster has refused its password");
+        }
+
+        var cluster = await FindAsync(settings.Id, _ending.Token)
+            ?? throw new AwsException(
+                "KMSInvalidStateException",
+                $"{record.Id} can't be used: CloudHSM cluster {settings.Id} is not found. Restore it from a backup, disconnect the key store, give it the id of the new cluster, and connect it again."
+            );
+        return cluster.Hsms is { } hsms
+            ? new ClusterKeyStore(KmsUserLogin.Keep(hsms, settings.Password), IsOutdatedAsync, NoteRefusalAsync)
+            : throw KmsErrors.Unavailable($"no HSM of {settings.Id} serves");
+
+        async Task<bool> IsOutdatedAsync()
+        {
+            await records.LookAsync();
+            return records.State.Store(record.Place)?.Cluster is not { } now || (now with { IsRefused = null }) != settings;
+        }
+
+        // If this fails, the connection stays and does not repeat the password. Its next refusal tries this again.
+        async Task NoteRefusalAsync() =>
+            await (
+                (Task)
+                    records.ChangeAsync(
+                        set =>
+                        {
+                            if (set.Store(record.Place) is { State: KeyStoreRecord.Connected } now && IsSame(record, now))
+                            {
+                                set.Put(now with { Cluster = settings with { IsRefused = true } });
+                            }
+
+                            return true;
+                        },
+                        _ending.Token
+                    )
+            ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}

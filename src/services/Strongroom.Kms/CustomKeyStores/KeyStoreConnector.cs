@@ -1,0 +1,200 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>
+/// Connects custom key stores in the background, because this can take seconds, and checks the connected stores. If a server stops
+/// while it connects a store, it continues when it starts again. If servers share the records, another server continues instead.
+/// </summary>
+internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections stores, ICustomerClusters clusters, ILogger log) : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    // If the server that was asked to connect a store has not done it within this time, another server does it.
+    private static readonly TimeSpan OthersAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(5);
+
+    // AWS KMS asks proxies every few minutes too. The request also keeps a connection open for the next one. In a cluster, the check
+    // shows whether kmsuser has got another password.
+    private static readonly TimeSpan HealthEvery = TimeSpan.FromMinutes(2);
+
+    private readonly ConcurrentDictionary<KeyName, bool> _asked = new();
+
+    // Failed attempts whose result could not be written. A later attempt writes the result, and does not repeat a wrong password.
+    private readonly ConcurrentDictionary<KeyName, (ClusterStoreSettings? Settings, Exception Failure)> _unwritten = new();
+    private readonly SemaphoreSlim _wake = new(0);
+
+    /// <summary>Connects a store. Its record must already say that it is being connected.</summary>
+    public void Connect(KeyName store)
+    {
+        _unwritten.TryRemove(store, out _);
+        _asked[store] = true;
+        _wake.Release();
+    }
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        Dictionary<KeyName, (Task Work, long Until)> connecting = [];
+        Dictionary<KeyName, (Task Work, long Until)> checking = [];
+        while (!stop.IsCancellationRequested)
+        {
+            stores.CloseDisconnected();
+            Begin(
+                connecting,
+                KeyStoreRecord.Connecting,
+                store => _asked.TryRemove(store.Place, out _),
+                records.IsShared ? OthersAfter : TimeSpan.Zero,
+                records.IsShared ? OthersAfter : AgainAfter,
+                (store, isAsked) => ConnectAsync(store, isAsked || !records.IsShared, stop)
+            );
+            Begin(checking, KeyStoreRecord.Connected, _ => false, TimeSpan.Zero, HealthEvery, (store, _) => CheckAsync(store, stop));
+            await ((Task)_wake.WaitAsync(Interval, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await Task.WhenAll(connecting.Values.Concat(checking.Values).Select(one => one.Work));
+    }
+
+    public void Dispose() => _wake.Dispose();
+
+    // Starts work for each store in a state. If the work was requested, it starts at once. Otherwise it starts after the time 'first',
+    // and is repeated after the time 'again'. Each store has at most one such work at a time.
+    private void Begin(
+        Dictionary<KeyName, (Task Work, long Until)> all,
+        string state,
+        Func<KeyStoreRecord, bool> isAsked,
+        TimeSpan first,
+        TimeSpan again,
+        Func<KeyStoreRecord, bool, Task> work
+    )
+    {
+        var now = Environment.TickCount64;
+        KeyStoreRecord[] found = [.. records.State.Stores.Where(store => store.State == state)];
+        foreach (var gone in all.Keys.Except(found.Select(store => store.Place)).Where(store => all[store].Work.IsCompleted).ToArray())
+        {
+            all.Remove(gone);
+        }
+
+        foreach (var store in found)
+        {
+            if (!all.TryGetValue(store.Place, out var last))
+            {
+                all[store.Place] = last = (Task.CompletedTask, now + (long)first.TotalMilliseconds);
+            }
+
+            if (last.Work.IsCompleted && isAsked(store) is var asked && (asked || now >= last.Until))
+            {
+                all[store.Place] = (work(store, asked), now + (long)again.TotalMilliseconds);
+            }
+        }
+    }
+
+    private async Task ConnectAsync(KeyStoreRecord store, bool isOurs, CancellationToken cancel)
+    {
+        try
+        {
+            // The store of another server may be in a cluster of which this machine has no HSM.
+            if (!isOurs && store.Cluster is { } foreign && await clusters.FindAsync(foreign.Id, cancel) is null)
+            {
+                return;
+            }
+
+            await records.RequirePermission(cancel);
+            var failure =
+                _unwritten.TryGetValue(store.Place, out var earlier) && earlier.Settings == store.Cluster
+                    ? earlier.Failure
+                    : await TryConnectAsync(store, cancel);
+            if (failure is not null)
+            {
+                _unwritten[store.Place] = (store.Cluster, failure);
+                log.StoreFailed(store.Id, failure.Message);
+                await ChangeAsync(
+                    store,
+                    old => old with { State = KeyStoreRecord.Failed, Error = (failure as KeyStoreFailure)?.Code ?? KeyStoreFailure.Internal },
+                    cancel
+                );
+                _unwritten.TryRemove(store.Place, out _);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The store will be connected when this server starts again.
+        }
+        catch (Exception left) when (left is not OperationCanceledException)
+        {
+            // Usually, the records can't be written, or somebody has disconnected the store.
+            log.StoreLeft(store.Id, left.Message);
+        }
+    }
+
+    // Returns why the store can't be connected; null if it is connected now.
+    private async Task<Exception?> TryConnectAsync(KeyStoreRecord store, CancellationToken cancel)
+    {
+        try
+        {
+            var cluster = store.Cluster is { } settings
+                ? await KmsUserLogin.TakeOverAsync(clusters, settings, next => ChangeAsync(store, old => old with { Cluster = next }, cancel), cancel)
+                : null;
+            if (store.Proxy is { } proxy)
+            {
+                await ReachAsync(proxy, store.Region, cancel);
+            }
+
+            await ChangeAsync(store, old => old with { State = KeyStoreRecord.Connected, Cluster = cluster }, cancel);
+            return null;
+        }
+        catch (Exception failure) when (failure is not (AwsException or OperationCanceledException))
+        {
+            return failure;
+        }
+    }
+
+    private async Task ReachAsync(ProxySettings settings, string region, CancellationToken cancel)
+    {
+        using var proxy = stores.Proxy(settings, region);
+        try
+        {
+            await proxy.CheckHealthAsync(Guid.NewGuid().ToString(), "ConnectCustomKeyStore", cancel);
+        }
+        catch (ProxyRefusal refusal)
+        {
+            throw new KeyStoreFailure(refusal.Row.Connection, refusal.Message);
+        }
+    }
+
+    private async Task CheckAsync(KeyStoreRecord store, CancellationToken cancel)
+    {
+        try
+        {
+            var connected = await stores.OfAsync(store.Place, store.Id, cancel);
+            await connected.CheckHealthAsync(cancel);
+        }
+        catch (Exception failure) when (failure is not (AwsException or OperationCanceledException))
+        {
+            log.StoreNotHealthy(store.Id, failure.Message);
+        }
+        catch (Exception ended) when (ended is AwsException or OperationCanceledException)
+        {
+            // The store was disconnected meanwhile.
+        }
+    }
+
+    // Changes a store that is being connected, but only while it still has the settings with which the connection began.
+    private async Task ChangeAsync(KeyStoreRecord begun, Func<KeyStoreRecord, KeyStoreRecord> change, CancellationToken cancel) =>
+        await records.ChangeAsync(
+            set =>
+            {
+                var now = set.Store(begun.Place) ?? throw KeyStoreOperations.NotFound(begun.Id);
+                set.Put(
+                    now.State == KeyStoreRecord.Connecting
+                    && now.Proxy == begun.Proxy
+                    && now.Cluster?.Id == begun.Cluster?.Id
+                    && now.Cluster?.Password == begun.Cluster?.Password
+                        ? change(now)
+                        : throw KeyStoreOperations.State(now, "is connected by somebody else, or no more")
+                );
+                return true;
+            },
+            cancel
+        );
+}

@@ -1,0 +1,104 @@
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>New keys of custom key stores: checks whether a store can have them, and creates them.</summary>
+internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState, KeyChange changes, KeyStoreConnections connections, TimeProvider time)
+{
+    /// <summary>The maximum time to create a key. No client waits longer. An unfinished key is deleted afterwards.</summary>
+    public static readonly TimeSpan MadeWithin = TimeSpan.FromHours(1);
+
+    /// <summary>Returns the key as it will be stored. If the request names a store, the key belongs to it.</summary>
+    /// <exception cref="AwsException">The store can't have such a key, or is not ready.</exception>
+    public KeyRecord Check(AwsCall call, KeyRecord key)
+    {
+        var (named, external) = (call.Input.OptionalText("CustomKeyStoreId"), call.Input.OptionalText("XksKeyId"));
+        if (key.Origin is KeyRecord.FromKms or KeyRecord.Imported)
+        {
+            return named is null && external is null
+                ? key
+                : throw KmsErrors.Invalid(
+                    $"A key of origin {key.Origin} can't be in a custom key store: its origin is {KeyRecord.InCluster} or {KeyRecord.BehindProxy}."
+                );
+        }
+
+        var store = KeyStoreOperations.Find(kmsState, call, named ?? throw KmsErrors.Invalid($"CustomKeyStoreId is required for keys of origin {key.Origin}."));
+        if (store.Type != key.Origin)
+        {
+            throw KmsErrors.Invalid($"Custom key store {store.Id} has keys of origin {store.Type}, not {key.Origin}.");
+        }
+
+        if (key.Spec != KeyKinds.Symmetric || key.IsMultiRegion)
+        {
+            throw KmsErrors.Unsupported("Custom key stores support only single-Region symmetric encryption keys.");
+        }
+
+        if (store.State != KeyStoreRecord.Connected)
+        {
+            throw KeyStoreOperations.State(store, "must be connected");
+        }
+
+        if (store.Proxy is null != external is null)
+        {
+            throw KmsErrors.Invalid(
+                external is null ? $"XksKeyId is required for keys of origin {key.Origin}." : $"XksKeyId is not for keys of origin {key.Origin}."
+            );
+        }
+
+        key = key with { Store = store.Id, ExternalKey = external };
+        CheckUnique(kmsState, key);
+        return key;
+    }
+
+    /// <summary>Creates a key that <see cref="Check"/> has accepted.</summary>
+    public async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, CancellationToken cancel)
+    {
+        var store = await connections.OfNewKeyAsync(key, cancel);
+        return key.Origin == KeyRecord.InCluster
+            ? await MakeInClusterAsync(call, store, key, cancel)
+            : await AddAsync(key with { Materials = [await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel)] }, cancel);
+    }
+
+    // Without a record, nobody would know about the key in the customer's cluster. So the record is written first, with a deletion date.
+    // The date is removed when the key exists.
+    // If that does not happen, the background work deletes both the record and the key.
+    private async Task<KeyRecord> MakeInClusterAsync(AwsCall call, IKeyStore store, KeyRecord key, CancellationToken cancel)
+    {
+        key = await AddAsync(key with { Materials = [ClusterKeyStore.NewMaterial(key)], DeletionWait = 0, Deletion = time.GetUtcNow() + MadeWithin }, cancel);
+        try
+        {
+            await store.BeginKeyAsync(call.RequestId, call.Caller.PrincipalArn, key, cancel);
+        }
+        catch (AwsException refusal) when (refusal.Code != KmsErrors.UnavailableCode)
+        {
+            // The cluster has answered, so it will not create the key later.
+            await changes.ChangeAsync(key.Name, KeyNeed.None, unmade => unmade with { Deletion = time.GetUtcNow() }, cancel);
+            throw;
+        }
+
+        return await changes.ChangeAsync(key.Name, KeyNeed.None, made => made with { DeletionWait = null, Deletion = null }, cancel);
+    }
+
+    private Task<KeyRecord> AddAsync(KeyRecord key, CancellationToken cancel) =>
+        records.ChangeInTurnAsync(
+            KeyStoreRecord.PathOf(new KeyName(key.Region, key.Store!)), // the deletion of the store uses the same turn, because it looks for the store's keys
+            set =>
+            {
+                if (set.Store(new KeyName(key.Region, key.Store!)) is null)
+                {
+                    throw KeyStoreOperations.NotFound(key.Store!);
+                }
+
+                CheckUnique(set.State, key);
+                set.Put(key);
+                return key;
+            },
+            cancel
+        );
+
+    private static void CheckUnique(KmsState state, KeyRecord key)
+    {
+        if (key.ExternalKey is not null && state.Keys.Any(other => other.Record.Store == key.Store && other.Record.ExternalKey == key.ExternalKey))
+        {
+            throw new AwsException("XksKeyAlreadyInUseException", $"The external key {key.ExternalKey} belongs to another KMS key of {key.Store}.");
+        }
+    }
+}

@@ -1,0 +1,173 @@
+using Strongroom.Files;
+
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>DescribeCustomKeyStores, ConnectCustomKeyStore, DisconnectCustomKeyStore and DeleteCustomKeyStore.</summary>
+internal sealed class KeyStoreOperations(
+    RecordStore records,
+    KmsState kmsState,
+    KeyStoreConnections connections,
+    KeyStoreConnector connector,
+    PassedTime passed
+)
+{
+    public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require("kms:DescribeCustomKeyStores", "*");
+        var (id, name) = (call.Input.OptionalText("CustomKeyStoreId"), call.Input.OptionalText("CustomKeyStoreName"));
+        if (id is not null && name is not null)
+        {
+            throw KmsErrors.Invalid("You can specify either CustomKeyStoreId or CustomKeyStoreName, but not both.");
+        }
+
+        KeyStoreRecord[] found =
+        [
+            .. kmsState
+                .Stores.Where(store =>
+                    store.Region == call.Region
+                    && store.Account == call.Caller.AccountId
+                    && (id is null || store.Id == id)
+                    && (name is null || store.Name == name)
+                )
+                .OrderBy(store => store.Id, StringComparer.Ordinal),
+        ];
+        return (id ?? name) is { } wanted && found.Length == 0
+            ? throw NotFound(wanted)
+            : Task.FromResult(Paging.Of(call, "CustomKeyStores", 1000, found, store => store.Id, Document));
+    }
+
+    public async Task<JsonObject> ConnectAsync(AwsCall call, CancellationToken cancel)
+    {
+        var store = Require(kmsState, call);
+
+        // A store that is connected or being connected remains so.
+        var isAsked = await ChangeAsync(
+            store,
+            old =>
+                old.State switch
+                {
+                    KeyStoreRecord.Disconnected => old with { State = KeyStoreRecord.Connecting, Error = null },
+                    KeyStoreRecord.Failed => throw State(old, "must be disconnected before it can be connected"),
+                    _ => old,
+                },
+            cancel
+        );
+        if (isAsked)
+        {
+            connector.Connect(store.Place);
+        }
+
+        return [];
+    }
+
+    public async Task<JsonObject> DisconnectAsync(AwsCall call, CancellationToken cancel)
+    {
+        var store = Require(kmsState, call);
+        await ChangeAsync(
+            store,
+            old =>
+                old.State != KeyStoreRecord.Disconnected
+                    ? old with
+                    {
+                        State = KeyStoreRecord.Disconnected,
+                        Error = null,
+                    }
+                    : throw State(old, "is disconnected already"),
+            cancel
+        );
+        connections.CloseDisconnected();
+        return [];
+    }
+
+    public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
+    {
+        var store = Require(kmsState, call);
+        await records.ChangeInTurnAsync(
+            store.Path,
+            set =>
+            {
+                var old = set.Store(store.Place) ?? throw NotFound(store.Id);
+                if (old.State is not (KeyStoreRecord.Disconnected or KeyStoreRecord.Failed))
+                {
+                    throw State(old, "must be disconnected before it can be deleted");
+                }
+
+                // Keys whose waiting period is over are ignored. They may be waiting for a connection that there will never be.
+                if (set.State.Keys.Any(key => key.Record.Store == old.Id && key.Record.Region == old.Region && !KeyDeletion.IsOver(key.Record, passed)))
+                {
+                    throw new AwsException(
+                        "CustomKeyStoreHasCMKsException",
+                        $"Custom key store {old.Id} has KMS keys. Schedule their deletion, and wait until they are deleted."
+                    );
+                }
+
+                set.Delete(old.Path);
+                return true;
+            },
+            cancel
+        );
+        return [];
+    }
+
+    /// <summary>Returns the store that a request names, if the caller has permission for the operation.</summary>
+    public static KeyStoreRecord Require(KmsState state, AwsCall call)
+    {
+        call.Rights.Require($"kms:{call.Operation}", "*");
+        return Find(state, call, call.Input.Text("CustomKeyStoreId"));
+    }
+
+    /// <exception cref="AwsException">The caller's account has no such store.</exception>
+    public static KeyStoreRecord Find(KmsState state, AwsCall call, string id) =>
+        state.Store(new KeyName(call.Region, id)) is { } store && store.Account == call.Caller.AccountId ? store : throw NotFound(id);
+
+    public static AwsException NotFound(string store) => new("CustomKeyStoreNotFoundException", $"Custom key store {store} is not found.");
+
+    public static AwsException State(KeyStoreRecord store, string reason) =>
+        new("CustomKeyStoreInvalidStateException", $"Custom key store {store.Id} {reason}: it is {store.State}.");
+
+    // Returns false if there was nothing to change.
+    private Task<bool> ChangeAsync(KeyStoreRecord store, Func<KeyStoreRecord, KeyStoreRecord> change, CancellationToken cancel) =>
+        records.ChangeAsync(
+            set =>
+            {
+                var old = set.Store(store.Place) ?? throw NotFound(store.Id);
+                var changed = change(old);
+                if (changed == old)
+                {
+                    return false;
+                }
+
+                set.Put(changed);
+                return true;
+            },
+            cancel
+        );
+
+    private static JsonObject Document(KeyStoreRecord store) =>
+        Members.Compact(
+            new JsonObject
+            {
+                ["CustomKeyStoreId"] = store.Id,
+                ["CustomKeyStoreName"] = store.Name,
+                ["CloudHsmClusterId"] = store.Cluster?.Id,
+                ["TrustAnchorCertificate"] = store.Cluster?.TrustAnchor,
+                ["ConnectionState"] = store.State,
+                ["ConnectionErrorCode"] = store.Error,
+                ["CreationDate"] = Members.Seconds(store.Created),
+                ["CustomKeyStoreType"] = store.Type,
+                ["XksProxyConfiguration"] = store.Proxy is not { } proxy
+                    ? null
+                    : Members.Compact(
+                        new JsonObject
+                        {
+                            ["Connectivity"] = proxy.Connectivity,
+                            ["AccessKeyId"] = proxy.AccessKeyId,
+                            ["UriEndpoint"] = proxy.Endpoint,
+                            ["UriPath"] = proxy.Path,
+                            ["VpcEndpointServiceName"] = proxy.VpcService,
+                            ["VpcEndpointServiceOwner"] = proxy.VpcOwner,
+                        }
+                    ),
+            }
+        );
+}

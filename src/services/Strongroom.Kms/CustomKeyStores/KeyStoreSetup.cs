@@ -1,0 +1,274 @@
+using System.Security.Cryptography;
+
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>CreateCustomKeyStore and UpdateCustomKeyStore. Both check the cluster or proxy before they store anything.</summary>
+internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyStoreConnections connections, TimeProvider time)
+{
+    private const int MaxStores = 10;
+    private const string InCluster = "AWS_CLOUDHSM";
+
+    // Two stores that are created at the same moment must not get the same name, cluster or proxy.
+    private const string Turn = "stores";
+    private static readonly string[] OfCluster = ["CloudHsmClusterId", "TrustAnchorCertificate", "KeyStorePassword"];
+    private static readonly string[] OfProxy = ["XksProxyConnectivity", "XksProxyUriEndpoint", "XksProxyUriPath", "XksProxyAuthenticationCredential"];
+    private static readonly string[] OfService = ["XksProxyVpcEndpointServiceName", "XksProxyVpcEndpointServiceOwner"];
+
+    public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require("kms:CreateCustomKeyStore", "*");
+        var type = call.Input.OptionalText("CustomKeyStoreType") ?? InCluster;
+        CheckMembers(call, type, type == InCluster ? OfCluster : OfProxy);
+        var store = new KeyStoreRecord(
+            call.Caller.AccountId,
+            call.Region,
+            $"cks-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(9))[..17]}",
+            call.Input.Text("CustomKeyStoreName"),
+            time.GetUtcNow()
+        );
+        store =
+            type == InCluster
+                ? store with
+                {
+                    Cluster = await ReadClusterAsync(
+                        call.Input.Text("CloudHsmClusterId"),
+                        call.Input.Text("TrustAnchorCertificate"),
+                        call.Input.Text("KeyStorePassword"),
+                        cancel
+                    ),
+                }
+                : store with
+                {
+                    Proxy = await CheckedAsync(call, ReadProxy(call, null), KeyStoreRecord.Disconnected, cancel),
+                };
+        var id = await records.ChangeInTurnAsync(
+            Turn,
+            set =>
+            {
+                // A client that got no answer repeats its request. It gets the store that exists already.
+                if (
+                    set.State.Stores.FirstOrDefault(other => IsBeside(other, store) && other == store with { Id = other.Id, Created = other.Created }) is
+                    { } same
+                )
+                {
+                    return same.Id;
+                }
+
+                CheckUnique(set.State, store);
+                if (set.State.Stores.Count(other => IsBeside(other, store)) >= MaxStores)
+                {
+                    throw KmsErrors.Limit($"An account has at most {MaxStores} custom key stores in a region.");
+                }
+
+                set.Put(store);
+                return store.Id;
+            },
+            cancel
+        );
+        return new JsonObject { ["CustomKeyStoreId"] = id };
+    }
+
+    public async Task<JsonObject> UpdateAsync(AwsCall call, CancellationToken cancel)
+    {
+        var store = KeyStoreOperations.Require(kmsState, call);
+        CheckMembers(call, store.Type, []);
+        var changed = store with { Name = call.Input.OptionalText("NewCustomKeyStoreName") ?? store.Name };
+        var needsDisconnection = OfCluster.Any(call.Input.ContainsKey);
+        RequireState(store, needsDisconnection);
+        if (store.Cluster is { } cluster && needsDisconnection)
+        {
+            var found = await FindAsync(call.Input.OptionalText("CloudHsmClusterId") ?? cluster.Id, cancel);
+            changed = changed with
+            {
+                Cluster =
+                    found.Id != cluster.Id && found.Cluster.Lineage != cluster.Lineage
+                        ? throw new AwsException(
+                            "CloudHsmClusterNotRelatedException",
+                            $"CloudHSM cluster {found.Id} does not come from the same backup as {cluster.Id}, so it does not have the keys of this key store."
+                        )
+                        : cluster with
+                        {
+                            Id = found.Id,
+                            Lineage = found.Cluster.Lineage,
+                            Password = call.Input.OptionalText("KeyStorePassword") ?? cluster.Password,
+                        },
+            };
+        }
+        else if (store.Proxy is { } proxy && call.Input.Any(member => member.Key.StartsWith("XksProxy", StringComparison.Ordinal)))
+        {
+            var read = ReadProxy(call, proxy);
+            needsDisconnection =
+                read.Endpoint != proxy.Endpoint
+                || read.Connectivity != proxy.Connectivity
+                || read.VpcService != proxy.VpcService
+                || read.VpcOwner != proxy.VpcOwner;
+            RequireState(store, needsDisconnection);
+            changed = changed with { Proxy = await CheckedAsync(call, read, store.State, cancel) };
+        }
+
+        await records.ChangeInTurnAsync(
+            Turn,
+            set =>
+            {
+                var newest = set.Store(store.Place) ?? throw KeyStoreOperations.NotFound(store.Id);
+                RequireState(newest, needsDisconnection);
+
+                // Changes that a connection or another update has written meanwhile are kept.
+                var next = newest with
+                {
+                    Name = changed.Name == store.Name ? newest.Name : changed.Name,
+                    Cluster = changed.Cluster == store.Cluster ? newest.Cluster : changed.Cluster,
+                    Proxy = changed.Proxy == store.Proxy ? newest.Proxy : changed.Proxy,
+                };
+                CheckUnique(set.State, next);
+                set.Put(next);
+                return true;
+            },
+            cancel
+        );
+        return [];
+    }
+
+    private static void CheckMembers(AwsCall call, string type, string[] needed)
+    {
+        if (needed.FirstOrDefault(member => !call.Input.ContainsKey(member)) is { } missing)
+        {
+            throw KmsErrors.Invalid($"{missing} is required for a custom key store of type {type}.");
+        }
+
+        if ((type == InCluster ? OfProxy.Concat(OfService) : OfCluster).FirstOrDefault(call.Input.ContainsKey) is { } foreign)
+        {
+            throw KmsErrors.Invalid($"{foreign} is not for a custom key store of type {type}.");
+        }
+    }
+
+    // As in AWS, a connected store can get another name, proxy path and proxy credential. A store that has failed or is being connected can't change.
+    private static void RequireState(KeyStoreRecord store, bool needsDisconnection)
+    {
+        if (store.State != KeyStoreRecord.Disconnected && (needsDisconnection || store.State != KeyStoreRecord.Connected))
+        {
+            throw KeyStoreOperations.State(store, "must be disconnected before this can be changed");
+        }
+    }
+
+    private async Task<ClusterStoreSettings> ReadClusterAsync(string id, string trustAnchor, string password, CancellationToken cancel)
+    {
+        var (found, cluster) = await FindAsync(id, cancel);
+        return Plain(cluster.TrustAnchor) == Plain(trustAnchor)
+            ? new ClusterStoreSettings(found, cluster.Lineage, trustAnchor, password)
+            : throw new AwsException(
+                "IncorrectTrustAnchorException",
+                $"The trust anchor certificate is not the one that {id} was initialized with, customerCA.crt."
+            );
+    }
+
+    private async Task<(string Id, CustomerCluster Cluster)> FindAsync(string id, CancellationToken cancel)
+    {
+        var cluster = await connections.Clusters.FindAsync(id, cancel)
+            ?? throw new AwsException("CloudHsmClusterNotFoundException", $"CloudHSM cluster {id} is not found.");
+        if (!cluster.IsActive)
+        {
+            throw new AwsException("CloudHsmClusterNotActiveException", $"CloudHSM cluster {id} is not active: initialize and activate it first.");
+        }
+
+        KeyStoreConnections.RequireZones(id, cluster);
+        return (id, cluster);
+    }
+
+    private static ProxySettings ReadProxy(AwsCall call, ProxySettings? old)
+    {
+        var input = call.Input;
+        var credential = input["XksProxyAuthenticationCredential"]?.AsObject();
+        var connectivity = input.OptionalText("XksProxyConnectivity") ?? old!.Connectivity;
+        var (service, owner) = (
+            input.OptionalText("XksProxyVpcEndpointServiceName") ?? old?.VpcService,
+            input.OptionalText("XksProxyVpcEndpointServiceOwner") ?? old?.VpcOwner ?? call.Caller.AccountId
+        );
+        var isPublic = connectivity == "PUBLIC_ENDPOINT";
+        if (!isPublic && service is null)
+        {
+            throw KmsErrors.Invalid("XksProxyVpcEndpointServiceName is required for the connectivity VPC_ENDPOINT_SERVICE.");
+        }
+
+        return new ProxySettings(
+            input.OptionalText("XksProxyUriEndpoint") ?? old!.Endpoint,
+            input.OptionalText("XksProxyUriPath") ?? old!.Path,
+            credential?.Text("AccessKeyId") ?? old!.AccessKeyId,
+            credential?.Text("RawSecretAccessKey") ?? old!.Secret,
+            connectivity,
+            isPublic ? null : service,
+            isPublic ? null : owner
+        )
+        {
+            IsUnlogged = credential is null || credential.Text("RawSecretAccessKey") == old?.Secret ? old!.IsUnlogged : true,
+        };
+    }
+
+    // As in AWS, a proxy behind a VPC endpoint service is contacted only when ConnectCustomKeyStore is called, or later.
+    private async Task<ProxySettings> CheckedAsync(AwsCall call, ProxySettings settings, string state, CancellationToken cancel)
+    {
+        if (settings.VpcService is not null && state != KeyStoreRecord.Connected)
+        {
+            return settings;
+        }
+
+        using var proxy = connections.Proxy(settings, call.Region);
+        try
+        {
+            await proxy.CheckHealthAsync(call.RequestId, call.Operation, cancel);
+            return settings;
+        }
+        catch (ProxyRefusal refusal)
+        {
+            throw new AwsException(refusal.Row.Setup, refusal.Row.Text);
+        }
+    }
+
+    private static void CheckUnique(KmsState state, KeyStoreRecord store)
+    {
+        KeyStoreRecord[] others = [.. state.Stores.Where(other => other.Id != store.Id && IsBeside(other, store))];
+        if (others.Any(other => other.Name == store.Name))
+        {
+            throw new AwsException("CustomKeyStoreNameInUseException", $"A custom key store with the name {store.Name} already exists.");
+        }
+
+        if (store.Cluster is { } cluster && others.Any(other => other.Cluster is { } taken && (taken.Id == cluster.Id || taken.Lineage == cluster.Lineage)))
+        {
+            throw new AwsException(
+                "CloudHsmClusterInUseException",
+                $"CloudHSM cluster {cluster.Id}, or one that comes from the same backup, belongs to another custom key store."
+            );
+        }
+
+        if (store.Proxy is { } proxy)
+        {
+            CheckUnique(proxy, [.. others.Select(other => other.Proxy).OfType<ProxySettings>()]);
+        }
+    }
+
+    private static void CheckUnique(ProxySettings proxy, ProxySettings[] others)
+    {
+        if (Array.Exists(others, other => other.Endpoint == proxy.Endpoint && other.Path == proxy.Path))
+        {
+            throw new AwsException("XksProxyUriInUseException", $"{proxy.Endpoint}{proxy.Path} belongs to another custom key store.");
+        }
+
+        // Several key stores can share a public endpoint if their paths differ. But only one key store can use a VPC endpoint service and its DNS name.
+        if (Array.Exists(others, other => other.Endpoint == proxy.Endpoint && (other.VpcService ?? proxy.VpcService) is not null))
+        {
+            throw new AwsException(
+                "XksProxyUriEndpointInUseException",
+                $"{proxy.Endpoint} belongs to another custom key store, and one of them is behind a VPC endpoint service."
+            );
+        }
+
+        if (proxy.VpcService is not null && Array.Exists(others, other => other.VpcService == proxy.VpcService))
+        {
+            throw new AwsException("XksProxyVpcEndpointServiceInUseException", $"{proxy.VpcService} belongs to another custom key store.");
+        }
+    }
+
+    private static bool IsBeside(KeyStoreRecord one, KeyStoreRecord other) => one.Region == other.Region && one.Account == other.Account;
+
+    private static string Plain(string pem) => string.Concat(pem.Where(letter => !char.IsWhiteSpace(letter)));
+}

@@ -1,0 +1,121 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>Logs the KMS in to a customer's cluster, and gives kmsuser a new password that only the KMS knows.</summary>
+internal static class KmsUserLogin
+{
+    private const string Application = "strongroom-kms";
+    private const int PasswordLength = 32;
+
+    // HSMs answer within milliseconds. If none answers, clients must get the error before they give up. AWS's clients give up after a minute.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
+
+    /// <summary>Returns a login that lasts as long as the store is connected.</summary>
+    public static StandingLogin Keep(HsmClientOptions hsms, string password) =>
+        new(Client(hsms), ClusterKeyStore.User, Encoding.UTF8.GetBytes(password)) { UsesOwnKeysOnly = true };
+
+    /// <summary>Gives kmsuser a new password. If an earlier change was interrupted, this method completes it.</summary>
+    /// <param name="keep">Stores the new password before kmsuser gets it. The password is durable when this completes.</param>
+    /// <returns>The settings with the current password of kmsuser.</returns>
+    /// <exception cref="KeyStoreFailure">The store can't be connected.</exception>
+    public static async Task<ClusterStoreSettings> TakeOverAsync(
+        ICustomerClusters clusters,
+        ClusterStoreSettings settings,
+        Func<ClusterStoreSettings, Task> keep,
+        CancellationToken cancel
+    )
+    {
+        var cluster = await clusters.FindAsync(settings.Id, cancel) ?? throw new KeyStoreFailure("CLUSTER_NOT_FOUND", $"there is no cluster {settings.Id}");
+        if (cluster is not { IsActive: true, Zones.Length: > 0, Hsms: { } hsms })
+        {
+            throw new KeyStoreFailure("INSUFFICIENT_CLOUDHSM_HSMS", $"no HSM of {settings.Id} serves");
+        }
+
+        try
+        {
+            await using var client = Client(hsms);
+            var next = settings.NextPassword;
+            if (next is null || !await LogInAsync(client, next, cancel))
+            {
+                if (!await LogInAsync(client, settings.Password, cancel))
+                {
+                    throw await ExplainAsync(client, settings.Id, cancel);
+                }
+
+                if (next is null)
+                {
+                    next = RandomNumberGenerator.GetString("abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789", PasswordLength);
+                    await keep(settings with { NextPassword = next });
+                }
+
+                await client.ChangePasswordAsync(ClusterKeyStore.User, Role.CryptoUser, Encoding.UTF8.GetBytes(next), cancel);
+            }
+
+            return settings with
+            {
+                Lineage = cluster.Lineage,
+                Password = next,
+                NextPassword = null,
+                IsRefused = null,
+            };
+        }
+        catch (HsmNotTrustedException foreign)
+        {
+            throw new KeyStoreFailure("CLUSTER_NOT_FOUND", foreign.Message);
+        }
+        catch (HsmUnreachableException unreachable)
+        {
+            throw new KeyStoreFailure("NETWORK_ERRORS", unreachable.IsCertificateRefused ? CertificateRefused(unreachable) : unreachable.Message);
+        }
+    }
+
+    /// <summary>Returns the cause and the remedy for a cluster that refuses the KMS's client certificate.</summary>
+    public static string CertificateRefused(HsmUnreachableException refusal) =>
+        $"{refusal.Message}. Name such a certificate in kms.json as cluster_client_certificate, and its key as cluster_client_key.";
+
+    internal static HsmClientOptions Options(HsmClientOptions hsms) =>
+        hsms with
+        {
+            Application = Application,
+            StopsWhenCertificateIsRefused = true,
+            ReachWithin = Shorter(hsms.ReachWithin),
+            AnswerWithin = Shorter(hsms.AnswerWithin),
+        };
+
+    private static HsmClient Client(HsmClientOptions hsms) => new(Options(hsms));
+
+    private static TimeSpan Shorter(TimeSpan time) => time < MaxWait ? time : MaxWait;
+
+    // Returns false if the cluster refuses the login.
+    private static async Task<bool> LogInAsync(HsmClient client, string password, CancellationToken cancel)
+    {
+        try
+        {
+            await client.LoginAsync(UserType.User, ClusterKeyStore.User, Encoding.UTF8.GetBytes(password), cancel);
+            return true;
+        }
+        catch (HsmRefusedException)
+        {
+            return false;
+        }
+    }
+
+    private static async Task<KeyStoreFailure> ExplainAsync(HsmClient client, string cluster, CancellationToken cancel)
+    {
+        var users = await client.ListUsersAsync(cancel);
+        return Array.Find([.. users], user => user.Name == ClusterKeyStore.User && user.Role == (ulong)Role.CryptoUser) switch
+        {
+            { Name: null } => new KeyStoreFailure("USER_NOT_FOUND", $"{cluster} has no crypto user {ClusterKeyStore.User}"),
+            { Locked: true } => new KeyStoreFailure("USER_LOCKED_OUT", $"{ClusterKeyStore.User} of {cluster} is locked after five wrong passwords"),
+            { MultiFactor: true } => new KeyStoreFailure(
+                "INVALID_CREDENTIALS",
+                $"{ClusterKeyStore.User} of {cluster} has a second factor, and the KMS can log in only with a password"
+            ),
+            _ => new KeyStoreFailure("INVALID_CREDENTIALS", $"{ClusterKeyStore.User} of {cluster} has another password"),
+        };
+    }
+}

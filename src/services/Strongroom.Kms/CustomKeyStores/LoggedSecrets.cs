@@ -1,0 +1,19 @@
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>
+/// Credentials of proxies that an earlier release wrote to the log of calls. The log can't be changed, so the operator must replace the credentials.
+/// </summary>
+internal static class LoggedSecrets
+{
+    /// <summary>Returns advice for the operator; null if there is nothing to do.</summary>
+    public static string? Advise(IEnumerable<KeyStoreRecord> stores)
+    {
+        string[] found =
+        [
+            .. stores.Where(store => store.Proxy is { IsUnlogged: false }).Select(store => $"{store.Id} ({store.Region})").Order(StringComparer.Ordinal),
+        ];
+        return found.Length == 0
+            ? null
+            : $"replace the proxy credential of {string.Join(", ", found)}, at the proxy and with `aws kms update-custom-key-store`: an earlier release wrote it into the log of calls";
+    }
+}

@@ -1,0 +1,208 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.CryptoOperations;
+
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>
+/// Keys that never leave an external key manager, which is behind an external key store proxy. Data is encrypted twice: first with a
+/// key of the KMS's own HSMs, and then with the external key. So neither side can read it without the other.
+/// </summary>
+internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
+{
+    private const int TagSize = 16;
+
+    // An IV has 12 or 16 bytes, and the metadata have at most 20 bytes. So one byte is enough for each length.
+    private const int MaxPart = 20;
+
+    // This is also the lifetime of a connection. Afterwards the certificates are read again for the next connection, because they may have been renewed.
+    private static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
+    private readonly long _opened = Stopwatch.GetTimestamp();
+    private volatile bool _isRefused;
+
+    public bool IsLost => _isRefused || Stopwatch.GetElapsedTime(_opened) > Lifetime;
+
+    public async Task<Material> BeginKeyAsync(string request, string caller, KeyRecord key, CancellationToken cancel)
+    {
+        JsonObject known;
+        try
+        {
+            known = await proxy.AskAsync(
+                key.ExternalKey!,
+                "metadata",
+                new JsonObject { ["requestMetadata"] = Metadata(request, caller, "CreateKey", null) },
+                cancel
+            );
+            if (known["keySpec"] is null || known["keyUsage"] is not JsonArray || known["keyStatus"] is null)
+            {
+                throw new ProxyRefusal(ProxyRefusal.Malformed, "the key's metadata lack members");
+            }
+        }
+        catch (ProxyRefusal refusal)
+        {
+            throw new AwsException(refusal.Row.Creation, refusal.Row.Text);
+        }
+
+        string[] usages = [.. known["keyUsage"]!.AsArray().Select(usage => usage?.ToString() ?? "")];
+        return
+            known["keySpec"]?.ToString() == "AES_256" && usages.Contains("ENCRYPT") && usages.Contains("DECRYPT") && known["keyStatus"]?.ToString() == "ENABLED"
+            ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel)
+            : throw new AwsException(
+                "XksKeyInvalidConfigurationException",
+                $"The external key {key.ExternalKey} must be an enabled AES_256 key for encryption and decryption."
+            );
+    }
+
+    public async Task<ReadOnlyMemory<byte>> EncryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
+    {
+        var inner = await fleet.EncryptAsync(key, context, data, cancel);
+        var answer = await AskAsync(
+            key,
+            "encrypt",
+            context,
+            new JsonObject { ["plaintext"] = Convert.ToBase64String(inner.Span), ["ciphertextDataIntegrityValueAlgorithm"] = "SHA_256" },
+            cancel
+        );
+        var (ciphertext, iv, tag, metadata) = (
+            Bytes(key, answer, "ciphertext"),
+            Bytes(key, answer, "initializationVector"),
+            Bytes(key, answer, "authenticationTag"),
+            answer["ciphertextMetadata"] is not null ? Bytes(key, answer, "ciphertextMetadata") : []
+        );
+        var whole = SHA256.HashData([.. context, .. metadata, .. iv, .. ciphertext, .. tag]);
+        return
+            iv.Length is 12 or 16
+            && ciphertext.Length == inner.Length
+            && tag.Length == TagSize
+            && metadata.Length <= MaxPart
+            && CryptographicOperations.FixedTimeEquals(whole, Bytes(key, answer, "ciphertextDataIntegrityValue"))
+            ? (byte[])
+                [
+                    .. CiphertextName.Write(CiphertextName.BehindProxy, key.Key.Id, key.Material.Id),
+                    (byte)iv.Length,
+                    .. iv,
+                    (byte)metadata.Length,
+                    .. metadata,
+                    .. tag,
+                    .. ciphertext,
+                ]
+            : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "a part of the ciphertext has a wrong length, or its integrity value is wrong"));
+    }
+
+    public async Task<ReadOnlyMemory<byte>> DecryptAsync(KeyFleet.Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel)
+    {
+        var rest = ciphertext[CiphertextName.Size..];
+        if (Take(ref rest, Length(ref rest)) is not { } iv || Take(ref rest, Length(ref rest)) is not { } metadata || Take(ref rest, TagSize) is not { } tag)
+        {
+            throw KmsErrors.InvalidCiphertext;
+        }
+
+        var request = new JsonObject
+        {
+            ["ciphertext"] = Convert.ToBase64String(rest.Span),
+            ["initializationVector"] = Convert.ToBase64String(iv.Span),
+            ["authenticationTag"] = Convert.ToBase64String(tag.Span),
+        };
+        if (metadata.Length > 0)
+        {
+            request["ciphertextMetadata"] = Convert.ToBase64String(metadata.Span);
+        }
+
+        var inner = Bytes(key, await AskAsync(key, "decrypt", context, request, cancel), "plaintext");
+        return inner.Length == rest.Length
+            ? await fleet.DecryptAsync(key, context, inner, cancel)
+            : throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, "the plaintext does not have the length of the ciphertext"));
+    }
+
+    public Task<ReadOnlyMemory<byte>> DrawAsync(int length, CancellationToken cancel) =>
+        throw KmsErrors.Unsupported("An external key store can't generate random bytes.");
+
+    /// <summary>Does nothing, because the external key belongs to its owner.</summary>
+    public Task EndKeyAsync(KeyRecord key, CancellationToken cancel) => Task.CompletedTask;
+
+    /// <exception cref="ProxyRefusal">The proxy is not healthy.</exception>
+    public async Task CheckHealthAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await proxy.CheckHealthAsync(Guid.NewGuid().ToString(), "KmsHealthCheck", cancel);
+        }
+        catch (ProxyRefusal)
+        {
+            _isRefused = true;
+            throw;
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        proxy.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    private async Task<JsonObject> AskAsync(KeyFleet.Sealed key, string operation, byte[] context, JsonObject request, CancellationToken cancel)
+    {
+        request["requestMetadata"] = Metadata(key.Call.RequestId, key.Call.Caller.PrincipalArn, key.Call.Operation, key.Key.Arn);
+        request["encryptionAlgorithm"] = "AES_GCM";
+        if (context.Length > 0)
+        {
+            request["additionalAuthenticatedData"] = Convert.ToBase64String(context);
+        }
+
+        try
+        {
+            return await proxy.AskAsync(key.Key.ExternalKey!, operation, request, cancel);
+        }
+        catch (ProxyRefusal refusal)
+        {
+            throw Refusal(key, refusal);
+        }
+    }
+
+    private static JsonObject Metadata(string request, string caller, string operation, string? key)
+    {
+        var metadata = new JsonObject
+        {
+            ["awsPrincipalArn"] = caller,
+            ["kmsOperation"] = operation,
+            ["kmsRequestId"] = request,
+        };
+        if (key is not null)
+        {
+            metadata["kmsKeyArn"] = key;
+        }
+
+        return metadata;
+    }
+
+    private static byte[] Bytes(KeyFleet.Sealed key, JsonObject answer, string member)
+    {
+        try
+        {
+            return answer[member] is JsonValue value && value.TryGetValue(out string? text) ? Convert.FromBase64String(text) : throw new FormatException();
+        }
+        catch (FormatException)
+        {
+            throw Refusal(key, new ProxyRefusal(ProxyRefusal.Malformed, $"{member} is missing or not base64"));
+        }
+    }
+
+    private static AwsException Refusal(KeyFleet.Sealed key, ProxyRefusal refusal) =>
+        new("KMSInvalidStateException", $"{key.Key.Arn} can't be used: {refusal.Row.Text}");
+
+    private static int Length(ref ReadOnlyMemory<byte> rest) => Take(ref rest, 1) is { } length ? length.Span[0] : -1;
+
+    // Returns null if fewer bytes are left.
+    private static ReadOnlyMemory<byte>? Take(ref ReadOnlyMemory<byte> rest, int length)
+    {
+        if (length < 0 || length > rest.Length)
+        {
+            return null;
+        }
+
+        var taken = rest[..length];
+        rest = rest[length..];
+        return taken;
+    }
+}

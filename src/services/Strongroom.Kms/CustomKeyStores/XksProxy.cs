@@ -1,0 +1,95 @@
+using System.Net;
+using System.Security.Authentication;
+using System.Text.Json;
+using Strongroom.Files;
+
+namespace Strongroom.Kms.CustomKeyStores;
+
+/// <summary>Sends requests to an external key store proxy, as AWS's specification for such proxies defines them.</summary>
+internal sealed class XksProxy : IDisposable
+{
+    private const string Service = "kms-xks-proxy";
+    private const int MaxAnswerLength = 32 * 1024;
+
+    private readonly ProxySettings _settings;
+    private readonly string _region;
+    private readonly HttpClient _http;
+
+    public XksProxy(ProxySettings settings, string region, ProxyNetwork network)
+    {
+        (_settings, _region) = (settings, region);
+        _http = new HttpClient(network.CreateHandler()) { Timeout = network.AnswerWithin, MaxResponseContentBufferSize = MaxAnswerLength };
+    }
+
+    /// <exception cref="ProxyRefusal">The proxy is not healthy, or is not what the settings say.</exception>
+    public async Task CheckHealthAsync(string request, string operation, CancellationToken cancel)
+    {
+        var answer = await AskAsync(
+            "health",
+            new JsonObject
+            {
+                ["requestMetadata"] = new JsonObject { ["kmsRequestId"] = request, ["kmsOperation"] = operation },
+            },
+            cancel
+        );
+        if (answer["ekmFleetDetails"] is not JsonArray { Count: > 0 } fleet || answer["xksProxyFleetSize"] is null)
+        {
+            throw new ProxyRefusal(ProxyRefusal.Malformed, "the health status lacks members");
+        }
+
+        if (fleet.All(one => one?["healthStatus"]?.ToString() == "UNAVAILABLE"))
+        {
+            throw new ProxyRefusal(ProxyRefusal.Unreachable, "the external key manager is not available");
+        }
+    }
+
+    /// <summary>Sends a request about one key.</summary>
+    /// <param name="key">The id of the external key.</param>
+    /// <param name="operation">The operation: metadata, encrypt or decrypt.</param>
+    /// <exception cref="ProxyRefusal">The proxy refuses, or does not give a valid answer.</exception>
+    public Task<JsonObject> AskAsync(string key, string operation, JsonObject body, CancellationToken cancel) =>
+        AskAsync($"keys/{key}/{operation}", body, cancel);
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<JsonObject> AskAsync(string path, JsonObject body, CancellationToken cancel)
+    {
+        var target = new Uri($"{_settings.Endpoint}{_settings.Path}/{path}");
+        using var request = new RequestSigner(_settings.AccessKeyId, _settings.Secret, _region, Service).Post(
+            target,
+            JsonText.Bytes(body),
+            DateTimeOffset.UtcNow
+        );
+        try
+        {
+            using var response = await _http.SendAsync(request, cancel);
+            var answer =
+                JsonNode.Parse(await response.Content.ReadAsByteArrayAsync(cancel), documentOptions: new JsonDocumentOptions { MaxDepth = 8 }) as JsonObject;
+            return response.StatusCode == HttpStatusCode.OK && answer is not null
+                ? answer
+                : throw new ProxyRefusal(
+                    answer?.OptionalText("errorName") ?? ProxyRefusal.Malformed,
+                    $"{target}: {(int)response.StatusCode} {answer?.OptionalText("errorMessage")}"
+                );
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new ProxyRefusal(ProxyRefusal.TimedOut, $"{target}: no answer within {_http.Timeout.TotalMilliseconds} ms");
+        }
+        catch (HttpRequestException foreign) when (foreign.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw new ProxyRefusal(ProxyRefusal.Malformed, $"{target}: {foreign.Message}");
+        }
+        catch (HttpRequestException failed)
+        {
+            throw new ProxyRefusal(
+                failed.InnerException is AuthenticationException ? ProxyRefusal.Tls : ProxyRefusal.Unreachable,
+                $"{target}: {failed.InnerException?.Message ?? failed.Message}"
+            );
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or FormatException)
+        {
+            throw new ProxyRefusal(ProxyRefusal.Malformed, $"{target}: {malformed.Message}");
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using Strongroom.Files;
+
+namespace Strongroom.Kms.HsmCalls;
+
+/// <summary>
+/// Asks the HSMs whether this server is still enrolled: before every change, and once a second. The HSMs can't enforce this themselves,
+/// because the KMS writes its records and uses custom key stores without them.
+/// </summary>
+/// <param name="isShared">Whether other servers read this server's records.</param>
+internal sealed class Enrolment(KeyFleet fleet, bool isShared)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    // A server with records of its own goes on without an answer, so that keys can be disabled while the HSMs are down.
+    private static readonly TimeSpan MaxWaitAlone = TimeSpan.FromSeconds(2);
+
+    private readonly TaskCompletionSource _withdrawn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when the HSMs have said that this server is not enrolled.</summary>
+    public Task Withdrawn => _withdrawn.Task;
+
+    /// <summary>Checks whether this server may change something now.</summary>
+    /// <exception cref="AwsException">It was withdrawn, or it shares its records and no HSM answers.</exception>
+    public async Task RequireAsync(CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(isShared ? Timeout.InfiniteTimeSpan : MaxWaitAlone);
+        try
+        {
+            await AskAsync(deadline.Token);
+        }
+        catch (Exception silent) when (!isShared && !cancel.IsCancellationRequested && silent is AwsException or OperationCanceledException) { }
+
+        if (Withdrawn.IsCompleted)
+        {
+            throw KmsErrors.Unavailable(KmsServer.NotEnrolled);
+        }
+    }
+
+    public Task RunAsync(CancellationToken stop) =>
+        Background.RepeatAsync(Interval, TimeProvider.System, AskAsync, failed => failed is AwsException, _ => { }, stop);
+
+    private async Task AskAsync(CancellationToken cancel)
+    {
+        if (!Withdrawn.IsCompleted && !await fleet.IsEnrolledAsync(cancel))
+        {
+            _withdrawn.TrySetResult();
+        }
+    }
+}

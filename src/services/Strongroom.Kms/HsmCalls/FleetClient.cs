@@ -1,0 +1,53 @@
+using System.Runtime.CompilerServices;
+using Strongroom.Client;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.HsmCalls;
+
+/// <summary>A client of the HSMs whose identity can be replaced while calls are under way.</summary>
+internal sealed class FleetClient(HsmClient first) : IAsyncDisposable
+{
+    // Written by one switch at a time, read by every call.
+    private volatile HsmClient _current = first;
+
+    // Stays open until the next switch, because calls may still be using it.
+    private HsmClient? _replaced;
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<TReply> CallAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        var client = _current;
+        try
+        {
+            return await client.CallAsync<TRequest, TReply>(request, cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn && client != _current)
+        {
+            return await _current.CallAsync<TRequest, TReply>(request, cancel);
+        }
+    }
+
+    public async Task SwitchAsync(HsmClientOptions options, CancellationToken cancel)
+    {
+        HsmClient? unused = new(options);
+        try
+        {
+            // After this answer, no HSM answers the new client from a state that lacks its enrolment.
+            await unused.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
+            (_current, _replaced, unused) = (unused, _current, _replaced);
+        }
+        finally
+        {
+            await (unused?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_replaced?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await _current.DisposeAsync();
+    }
+}

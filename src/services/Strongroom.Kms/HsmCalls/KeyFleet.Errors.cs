@@ -1,0 +1,126 @@
+using System.Globalization;
+using Strongroom.Client;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.HsmCalls;
+
+// Translates the HSMs' failures into the errors that clients get.
+internal sealed partial class KeyFleet
+{
+    // If the HSMs refuse an address or a parcel, clients get the HSMs' reason. An admin may have to allow the exchange first.
+    private async Task<TReply> ExchangeAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        try
+        {
+            return await Hsms.CallAsync<TRequest, TReply>(request, cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.ArgumentsBad or Ckr.ActionProhibited or Ckr.PinExpired or Ckr.WrappedKeyInvalid)
+        {
+            throw KmsErrors.Invalid(Sentence(refusal.Cause));
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <exception cref="AwsException">The HSMs refuse the request, or can't be reached.</exception>
+    public async Task<TReply> AskAsync<TRequest, TReply>(TRequest request, CancellationToken cancel)
+        where TRequest : IWireRequest<TRequest, TReply>
+        where TReply : IWireFields<TReply>
+    {
+        try
+        {
+            return await Hsms.CallAsync<TRequest, TReply>(request, cancel);
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    private AwsException? ErrorOf(Exception failed) =>
+        failed switch
+        {
+            HsmRefusedException { Rv: Ckr.EncryptedDataInvalid or Ckr.EncryptedDataLenRange } => KmsErrors.InvalidCiphertext,
+            HsmRefusedException { Rv: Ckr.KeyHandleInvalid } refusal => new AwsException("KMSInvalidStateException", Sentence(refusal.Cause)),
+            HsmRefusedException { Rv: Ckr.KeyTypeInconsistent or Ckr.MechanismInvalid or Ckr.DataInvalid } refusal => KmsErrors.Unsupported(
+                Sentence(refusal.Cause)
+            ),
+            HsmRefusedException refusal => Fail(refusal),
+            HsmUnreachableException unreachable => Miss(unreachable),
+            HsmNotTrustedException foreign => Distrust(foreign),
+            ObjectDisposedException => KmsErrors.Unavailable("this server is connecting to the HSMs again"),
+            _ => null,
+        };
+
+    private AwsException Fail(HsmRefusedException refusal)
+    {
+        _hadNoRoom |= refusal.Rv == Ckr.DeviceMemory;
+        return KmsErrors.Internal(refusal.Cause);
+    }
+
+    private AwsException Miss(HsmUnreachableException unreachable)
+    {
+        Search(areOthers is null ? null : IsCutOffAsync);
+        return KmsErrors.Unavailable(unreachable.Message);
+    }
+
+    // One lost answer is no reason to start again. The client follows the cluster's list by itself while any HSM answers.
+    private async Task<bool> IsCutOffAsync()
+    {
+        if (!await areOthers!())
+        {
+            return false;
+        }
+
+        try
+        {
+            using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(5));
+            await Hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), deadline.Token);
+            return false;
+        }
+        catch (Exception failed) when (failed is HsmUnreachableException or OperationCanceledException)
+        {
+            return true;
+        }
+    }
+
+    private void Search(Func<Task<bool>>? find)
+    {
+        if (find is not null && Interlocked.Exchange(ref _searching, 1) == 0)
+        {
+            _ = SearchAsync(find);
+        }
+    }
+
+    private async Task SearchAsync(Func<Task<bool>> find)
+    {
+        try
+        {
+            if (await find())
+            {
+                _unknown.TrySetResult();
+            }
+        }
+#pragma warning disable CA1031 // The next call that finds no HSM checks again.
+        catch (Exception)
+#pragma warning restore CA1031
+        { }
+        finally
+        {
+            Volatile.Write(ref _searching, 0);
+        }
+    }
+
+    private AwsException Distrust(HsmNotTrustedException foreign)
+    {
+        _unknown.TrySetResult();
+        return KmsErrors.Unavailable(foreign.Message);
+    }
+
+    private static string Sentence(string cause) => string.Create(CultureInfo.InvariantCulture, $"{char.ToUpperInvariant(cause[0])}{cause[1..]}.");
+}

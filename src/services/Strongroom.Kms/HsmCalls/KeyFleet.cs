@@ -1,0 +1,315 @@
+using System.Security.Cryptography;
+using Strongroom.Aws.Serving;
+using Strongroom.Client;
+using Strongroom.Crypto;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.HsmCalls;
+
+/// <summary>The HSMs that create and use the KMS's keys. Only sealed keys, and data that a client is allowed to see, pass through this class.</summary>
+/// <param name="hsms">The client of the HSMs. It is disposed together with this object.</param>
+/// <param name="areOthers">Returns whether the cluster now has other HSMs than those that the client was given. Called when no HSM
+/// can be reached. Null: never called.</param>
+/// <param name="areGone">Returns whether the cluster has none of the addresses that the client was given any more. Called when a
+/// health check gets no answer in time. Null: never called.</param>
+internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthers = null, Func<Task<bool>>? areGone = null) : IAsyncDisposable
+{
+    /// <summary>Follows the name of a PSS algorithm, to verify signatures with a salt of any length.</summary>
+    public const string AnySalt = "_ANY_SALT";
+
+    private readonly TaskCompletionSource _unknown = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Whether an HSM has reported that it has no room. This can mean that its audit log is full. Without the audit log, HSMs do not use keys.
+    private volatile bool _hadNoRoom;
+
+    // 1 while this object checks whether the cluster has other HSMs.
+    private int _searching;
+
+    /// <summary>
+    /// Completes when the HSMs can no longer prove that they belong to the cluster, for example because the cluster has a new TLS key.
+    /// Also completes when all HSMs are gone and the cluster was restored on others.
+    /// </summary>
+    public Task Unknown => _unknown.Task;
+
+    public FleetClient Hsms { get; } = new(hsms);
+
+    /// <summary>A key and its sealed material, for one request.</summary>
+    public readonly record struct Sealed(AwsCall Call, KeyRecord Key, Material Material);
+
+    /// <summary>Checks whether the HSMs would use keys for this KMS now. Their audit logs do not record this check.</summary>
+    /// <returns>Null if they would; otherwise the cause.</returns>
+    public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await KeepFromAsync(0, cancel);
+            if (_hadNoRoom)
+            {
+                var health = await Hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
+                _hadNoRoom = health.AuditFull || health.AuditFailing;
+            }
+
+            return _hadNoRoom ? new Trouble("the HSMs can't write their audit log") : null;
+        }
+        catch (Exception failed) when (failed is AwsException or HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
+        {
+            return new Trouble("the HSMs can't be used", failed.Message);
+        }
+        catch (OperationCanceledException)
+        {
+            // The client tries old addresses for much longer than a health check waits.
+            Search(areGone);
+            throw;
+        }
+    }
+
+    /// <summary>Whether this server is enrolled. The HSMs' audit logs do not record this check.</summary>
+    public async Task<bool> IsEnrolledAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await Hsms.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
+            return true;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.UserNotLoggedIn or Ckr.FunctionNotSupported)
+        {
+            // HSMs of a release without epochs can't be asked.
+            return refusal.Rv == Ckr.FunctionNotSupported;
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <summary>Returns the first key with which the KMS seals its records; null if this server is not enrolled.</summary>
+    public async Task<SecretBuffer?> GetMetadataKeyAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var reply = await Hsms.CallAsync<GetMetadataKeyRequest, GetMetadataKeyReply>(new(), cancel);
+            return SecretBuffer.CopyOf(reply.Key.Span);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserNotLoggedIn)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Reports the epoch of the records' head, and returns what this server must replace.</summary>
+    /// <param name="reached">The epoch; 0 only asks.</param>
+    public async Task<FollowKmsRotationReply> FollowRotationAsync(ulong reached, CancellationToken cancel)
+    {
+        try
+        {
+            return await Hsms.CallAsync<FollowKmsRotationRequest, FollowKmsRotationReply>(new(reached), cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            return new(Epoch: 1, Reached: 0, Oldest: 0, NextKey: default, IsDue: false);
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <summary>Lets all further calls use another identity, once the HSMs accept it.</summary>
+    public async Task SwitchAsync(HsmClientOptions next, CancellationToken cancel)
+    {
+        try
+        {
+            await Hsms.SwitchAsync(next, cancel);
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    public async Task<Material> MakeAsync(string request, string key, string spec, string usage, CancellationToken cancel)
+    {
+        var made = await AskAsync<MakeKeyTokenRequest, MakeKeyTokenReply>(new(request, key, spec, usage), cancel);
+        return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
+    }
+
+    /// <summary>Encrypts with a symmetric key.</summary>
+    public async Task<ReadOnlyMemory<byte>> EncryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> data, CancellationToken cancel)
+    {
+        // This is the most frequent call, so it does without the additional task of AskAsync.
+        try
+        {
+            var request = new SealDataRequest(key.Call.RequestId, key.Key.Id, key.Material.Token, context, data, 0, false);
+            return (await Hsms.CallAsync<SealDataRequest, SealDataReply>(request, cancel)).Ciphertext;
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <summary>Generates a data key and encrypts it.</summary>
+    public async Task<(ReadOnlyMemory<byte> Ciphertext, ReadOnlyMemory<byte> Plaintext)> DrawAsync(
+        Sealed key,
+        byte[] context,
+        int length,
+        bool reveal,
+        CancellationToken cancel
+    )
+    {
+        var made = await AskAsync<SealDataRequest, SealDataReply>(
+            new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, null, (ulong)length, reveal),
+            cancel
+        );
+        return (made.Ciphertext, made.Plaintext);
+    }
+
+    /// <summary>Generates a data key pair and encrypts its private key.</summary>
+    public Task<SealKeyPairReply> DrawPairAsync(Sealed key, byte[] context, string spec, bool reveal, CancellationToken cancel) =>
+        AskAsync<SealKeyPairRequest, SealKeyPairReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, spec, reveal), cancel);
+
+    public async Task<ReadOnlyMemory<byte>> DecryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>
+        (await AskAsync<OpenDataRequest, OpenDataReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, ciphertext), cancel)).Plaintext;
+
+    /// <summary>Decrypts data and encrypts it again with another key. The plaintext does not leave the HSM.</summary>
+    public async Task<ReadOnlyMemory<byte>> ReEncryptAsync(
+        Sealed from,
+        byte[] context,
+        ReadOnlyMemory<byte> ciphertext,
+        Sealed to,
+        byte[] toContext,
+        CancellationToken cancel
+    ) =>
+        (
+            await AskAsync<ResealDataRequest, ResealDataReply>(
+                new(from.Call.RequestId, from.Key.Id, from.Material.Token, context, ciphertext, to.Key.Id, to.Material.Token, toContext),
+                cancel
+            )
+        ).Ciphertext;
+
+    /// <summary>Uses an asymmetric key or an HMAC key.</summary>
+    public async Task<ReadOnlyMemory<byte>> UseAsync(
+        Sealed key,
+        Wire.Use use,
+        string algorithm,
+        bool isDigest,
+        ReadOnlyMemory<byte> data,
+        CancellationToken cancel
+    ) =>
+        (
+            await AskAsync<UseKeyTokenRequest, UseKeyTokenReply>(
+                new(key.Call.RequestId, key.Key.Id, key.Material.Token, (ulong)use, algorithm, isDigest, data, Array.Empty<byte>()),
+                cancel
+            )
+        ).Data;
+
+    /// <summary>Whether a signature or MAC is valid.</summary>
+    public async Task<bool> VerifyAsync(
+        Sealed key,
+        string algorithm,
+        bool isDigest,
+        ReadOnlyMemory<byte> data,
+        ReadOnlyMemory<byte> signature,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            await Hsms.CallAsync<UseKeyTokenRequest, UseKeyTokenReply>(
+                new(key.Call.RequestId, key.Key.Id, key.Material.Token, (ulong)Wire.Use.Verify, algorithm, isDigest, data, signature),
+                cancel
+            );
+            return true;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.MechanismInvalid && algorithm.EndsWith(AnySalt, StringComparison.Ordinal))
+        {
+            // FIPS mode and HSMs before 0.8.0 accept only a salt that is as long as the hash.
+            var strict = algorithm[..^AnySalt.Length];
+            var isValid = await VerifyAsync(key, strict, isDigest, data, signature, cancel);
+            return isValid || !CryptoOperations.PssSalt.HasOtherLength(key.Material.PublicKey, strict, signature.Span)
+                ? isValid
+                : throw KmsErrors.Unsupported(
+                    "The signature's salt is not as long as the hash. FIPS mode and HSMs before 0.8.0 can't verify it. Verify it with the public key."
+                );
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SignatureInvalid or Ckr.SignatureLenRange)
+        {
+            return false;
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    public Task<BeginKeyImportReply> BeginImportAsync(string request, string key, string wrappingSpec, CancellationToken cancel) =>
+        AskAsync<BeginKeyImportRequest, BeginKeyImportReply>(new(request, key, wrappingSpec), cancel);
+
+    public async Task<Material> FinishImportAsync(
+        string request,
+        KeyRecord key,
+        ReadOnlyMemory<byte> importToken,
+        string algorithm,
+        ReadOnlyMemory<byte> wrapped,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            var made = await Hsms.CallAsync<FinishKeyImportRequest, FinishKeyImportReply>(
+                new(request, key.Id, importToken, algorithm, wrapped, key.Spec, key.Usage),
+                cancel
+            );
+            return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.SavedStateInvalid or Ckr.PinExpired or Ckr.WrappedKeyInvalid or Ckr.WrappedKeyLenRange)
+        {
+            throw refusal.Rv switch
+            {
+                Ckr.SavedStateInvalid => new AwsException("InvalidImportTokenException", Sentence(refusal.Cause)),
+                Ckr.PinExpired => new AwsException("ExpiredImportTokenException", Sentence(refusal.Cause)),
+                _ => new AwsException(KmsErrors.InvalidCiphertext.Code, Sentence(refusal.Cause)),
+            };
+        }
+        catch (Exception failed) when (ErrorOf(failed) is { } error)
+        {
+            throw error;
+        }
+    }
+
+    /// <summary>Imports the material of a test key, and wipes it. Only TLS protects it, because an RSA key for each import would delay the start.</summary>
+    public async Task<Material> SeedAsync(string request, KeyRecord key, byte[] material, CancellationToken cancel)
+    {
+        try
+        {
+            return await FinishImportAsync(request, key, importToken: default, "NONE", material, cancel);
+        }
+        catch (AwsException refused) when (refused.Code == KmsErrors.InvalidCiphertext.Code)
+        {
+            throw KmsErrors.Invalid($"The key material is not a key of spec {key.Spec}.");
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(material);
+        }
+    }
+
+    /// <summary>Seals a multi-Region key for another cluster, which admins must have enrolled.</summary>
+    public async Task<ReadOnlyMemory<byte>> SendAsync(string request, KeyRecord key, byte[] details, ReadOnlyMemory<byte> address, CancellationToken cancel) =>
+        (
+            await ExchangeAsync<SendKeyTokensRequest, SendKeyTokensReply>(
+                new(request, key.Id, [.. key.Materials.Select(material => new WireSealedToken(material.Token))], details, address),
+                cancel
+            )
+        ).Parcel;
+
+    /// <summary>Imports a multi-Region key that another cluster has sealed for this one.</summary>
+    public Task<ReceiveKeyTokensReply> ReceiveAsync(string request, ReadOnlyMemory<byte> parcel, CancellationToken cancel) =>
+        ExchangeAsync<ReceiveKeyTokensRequest, ReceiveKeyTokensReply>(new(request, parcel), cancel);
+
+    public async Task<ReadOnlyMemory<byte>> DrawRandomAsync(int length, CancellationToken cancel) =>
+        (await AskAsync<GenerateRandomRequest, GenerateRandomReply>(new((ulong)length), cancel)).Data;
+
+    public ValueTask DisposeAsync() => Hsms.DisposeAsync();
+}

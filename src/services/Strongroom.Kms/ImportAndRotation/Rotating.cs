@@ -1,0 +1,66 @@
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.Trail;
+
+namespace Strongroom.Kms.ImportAndRotation;
+
+/// <summary>Gives a key new material, on request or by schedule.</summary>
+internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents events, TimeProvider time)
+{
+    /// <summary>
+    /// Rotates a key. The HSMs create the new material. If the key's material is imported, the imported material that waits for the rotation is used.
+    /// </summary>
+    public async Task RotateAsync(KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
+    {
+        try
+        {
+            await events.RunAsync("RotateKey", key, () => ReplaceAsync(key, request, isOnDemand, cancel));
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw KmsErrors.Internal($"the log of calls can't be written: {failed.Message}");
+        }
+    }
+
+    // Returns the details for the log, or null if the key has not changed.
+    private async Task<JsonObject?> ReplaceAsync(KeyRecord key, string request, bool isOnDemand, CancellationToken cancel)
+    {
+        JsonObject? details = null;
+        var made = key.Origin == KeyRecord.FromKms ? await fleet.MakeAsync(request, key.Id, key.Spec, key.Usage, cancel) : null;
+        var now = time.GetUtcNow();
+        await changes.ChangeAsync(
+            key.Name,
+            KeyNeed.Usable,
+            old =>
+            {
+                details = null;
+
+                // Another server may already have done this scheduled rotation.
+                if (!isOnDemand && old.NextRotation != key.NextRotation)
+                {
+                    return old;
+                }
+
+                var next = (made ?? Array.Find(old.Materials, material => material.IsPending) ?? throw KmsErrors.NothingToRotateTo(old.Arn)) with
+                {
+                    IsPending = false,
+                    Rotated = now,
+                    IsOnDemand = isOnDemand,
+                };
+                details = new JsonObject
+                {
+                    ["rotationType"] = isOnDemand ? "ON_DEMAND" : "AUTOMATIC",
+                    ["keyOrigin"] = old.Origin,
+                    ["previousKeyMaterialId"] = old.Current?.Id,
+                    ["currentKeyMaterialId"] = next.Id,
+                };
+                return old with
+                {
+                    Materials = [.. old.Materials.Where(material => !material.IsPending), next],
+                    NextRotation = isOnDemand || old.RotationDays is not { } days ? old.NextRotation : now.AddDays(days),
+                };
+            },
+            cancel
+        );
+        return details;
+    }
+}

@@ -1,0 +1,146 @@
+using Strongroom.Kms.Access;
+
+namespace Strongroom.Kms.ImportAndRotation;
+
+/// <summary>
+/// Key rotation. The new material encrypts, and all old material can still decrypt. Only symmetric keys rotate. Multi-Region keys rotate at their primary.
+/// </summary>
+internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyChange changes, Rotating rotating, TimeProvider time)
+{
+    private const int DefaultDays = 365;
+    private const int MaxOnDemand = 25;
+    private static readonly TimeSpan BeforeSchedule = TimeSpan.FromMinutes(20);
+
+    public Task<JsonObject> EnableAsync(AwsCall call, CancellationToken cancel)
+    {
+        var days = call.Input.Number("RotationPeriodInDays");
+        return ChangeAsync(
+            call,
+            key =>
+                (days ?? key.RotationDays ?? DefaultDays) is var period && period == key.RotationDays
+                    ? key
+                    : key with
+                    {
+                        RotationDays = period,
+                        NextRotation = time.GetUtcNow().AddDays(period),
+                    },
+            cancel
+        );
+    }
+
+    public Task<JsonObject> DisableAsync(AwsCall call, CancellationToken cancel) =>
+        ChangeAsync(call, key => key with { RotationDays = null, NextRotation = null }, cancel);
+
+    public Task<JsonObject> GetStatusAsync(AwsCall call, CancellationToken cancel)
+    {
+        // Keys that can't rotate have a status too, because Terraform asks for it after it has created any key.
+        var key = access.Require(call).Record;
+        if (key.Store is not null)
+        {
+            throw KmsErrors.Origin(key.Arn, key.Origin);
+        }
+
+        return Task.FromResult(
+            Members.Compact(
+                new JsonObject
+                {
+                    ["KeyId"] = key.Arn,
+                    ["KeyRotationEnabled"] = key.RotationDays is not null && key.DeletionWait is null,
+                    ["RotationPeriodInDays"] = key.RotationDays,
+                    ["NextRotationDate"] = key.NextRotation is { } next ? Members.Seconds(next) : null,
+                }
+            )
+        );
+    }
+
+    public async Task<JsonObject> RotateAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = Require(call, imported: true);
+        if (key.Materials.Count(material => material.IsOnDemand) >= MaxOnDemand)
+        {
+            throw KmsErrors.Limit(
+                $"The on-demand rotations limit has been reached for the given keyId. No more on-demand rotations can be performed for this key: {key.Arn}"
+            );
+        }
+
+        if (key.Origin == KeyRecord.Imported && !(Array.Find(key.Materials, material => material.IsPending) is { } pending && IsEverywhere(key, pending)))
+        {
+            throw KmsErrors.NothingToRotateTo(key.Arn);
+        }
+
+        if (key.NextRotation - time.GetUtcNow() < BeforeSchedule)
+        {
+            throw new AwsException("ConflictException", $"An automatic rotation of {key.Arn} begins within {BeforeSchedule.TotalMinutes:0} minutes.");
+        }
+
+        await rotating.RotateAsync(key, call.RequestId, isOnDemand: true, cancel);
+        return new JsonObject { ["KeyId"] = key.Arn };
+    }
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = Require(call, imported: true);
+        var all = call.Input.OptionalText("IncludeKeyMaterial") == "ALL_KEY_MATERIAL";
+        var shown = key.Materials.Index().Where(item => all || item.Item.Rotated is not null);
+        return Task.FromResult(Paging.Of(call, "Rotations", 100, shown, item => $"{item.Index:D4}", item => Show(key, item.Item)));
+    }
+
+    // A multi-Region key can rotate only when each of its regions has the new material.
+    private bool IsEverywhere(KeyRecord key, Material material) =>
+        !key.IsMultiRegion
+        || KeyChange
+            .RegionsOf(key)
+            .All(region =>
+                state.Key(key.Name with { Region = region }) is not { Record: var one }
+                || Array.Exists(one.Materials, own => own.Id == material.Id && own.IsThere)
+            );
+
+    // Whether the key can rotate at all is checked before whether it is enabled. For example, an imported key without material can never
+    // rotate automatically, so the error is about its origin and not about the missing material.
+    private async Task<JsonObject> ChangeAsync(AwsCall call, Func<KeyRecord, KeyRecord> change, CancellationToken cancel)
+    {
+        await changes.ChangeAsync(Require(call, imported: false).Name, KeyNeed.Usable, change, cancel);
+        return [];
+    }
+
+    private JsonObject Show(KeyRecord key, Material material) =>
+        Members.Compact(
+            new JsonObject
+            {
+                ["KeyId"] = key.Arn,
+                ["KeyMaterialId"] = material.Id,
+                ["KeyMaterialDescription"] = material.Description,
+                ["ImportState"] =
+                    key.Origin != KeyRecord.Imported ? null
+                    : material.IsThere ? "IMPORTED"
+                    : "PENDING_IMPORT",
+                ["KeyMaterialState"] = material.IsPending
+                    ? IsEverywhere(key, material)
+                        ? "PENDING_ROTATION"
+                        : "PENDING_MULTI_REGION_IMPORT_AND_ROTATION"
+                    : material == key.Current
+                        ? "CURRENT"
+                        : "NON_CURRENT",
+                ["ExpirationModel"] =
+                    key.Origin != KeyRecord.Imported ? null
+                    : material.ValidTo is null ? "KEY_MATERIAL_DOES_NOT_EXPIRE"
+                    : "KEY_MATERIAL_EXPIRES",
+                ["ValidTo"] = material.ValidTo is { } end ? Members.Seconds(end) : null,
+                ["RotationDate"] = material.Rotated is { } rotated ? Members.Seconds(rotated) : null,
+                ["RotationType"] =
+                    material.Rotated is null ? null
+                    : material.IsOnDemand ? "ON_DEMAND"
+                    : "AUTOMATIC",
+            }
+        );
+
+    private KeyRecord Require(AwsCall call, bool imported)
+    {
+        var key = access.Require(call).Record;
+        return key.Spec != KeyKinds.Symmetric ? throw KmsErrors.Unsupported("")
+            : key.Origin != KeyRecord.FromKms && !(imported && key.Origin == KeyRecord.Imported) ? throw KmsErrors.Origin(key.Arn, key.Origin)
+            : key.Service is not null && call.Operation != "ListKeyRotations" ? throw KmsErrors.Managed(key.Arn)
+            : key is { IsMultiRegion: true, IsPrimary: false } && call.Operation != "ListKeyRotations" ? throw KmsErrors.NotPrimary(key.Arn)
+            : key;
+    }
+}

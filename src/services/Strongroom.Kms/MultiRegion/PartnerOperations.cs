@@ -1,0 +1,199 @@
+using System.Text.Json;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.MultiRegion;
+
+/// <summary>
+/// SendKey and ReceiveKey, which AWS does not have. They transfer a multi-Region key to a region that another deployment serves. Only the HSMs of that
+/// deployment can open the parcel with the key. There, the key is a replica. Its material changes only when the deployment receives a newer parcel.
+/// </summary>
+internal sealed class PartnerOperations(RecordStore records, KmsState state, KeyAccess access, KeyFleet fleet, TimeProvider time)
+{
+    public async Task<JsonObject> SendAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call, "ReplicateKey", call.Input.Text("KeyId")).Record;
+        if (!key.IsMultiRegion)
+        {
+            throw KmsErrors.Unsupported($"{key.Arn} is not a multi-region key.");
+        }
+
+        if (key.Origin != KeyRecord.FromKms)
+        {
+            throw KmsErrors.Origin(key.Arn, key.Origin);
+        }
+
+        // The parcel contains the key's record without the values that belong only to this region.
+        var told = key with
+        {
+            Policy = "",
+            PrincipalIds = null,
+            Tags = [],
+            PrimaryAccount = key.PrimaryAccount ?? key.Account,
+            Recipient = call.Input.OptionalText("Account"),
+            Materials = Array.ConvertAll(key.Materials, material => material with { Token = [] }),
+        };
+        var parcel = await fleet.SendAsync(
+            call.RequestId,
+            key,
+            JsonSerializer.SerializeToUtf8Bytes(told, RecordJson.Default.KeyRecord),
+            call.Input.Blob("Address")!,
+            cancel
+        );
+        return new JsonObject { ["KeyId"] = key.Arn, ["Parcel"] = Convert.ToBase64String(parcel.Span) };
+    }
+
+    public async Task<JsonObject> ReceiveAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = Read(call, await fleet.ReceiveAsync(call.RequestId, call.Input.Blob("Parcel")!, cancel));
+        if (key.IsPrimary)
+        {
+            throw KmsErrors.Unsupported($"{key.Arn} has its primary in this region, {call.Region}: receive it in another one (AWS_REGION).");
+        }
+
+        // The caller needs the same permissions as for any new key.
+        RequestConditions.AddRequest(call, call.Operation);
+        RequestConditions.AddKey(call, key);
+        call.Rights.Require("kms:CreateKey", "*");
+        if (key.Tags.Length > 0)
+        {
+            call.Rights.Require("kms:TagResource", "*");
+        }
+
+        if (state.Key(key.Name) is { } known)
+        {
+            access.Authorise(call, "ReplicateKey", known, context: null);
+        }
+        else
+        {
+            key = KeyPolicies.Apply(call, key);
+        }
+
+        key = await records.ChangeInTurnAsync(key.Id, set => Take(set, key), cancel);
+        return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(key, state) };
+    }
+
+    // Parcels of older deployments name no account. Then the recipient is the account that already has the key here, or else the deployment's first account.
+    private void RequireRecipient(AwsCall call, string key, string? named)
+    {
+        var recipient = named ?? state.Keys.FirstOrDefault(known => known.Record.Id == key)?.Record.Account ?? call.Rights.FirstAccount;
+        if (recipient != call.Caller.AccountId)
+        {
+            throw new AwsException(
+                "AccessDeniedException",
+                $"The parcel is for account {recipient}, and you call from {call.Caller.AccountId}. Receive it in that account, or send the key again for yours: strongroom kms send-key --account {call.Caller.AccountId}"
+            );
+        }
+    }
+
+    // Only certain members are copied from the other KMS's record. It must not decide that a key here belongs to a service, expires or will be deleted.
+    private KeyRecord Read(AwsCall call, ReceiveKeyTokensReply received)
+    {
+        var told = Read(received.Details);
+        RequireRecipient(call, received.Key, told.Recipient);
+        return told.PrimaryRegion is null || told.Materials.Length != received.Tokens.Length
+            ? throw KmsErrors.Invalid("The parcel's description of its key does not match the key.")
+            : new KeyRecord
+            {
+                Account = call.Caller.AccountId,
+                Region = call.Region,
+                Id = received.Key,
+                Created = time.GetUtcNow(),
+                Spec = received.Spec,
+                Usage = received.Usage,
+                Policy = "",
+                Description = call.Input.OptionalText("Description") ?? told.Description,
+                Tags = TagRules.Read(call.Input),
+                Materials =
+                [
+                    .. told.Materials.Zip(received.Tokens, (material, token) =>
+                        new Material(Convert.ToHexStringLower(token.MaterialId.Span), token.Token.ToArray(), token.PublicKey.ToArray())
+                        {
+                            Rotated = material.Rotated,
+                            IsOnDemand = material.IsOnDemand,
+                        }
+                    ),
+                ],
+                IsSeeded = told.IsSeeded,
+                RotationDays = told.RotationDays,
+                NextRotation = told.NextRotation,
+                PrimaryRegion = told.PrimaryRegion,
+                PrimaryAccount = told.PrimaryAccount,
+                ReplicaRegions = [call.Region],
+            };
+    }
+
+    private static KeyRecord Read(ReadOnlyMemory<byte> details)
+    {
+        try
+        {
+            return (KeyRecord)RecordJson.Read("keys/", details);
+        }
+        catch (FormatException)
+        {
+            throw KmsErrors.Invalid("The parcel comes from a newer version, whose keys this one does not know.");
+        }
+    }
+
+    // Adds the key, and gives the material to all regions of the key in this deployment.
+    private static KeyRecord Take(ChangeSet set, KeyRecord key)
+    {
+        KeyRecord[] here =
+        [
+            .. set.State.Keys.Select(known => known.Record).Where(other => other.Id == key.Id).Select(other => set.Key(other.Name)).OfType<KeyRecord>(),
+        ];
+        if (here.FirstOrDefault(other => other.IsPrimary) is { } primary)
+        {
+            throw new AwsException("AlreadyExistsException", $"Key {primary.Arn} is this deployment's own: ReplicateKey brings it to other regions.");
+        }
+
+        if (here.FirstOrDefault(other => other.Account != key.Account) is { } foreign)
+        {
+            throw new AwsException("AlreadyExistsException", $"Key {foreign.Arn} already exists.");
+        }
+
+        // The replica would become a primary here too, and rotate by itself.
+        if (here.FirstOrDefault(other => other.Region == key.PrimaryRegion) is { } moved)
+        {
+            throw new AwsException(
+                "KMSInvalidStateException",
+                $"The key's primary is now in {moved.Region}, where this deployment has the replica {moved.Arn}: delete the replica, or move the primary to another region (UpdatePrimaryRegion), and send the key again."
+            );
+        }
+
+        if (here is [{ Materials: var known }, ..])
+        {
+            key = key with
+            {
+                Materials = SentMaterial.Join(known, key.Materials)
+                    ?? throw new AwsException("KMSInvalidStateException", $"{key.Arn} has newer key material than the parcel: send the key again."),
+            };
+        }
+
+        var old = Array.Find(here, other => other.Region == key.Region);
+        if (old is not null)
+        {
+            KeyStates.Require(old, KeyNeed.NotEnding);
+        }
+
+        string[] regions = [.. here.Select(other => other.Region).Union([key.Region]).Order(StringComparer.Ordinal)];
+        foreach (var other in here.Where(other => other != old).Append(old ?? key))
+        {
+            set.Put(WithShared(other));
+        }
+
+        return WithShared(old ?? key);
+
+        KeyRecord WithShared(KeyRecord one) =>
+            one with
+            {
+                Materials = key.Materials,
+                RotationDays = key.RotationDays,
+                NextRotation = key.NextRotation,
+                PrimaryRegion = key.PrimaryRegion,
+                PrimaryAccount = key.PrimaryAccount,
+                ReplicaRegions = regions,
+            };
+    }
+}

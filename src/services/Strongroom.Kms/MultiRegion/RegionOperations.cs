@@ -1,0 +1,116 @@
+using Strongroom.Aws.SigV4;
+using Strongroom.Kms.Access;
+
+namespace Strongroom.Kms.MultiRegion;
+
+/// <summary>
+/// ReplicateKey and UpdatePrimaryRegion. A multi-Region key has the same id and material in each of its regions. So each region can
+/// decrypt data that another region has encrypted. But each region has its own policy, grants, aliases and tags.
+/// All regions of a server use the same HSMs.
+/// </summary>
+internal sealed class RegionOperations(RecordStore records, KmsState state, KeyAccess access, KeyChange changes, TimeProvider time)
+{
+    public async Task<JsonObject> ReplicateAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call).Record;
+        var region = call.Input.Text("ReplicaRegion");
+        if (!RegionName.IsValid(region))
+        {
+            throw KmsErrors.Invalid($"{region} is not a valid region. Use a name like those of AWS, such as eu-west-1.");
+        }
+
+        var replica = key with
+        {
+            Region = region,
+            Created = time.GetUtcNow(),
+            Description = call.Input.OptionalText("Description") ?? "",
+            Tags = TagRules.Read(call.Input),
+            IsDisabled = false,
+        };
+
+        // The replica is a new key in its region, so the caller needs permission to create it there.
+        call.Rights.Context["aws:RequestedRegion"] = [region];
+        call.Rights.Context["kms:MultiRegionKeyType"] = ["REPLICA"];
+        call.Rights.Require("kms:CreateKey", "*");
+        if (replica.Tags.Length > 0)
+        {
+            call.Rights.Require("kms:TagResource", "*");
+        }
+
+        replica = KeyPolicies.Apply(call, replica);
+        replica = await records.ChangeAsync(
+            set =>
+            {
+                var primary = set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist");
+                KeyStates.Require(primary, KeyNeed.Usable);
+                if (!primary.IsPrimary)
+                {
+                    throw KmsErrors.NotPrimary(key.Arn);
+                }
+
+                if (set.Key(replica.Name) is not null)
+                {
+                    throw new AwsException("AlreadyExistsException", $"Key {replica.Arn} already exists.");
+                }
+
+                string[] regions = [.. primary.ReplicaRegions, region];
+                foreach (var one in KeyChange.RegionsOf(primary).Select(name => set.Key(key.Name with { Region = name })).OfType<KeyRecord>())
+                {
+                    set.Put(one with { ReplicaRegions = regions });
+                }
+
+                var made = replica with
+                {
+                    ReplicaRegions = regions,
+                    Materials = primary.Origin == KeyRecord.Imported ? KeyChange.WithOwnTokens(primary.Materials, []) : primary.Materials,
+                };
+                set.Put(made);
+                return made;
+            },
+            cancel
+        );
+        var answer = new JsonObject { ["ReplicaKeyMetadata"] = KeyDocument.Of(replica, state), ["ReplicaPolicy"] = KeyPolicies.Show(call, replica) };
+        if (Members.Array(replica.Tags.Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value })) is { Count: > 0 } tags)
+        {
+            answer["ReplicaTags"] = tags;
+        }
+
+        return answer;
+    }
+
+    /// <summary>
+    /// Makes another region the primary. This also works for a replica whose primary is in another deployment, because that deployment may be lost.
+    /// </summary>
+    public async Task<JsonObject> UpdatePrimaryAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call).Record;
+        var region = call.Input.Text("PrimaryRegion");
+        if (region == key.PrimaryRegion && key.PrimaryAccount is null)
+        {
+            throw key.IsPrimary ? KmsErrors.Unsupported($"{key.Arn} is already the multi-region primary key.") : KmsErrors.NotPrimary(key.Arn);
+        }
+
+        if (state.Key(key.Name with { Region = region }) is { } next)
+        {
+            call.Rights.Context["aws:RequestedRegion"] = [region];
+            access.Authorise(call, call.Operation, next, context: null);
+        }
+
+        await changes.ChangeAsync(
+            key.Name,
+            KeyNeed.Usable,
+            old =>
+                old is { IsPrimary: false, PrimaryAccount: null } ? throw KmsErrors.NotPrimary(key.Arn)
+                : old.ReplicaRegions.Contains(region)
+                    ? old with
+                    {
+                        PrimaryRegion = region,
+                        PrimaryAccount = null,
+                        ReplicaRegions = [.. old.ReplicaRegions.Append(old.Region).Distinct().Where(name => name != region)],
+                    }
+                : throw KmsErrors.NotFound($"Key '{old.ArnIn(region)}' does not exist"),
+            cancel
+        );
+        return [];
+    }
+}
