@@ -72,6 +72,7 @@ rootOfTrust:
   # The holders of the shares or recovery shares, and how many of them are needed.
   holders: [ana, ben, cem]
   threshold: 2
+  tpm: "" # empty: device:/dev/tpmrm0
   # For pkcs11 and kms: the key's URI or ARN, and the path of the file with its variables.
   externalKey: ""
   externalKeyEnv: ""
@@ -84,6 +85,7 @@ backups:
     endpoint: amazon # or a URL
     region: us-east-1
     secret: "" # mounted at /etc/backups. Its key `credentials` has the format of ~/.aws/credentials
+    privateCa: false # true: the secret's key `ca.crt` has the server's CA
 
 # The answers for `strongroom init`. Changes after the setup have no effect.
 setup:

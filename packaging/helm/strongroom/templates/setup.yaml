@@ -13,6 +13,11 @@
 {{- $_ := set $answers "share_set" "/media/vault/shares" }}
 {{- $options = concat $options (list "--share-set" "/media/vault/shares") }}
 {{- end }}
+{{- with $root.tpm }}
+{{- if not (hasPrefix "tpm2" $root.kind) }}{{ fail "rootOfTrust.tpm is only for the kinds tpm2 and tpm2+passphrase." }}{{ end }}
+{{- $_ := set $answers "tpm" . }}
+{{- $options = concat $options (list "--tpm" .) }}
+{{- end }}
 {{- if has $root.kind (list "pkcs11" "kms") }}
 {{- $_ := set $answers "external_key" (required "This root of trust needs rootOfTrust.externalKey." $root.externalKey) }}
 {{- $_ := set $answers "external_key_env" (default "none" $root.externalKeyEnv) }}
@@ -29,6 +34,12 @@
 {{- $answers = merge $answers (dict "backups" $s3.location "s3_endpoint" $s3.endpoint "s3_region" $s3.region "s3_credentials" "/etc/backups/credentials") }}
 {{- $repository = list "--from" $s3.location "--s3-region" $s3.region "--s3-credentials" "/etc/backups/credentials" }}
 {{- if ne $s3.endpoint "amazon" }}{{ $repository = concat $repository (list "--s3-endpoint" $s3.endpoint) }}{{ end }}
+{{- if $s3.privateCa }}
+{{- $_ := set $answers "s3_ca" "/etc/backups/ca.crt" }}
+{{- $repository = concat $repository (list "--s3-ca" "/etc/backups/ca.crt") }}
+{{- end }}
+{{- else if or $s3.secret $s3.privateCa }}
+{{- fail "backups.s3.secret and privateCa need backups.s3.location." }}
 {{- else if .Values.backups.claim }}
 {{- $_ := set $answers "backups" "/backups" }}
 {{- $repository = list "--from" "/backups" }}

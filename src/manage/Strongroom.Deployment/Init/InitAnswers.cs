@@ -24,10 +24,10 @@ public sealed record InitAnswers
 
     public string? Organisation { get; init; }
 
-    /// <summary>The folder of the two roots. They are created if they do not exist.</summary>
+    /// <summary>The folder of the two identity CAs. They are created if they do not exist.</summary>
     public string? Ceremony { get; init; }
 
-    /// <summary>A file with the passphrase of the roots and the CA. Null: the user is asked for it.</summary>
+    /// <summary>A file with the passphrase of the identity CAs and the cluster's CA. Null: the user is asked for it.</summary>
     public string? CeremonyPassphraseFile { get; init; }
 
     /// <summary>The folder of the customer's CA, or <see cref="Elsewhere"/>.</summary>
@@ -42,6 +42,9 @@ public sealed record InitAnswers
     public string? FipsConfig { get; init; }
 
     public string? RootOfTrust { get; init; }
+
+    /// <summary>The TPM, if it is not device:/dev/tpmrm0.</summary>
+    public string? Tpm { get; init; }
 
     /// <summary>The PKCS#11 URI or the ARN, if the root of trust is an external key.</summary>
     public string? ExternalKey { get; init; }
@@ -89,6 +92,9 @@ public sealed record InitAnswers
 
     public string? S3Endpoint { get; init; }
 
+    /// <summary>A file with the CAs of the S3 server. Null: those of this machine.</summary>
+    public string? S3Ca { get; init; }
+
     public string S3Region { get; set; } = "us-east-1";
 
     /// <summary>The etcd for the cluster's records. Null: the records are stored in DIR.</summary>
@@ -134,6 +140,7 @@ public sealed record InitAnswers
             PasswordFiles = PasswordFiles.ToDictionary(file => file.Key, file => Path.GetFullPath(file.Value, folder)),
             Backups = Backups is null or None || Backups.Contains("://", StringComparison.Ordinal) ? Backups : Absolute(Backups),
             S3Credentials = Absolute(S3Credentials),
+            S3Ca = Absolute(S3Ca),
             Etcd = Etcd is null ? null : EtcdAccess.Check(Etcd.Endpoints, Absolute(Etcd.Ca)!, Absolute(Etcd.Certificate)!, Absolute(Etcd.Key)!),
         };
 

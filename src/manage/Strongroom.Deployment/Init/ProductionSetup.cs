@@ -197,12 +197,12 @@ public sealed class ProductionSetup(
         }
 
         var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
-        var record = RegionRecord.Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root);
+        var record = RegionRecord.Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root).WithS3Options(answers.S3Ca, null, null);
         var files = new RegionFiles(layout);
 
         // `init` does not ask for the options that only `backup region store` has, so a repeated run must keep them.
         if (
-            (files.Read(region) is { } present ? present with { S3Authorities = null, S3Encryption = null, S3KmsKey = null, IsMarked = record.IsMarked } : null)
+            (files.Read(region) is { } present ? present with { S3Authorities = answers.S3Ca is null ? null : present.S3Authorities, S3Encryption = null, S3KmsKey = null, IsMarked = record.IsMarked } : null)
             != record
         )
         {
@@ -230,6 +230,7 @@ public sealed class ProductionSetup(
                 Options =
                 [
                     .. answers.ShareSet is { } set ? ["--share-set", set] : (string[])[],
+                    .. answers.Tpm is { } tpm ? ["--tpm", tpm] : (string[])[],
                     .. answers.ExternalKey is { } key ? ["--external-key", key] : (string[])[],
                     .. answers.ExternalKeyEnv is { } variables and not InitAnswers.None ? ["--external-key-env", variables] : (string[])[],
                     // The saved answers stay as they are when the module is updated.
