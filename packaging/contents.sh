@@ -98,7 +98,7 @@ server_files() {
     put 644 "$built/libe_sqlite3.so" "$lib"
     link "$lib/strongroom" /usr/bin/strongroom
     put 755 packaging/prepare-service "$lib"
-    put 644 packaging/strongroom*.service /usr/lib/systemd/system
+    put 644 packaging/systemd/*.service /usr/lib/systemd/system
     put 644 monitoring/* /usr/share/strongroom/monitoring
     link ../../strongroom/monitoring /usr/share/doc/strongroom/monitoring
     put 644 "$texts/man/strongroom.1.gz" /usr/share/man/man1
@@ -117,7 +117,7 @@ portable_files() {
     put 644 "$libraries/provider/cloudhsm.so" /providers
     java_files ""
     put 755 packaging/prepare-service /
-    put 644 packaging/strongroom*.service /systemd
+    put 644 packaging/systemd/*.service /systemd
     put 644 "$texts"/man/* /man/man1
     put 644 monitoring/* /monitoring
     pages "" README.md SECURITY.md "${manual[@]}"

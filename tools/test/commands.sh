@@ -111,7 +111,7 @@ provider_in_each_release() { # DIR
 
 check_packages() {
     local unit
-    for unit in packaging/*.service; do systemd-analyze security --offline=true --threshold=25 "$unit" | tail -n 1 || return; done
+    for unit in packaging/systemd/*.service; do systemd-analyze security --offline=true --threshold=25 "$unit" | tail -n 1 || return; done
     tests/system/debian/tar-file.sh && tests/system/debian/run.sh trixie packages.sh
 }
 

@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 

@@ -4,7 +4,7 @@ using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Authorization;
-using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.KmsKeys;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;

@@ -1,5 +1,5 @@
 using Strongroom.Files;
-using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.KmsKeys;
 using Strongroom.Hsm.Membership;
 using Strongroom.Store;
 
@@ -52,7 +52,7 @@ public sealed record ModuleOptions(string Cluster, string Hsm)
     public Func<ulong, bool> KeepClusterKeys { get; init; } = _ => true;
 
     /// <summary>Stores the domain keys of the KMS's tokens. By default they are lost when the process ends.</summary>
-    public ITokenKeyFile TokenKeys { get; init; } = new KeyTokens.MemoryKeyFile();
+    public ITokenKeyFile TokenKeys { get; init; } = new KmsKeys.MemoryKeyFile();
 
     /// <summary>Version of the software.</summary>
     public Version Version { get; init; } = typeof(ModuleOptions).Assembly.GetName().Version ?? new Version(0, 0);

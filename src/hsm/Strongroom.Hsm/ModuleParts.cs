@@ -3,7 +3,7 @@ using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.KeyLifecycle;
-using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.KmsKeys;
 using Strongroom.Hsm.Lookup;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Mtls;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Serving;
 
 namespace Strongroom.Aws;

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Serving;
 using Strongroom.CloudHsmApi.Backups;
+using Strongroom.CloudHsmApi.Backups.Schedule;
 using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.CloudHsmApi.Tags;

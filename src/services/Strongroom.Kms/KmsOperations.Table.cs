@@ -1,13 +1,16 @@
 using Strongroom.Files;
 using Strongroom.Kms.Access;
+using Strongroom.Kms.Aliases;
 using Strongroom.Kms.BackgroundWork;
 using Strongroom.Kms.CryptoOperations;
 using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.Deletion;
 using Strongroom.Kms.Grants;
 using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.ImportAndRotation;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.MultiRegion;
+using Strongroom.Kms.Tags;
 
 namespace Strongroom.Kms;
 

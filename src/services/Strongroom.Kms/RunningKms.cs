@@ -7,6 +7,7 @@ using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
 using Strongroom.Kms.BackgroundWork;
 using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.Deletion;
 using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.ImportAndRotation;
 using Strongroom.Kms.Kmip;

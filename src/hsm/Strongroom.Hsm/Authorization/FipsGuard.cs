@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Settings;
 using Strongroom.Metrics;
 
 namespace Strongroom.Hsm.Authorization;

@@ -3,6 +3,7 @@ using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Authorization;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Authorization;
 

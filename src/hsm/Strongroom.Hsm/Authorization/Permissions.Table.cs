@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Settings;
+
 namespace Strongroom.Hsm.Authorization;
 
 /// <summary>

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Authorization;
 

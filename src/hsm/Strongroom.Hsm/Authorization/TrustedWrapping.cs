@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Authorization;
 

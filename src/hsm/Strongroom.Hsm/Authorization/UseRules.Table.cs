@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Authorization;
 

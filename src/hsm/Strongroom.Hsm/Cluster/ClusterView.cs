@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Strongroom.Audit;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 

@@ -1,4 +1,5 @@
 using Strongroom.Files;
+using Strongroom.Hsm.Settings;
 using Strongroom.Store;
 using Strongroom.Store.Heads;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.KeyTokens;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsKeys;
+using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;

@@ -3,6 +3,7 @@ using Strongroom.Hsm.Mechanisms.Aes;
 using Strongroom.Hsm.Mechanisms.CloudHsm;
 using Strongroom.Hsm.Mechanisms.Des3;
 using Strongroom.Hsm.Mechanisms.Ec;
+using Strongroom.Hsm.Mechanisms.HashAndHmac;
 using Strongroom.Hsm.Mechanisms.PostQuantum;
 using Strongroom.Hsm.Mechanisms.Rsa;
 using Strongroom.Hsm.Mechanisms.Secret;

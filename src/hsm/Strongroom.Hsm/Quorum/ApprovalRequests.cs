@@ -2,6 +2,7 @@ using Strongroom.Audit;
 using Strongroom.Audit.Records;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;

@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Settings;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Quorum;

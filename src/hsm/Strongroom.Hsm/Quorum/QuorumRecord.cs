@@ -1,4 +1,5 @@
 using System.Formats.Cbor;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Quorum;
 

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Quorum;
 

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Settings;
+
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>A valid quorum token, as shown to every logged-in user.</summary>

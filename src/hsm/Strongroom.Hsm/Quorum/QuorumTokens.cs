@@ -2,6 +2,7 @@ using System.Formats.Cbor;
 using System.Security.Cryptography;
 using Strongroom.Files;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Quorum;
 

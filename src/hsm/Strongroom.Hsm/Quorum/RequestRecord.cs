@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Formats.Cbor;
+using Strongroom.Hsm.Settings;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Quorum;

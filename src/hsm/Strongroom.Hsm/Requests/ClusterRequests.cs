@@ -2,6 +2,7 @@ using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 

@@ -4,8 +4,9 @@ using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 

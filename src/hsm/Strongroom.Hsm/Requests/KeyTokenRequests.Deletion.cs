@@ -1,6 +1,6 @@
 using System.Buffers;
 using Strongroom.Audit;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Store.Commits;

@@ -3,8 +3,8 @@ using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authorization;
-using Strongroom.Hsm.KeyTokens;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsKeys;
+using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Store.Commits;
 

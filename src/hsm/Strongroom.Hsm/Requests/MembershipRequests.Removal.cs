@@ -1,7 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Membership;
 using Strongroom.Store.Commits;
 

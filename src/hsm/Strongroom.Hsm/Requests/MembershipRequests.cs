@@ -3,6 +3,7 @@ using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Settings;
 using Strongroom.Store;
 using Strongroom.Store.Commits;
 

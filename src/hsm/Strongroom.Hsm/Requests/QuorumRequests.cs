@@ -4,6 +4,7 @@ using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;
 
 namespace Strongroom.Hsm.Requests;

@@ -1,6 +1,7 @@
-using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.KmsKeys;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Requests;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Sessions;

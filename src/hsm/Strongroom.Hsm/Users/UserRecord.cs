@@ -1,4 +1,5 @@
 using System.Formats.Cbor;
+using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Time;
 
 namespace Strongroom.Hsm.Users;

@@ -1,5 +1,5 @@
 using Strongroom.Hsm.Cluster;
-using Strongroom.Hsm.Rotation;
+using Strongroom.Hsm.ClusterKeyRotation;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.HsmHost.AuditForwarding;
+using Strongroom.HsmHost.Connections;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Protocol;
 

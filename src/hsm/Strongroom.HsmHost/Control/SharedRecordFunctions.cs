@@ -2,6 +2,7 @@ using Strongroom.Hsm;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Settings;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Protocol;
 
@@ -58,7 +59,7 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
         var opened = await module.Approvals.OpenAsync(
             request.Acts,
             request.Question,
-            (Hsm.Cluster.QuorumService)Math.Min(request.Service, int.MaxValue),
+            (Hsm.Settings.QuorumService)Math.Min(request.Service, int.MaxValue),
             cancel
         );
         return opened.IsOk ? new OpenRequestReply([PendingRequests.ToWire(opened.Value)]) : opened.Cause;

@@ -1,4 +1,4 @@
-using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.KmsKeys;
 
 namespace Strongroom.HsmHost.Identity;
 

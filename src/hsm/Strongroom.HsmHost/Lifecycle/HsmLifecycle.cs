@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Connections;
 using Strongroom.HsmHost.Control;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Metrics;

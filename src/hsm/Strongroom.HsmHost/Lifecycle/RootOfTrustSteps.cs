@@ -142,7 +142,7 @@ internal sealed class RootOfTrustSteps(
             : $", in the TPM {choice.Device}";
         var act = $"change the root of trust of {state.Hsm.Hsm} to {choice}{place}, without the holders of {set.Summary}";
         var approved = running is { State: HsmState.Active, Cluster: { } cluster }
-            ? await cluster.Module.Approvals.TakeAsync(act.ReplaceLineEndings(" "), Hsm.Cluster.QuorumService.Cluster, cancel)
+            ? await cluster.Module.Approvals.TakeAsync(act.ReplaceLineEndings(" "), Hsm.Settings.QuorumService.Cluster, cancel)
             : new Cause(Rv.FunctionRejected, "the HSM does not serve");
         if (!approved.IsOk)
         {

@@ -1,6 +1,7 @@
 using Strongroom.HsmHost.AuditForwarding;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Connections;
 using Strongroom.HsmHost.Protocol;
 using Strongroom.Metrics;
 

@@ -1,7 +1,7 @@
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Quorum;
 using ApprovedOperation = Strongroom.Hsm.Quorum.ApprovedOperation;
-using QuorumService = Strongroom.Hsm.Cluster.QuorumService;
+using QuorumService = Strongroom.Hsm.Settings.QuorumService;
 using Role = Strongroom.Hsm.Identifiers.Role;
 
 namespace Strongroom.HsmHost.Protocol;

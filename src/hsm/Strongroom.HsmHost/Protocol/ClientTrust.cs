@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Files;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Cluster;
+using Strongroom.HsmHost.Connections;
 using Strongroom.Tls;
 
 namespace Strongroom.HsmHost.Protocol;

@@ -1,4 +1,4 @@
-using Strongroom.Hsm.Rotation;
+using Strongroom.Hsm.ClusterKeyRotation;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Requests;
+using Strongroom.HsmHost.Connections;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,5 +1,5 @@
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsState;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Sessions;
+using Strongroom.HsmHost.Connections;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,5 +1,6 @@
 using Strongroom.Hsm;
 using Strongroom.Hsm.Sessions;
+using Strongroom.HsmHost.Connections;
 using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.Metrics;
 using Strongroom.HsmHost.RootsOfTrust.Tpm;

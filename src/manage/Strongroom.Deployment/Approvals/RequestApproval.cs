@@ -1,7 +1,7 @@
 using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Apps;
-using Strongroom.Deployment.Joining;
+using Strongroom.Deployment.HsmJoining;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Approvals;
@@ -14,7 +14,7 @@ public static class RequestApproval
     {
         try
         {
-            var key = MachineChanges.JoinRequest.IdentityKeyOf(request.Question);
+            var key = MachineJoining.JoinRequest.IdentityKeyOf(request.Question);
             return request.Acts.Split('\n').Any(act => act.Split(' ') is ["admit", var hsm, ..] && act == ApprovalActs.AdmitHsm(hsm, key, cluster));
         }
         catch (Exception broken) when (broken is System.Security.Cryptography.CryptographicException or ArgumentException)
@@ -25,7 +25,7 @@ public static class RequestApproval
 
     /// <summary>Adds the machine that a request adds. Otherwise the admin would not know the last machine that has joined.</summary>
     public static Bundle WithMachineOf(Bundle bundle, WirePendingRequest request) =>
-        MachineChanges.JoinRequest.FindAddress(request.Acts) is { } address && bundle.Hsms.Length < ClusterLimits.MaxHsms
+        MachineJoining.JoinRequest.FindAddress(request.Acts) is { } address && bundle.Hsms.Length < ClusterLimits.MaxHsms
             ? bundle with
             {
                 Hsms = [.. bundle.Hsms.Union([new IPEndPoint(address, HsmAddress.Port).ToString()])],

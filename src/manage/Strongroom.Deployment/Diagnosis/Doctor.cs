@@ -1,13 +1,14 @@
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.TestRestore;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Deployment.SystemdSandbox;
+using Strongroom.Deployment.SystemdDropIns;
 using Strongroom.Deployment.UserSeparation;
 using Strongroom.Kms.Maintenance;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.ProcessLogs;
 
 namespace Strongroom.Deployment.Etcd;
 

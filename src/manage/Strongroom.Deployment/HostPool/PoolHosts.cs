@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Joining;
+using Strongroom.Deployment.HsmJoining;
 
 namespace Strongroom.Deployment.HostPool;
 

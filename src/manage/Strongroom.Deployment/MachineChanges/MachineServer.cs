@@ -11,6 +11,7 @@ using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Provisioning;

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.ProcessLogs;
 
 namespace Strongroom.Deployment.Supervision;
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.ProcessLogs;
 
 namespace Strongroom.Deployment.Supervision;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.ProcessLogs;
 
 namespace Strongroom.Deployment.Supervision;
 

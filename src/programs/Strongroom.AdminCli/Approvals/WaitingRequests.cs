@@ -5,7 +5,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Approvals;
 using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Ceremony;
-using Strongroom.Deployment.Joining;
+using Strongroom.Deployment.HsmJoining;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;
 

@@ -7,6 +7,7 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.TestRestore;
 
 namespace Strongroom.AdminCli.Backups;
 

@@ -1,7 +1,7 @@
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Settings;
-using Strongroom.Deployment.SystemdSandbox;
+using Strongroom.Deployment.SystemdDropIns;
 
 namespace Strongroom.AdminCli.Backups;
 

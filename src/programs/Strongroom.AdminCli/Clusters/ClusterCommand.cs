@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.AdminCli.Users;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 

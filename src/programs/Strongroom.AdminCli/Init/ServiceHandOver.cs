@@ -4,7 +4,7 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.SystemdSandbox;
+using Strongroom.Deployment.SystemdDropIns;
 
 namespace Strongroom.AdminCli.Init;
 

@@ -4,6 +4,7 @@ using Strongroom.AdminCli.Init;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.MachineChanges;
+using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
 

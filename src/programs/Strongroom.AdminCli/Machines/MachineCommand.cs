@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.MachineChanges;
+using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
 using Strongroom.Wire;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using Strongroom.AdminCli.Certificates;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Development;

@@ -1,12 +1,15 @@
 using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Certificates;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Status;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.TestRestore;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.ProcessLogs;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;

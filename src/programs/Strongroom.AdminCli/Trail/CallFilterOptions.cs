@@ -1,4 +1,4 @@
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Deployment.Trail;
 
 namespace Strongroom.AdminCli.Trail;

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.ProcessLogs;
 using Strongroom.Deployment.Trail;
 using Strongroom.Trail;
 

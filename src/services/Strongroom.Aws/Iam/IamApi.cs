@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Iam;
 

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Logging;
 using Strongroom.Aws.Requests;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.SigV4;
 using Strongroom.Aws.Sts;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Requests;
 

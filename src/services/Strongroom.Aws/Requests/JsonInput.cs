@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Requests;
 

@@ -2,7 +2,7 @@ using System.Formats.Cbor;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Serving;
 

@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.SigV4;
 
 namespace Strongroom.Aws.Serving;

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
 using Strongroom.Aws.Requests;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Sts;
 

@@ -1,3 +1,4 @@
+using Strongroom.CloudHsmApi.Backups.Schedule;
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment.Backups.Creation;
@@ -5,7 +6,7 @@ using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.CloudHsmApi.Backups;
 
-/// <summary>The operations on backups. No operation creates a backup: as in AWS, backups are made automatically. See <see cref="Work.BackupSteps"/>.</summary>
+/// <summary>The operations on backups. No operation creates a backup: as in AWS, backups are made automatically. See <see cref="Backups.Schedule.BackupSteps"/>.</summary>
 internal sealed class BackupOperations(ApiFile records, IBackupFiles files, BackgroundWork work, TimeProvider time)
 {
     private const int MaxListed = 50;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.CloudHsmApi.Backups.Schedule;
 using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.Wire;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
+using Strongroom.Kms.Deletion;
 using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Store.Sealing;

@@ -1,9 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.Deletion;
+using Strongroom.Kms.ImportAndRotation;
 using Strongroom.Kms.Kmip;
 using Strongroom.Kms.Maintenance;
-using Strongroom.Kms.ImportAndRotation;
-using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.BackgroundWork;

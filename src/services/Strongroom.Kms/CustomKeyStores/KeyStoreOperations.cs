@@ -1,4 +1,5 @@
 using Strongroom.Files;
+using Strongroom.Kms.Deletion;
 
 namespace Strongroom.Kms.CustomKeyStores;
 

@@ -2,6 +2,7 @@ using Strongroom.Kms.Access;
 using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.Seeds;
+using Strongroom.Kms.Tags;
 
 namespace Strongroom.Kms.Keys;
 

@@ -1,6 +1,7 @@
 using Strongroom.Kms.Access;
 using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.Seeds;
+using Strongroom.Kms.Tags;
 
 namespace Strongroom.Kms.Keys;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.Tags;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.MultiRegion;

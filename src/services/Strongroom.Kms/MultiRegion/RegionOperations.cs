@@ -1,5 +1,6 @@
 using Strongroom.Aws.SigV4;
 using Strongroom.Kms.Access;
+using Strongroom.Kms.Tags;
 
 namespace Strongroom.Kms.MultiRegion;
 

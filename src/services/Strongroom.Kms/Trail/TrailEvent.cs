@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json;
 using Strongroom.Aws.Logging;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using KmipTable = Strongroom.Kmip.Operations;
 
 namespace Strongroom.Kms.Trail;

@@ -22,7 +22,7 @@ eventually shows a 'survives the loss of any one machine'
 page client connect
 new_signing_key before
 new_kms_key c web
-refused 'still has a majority' recover
+eventually refused 'still has a majority' recover
 
 step two machines are lost
 sleep 6 # until c has noted the new keys, which a backup may contain already

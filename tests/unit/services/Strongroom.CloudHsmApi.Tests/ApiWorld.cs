@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Sts;
 using Strongroom.Deployment;
@@ -11,7 +11,7 @@ using Strongroom.Deployment.Backups.Records;
 using Strongroom.Files;
 using Strongroom.Wire;
 using Role = Strongroom.Aws.Identities.Role;
-using Shape = Strongroom.Aws.Services.Shape;
+using Shape = Strongroom.Aws.ApiModels.Shape;
 
 namespace Strongroom.CloudHsmApi.Tests;
 

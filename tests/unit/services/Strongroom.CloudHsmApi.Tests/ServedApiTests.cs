@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.OtherClients;
 
 namespace Strongroom.CloudHsmApi.Tests;

@@ -373,7 +373,7 @@ public sealed class KmsWorld : IAsyncLifetime
     // The HTTP server keeps running while the KMS behind it is replaced.
     private sealed class Current(KmsWorld world) : IAwsApi
     {
-        public Aws.Services.ServiceModel Model => Aws.Services.ServiceModel.Kms;
+        public Aws.ApiModels.ServiceModel Model => Aws.ApiModels.ServiceModel.Kms;
 
         public IReadOnlyList<string> ResourcesOf(AwsCall call) => [];
 

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Serving;
 using Strongroom.Vault;
 

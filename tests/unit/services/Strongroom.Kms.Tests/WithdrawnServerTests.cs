@@ -65,7 +65,7 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
 
     [Fact]
     public void Table_has_every_operation_that_is_not_read_only() =>
-        Assert.Equal(Aws.Services.ServiceModel.Kms.Operations.Keys.Where(name => !TrailEvent.IsReadOnly(name)).Order(), Writes.Keys.Order());
+        Assert.Equal(Aws.ApiModels.ServiceModel.Kms.Operations.Keys.Where(name => !TrailEvent.IsReadOnly(name)).Order(), Writes.Keys.Order());
 
     [Fact]
     [SystemTest(Needs.RealTime)]

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms.HashAndHmac;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.PostQuantum;

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Mechanisms.HashAndHmac;
+
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CK_RSA_PKCS_OAEP_PARAMS, which is also a part of CK_RSA_AES_KEY_WRAP_PARAMS. The hash function and that of the mask generation function

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms.HashAndHmac;
 
 namespace Strongroom.Hsm.Mechanisms.Rsa;
 

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms.HashAndHmac;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.Secret;

@@ -10,7 +10,7 @@ using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Deployment.SystemdSandbox;
+using Strongroom.Deployment.SystemdDropIns;
 
 namespace Strongroom.Deployment.Backups.Restore;
 

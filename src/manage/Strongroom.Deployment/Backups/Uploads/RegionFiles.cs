@@ -2,6 +2,7 @@ using System.Text.Json;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.S3;
 using Strongroom.Deployment.Endpoint;
 
 namespace Strongroom.Deployment.Backups.Uploads;

@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Users;

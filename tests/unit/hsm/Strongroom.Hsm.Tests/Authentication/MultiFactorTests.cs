@@ -4,6 +4,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Tests.Quorum;
 using Strongroom.Hsm.Users;

@@ -5,6 +5,7 @@ using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Tests.Quorum;
 

@@ -1,5 +1,5 @@
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Kms;
+using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Authorization;

@@ -1,11 +1,12 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;

@@ -2,6 +2,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Quorum;
 
 namespace Strongroom.Hsm.Tests.Authorization;

@@ -1,10 +1,11 @@
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Cluster;
 
 namespace Strongroom.Hsm.Tests.Authorization;

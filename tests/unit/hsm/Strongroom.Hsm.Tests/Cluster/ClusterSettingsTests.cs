@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Settings;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Tests.Cluster;

@@ -2,7 +2,7 @@ using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
-using Strongroom.Hsm.Tests.KeyTokens;
+using Strongroom.Hsm.Tests.KmsKeys;
 
 namespace Strongroom.Hsm.Tests.Cluster;
 

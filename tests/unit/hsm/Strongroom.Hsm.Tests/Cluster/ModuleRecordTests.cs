@@ -1,6 +1,7 @@
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Tests.KeyTokens;
+using Strongroom.Hsm.Settings;
+using Strongroom.Hsm.Tests.KmsKeys;
 
 namespace Strongroom.Hsm.Tests.Cluster;
 

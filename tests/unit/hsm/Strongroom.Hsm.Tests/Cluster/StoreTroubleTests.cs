@@ -1,6 +1,6 @@
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Tests.KeyTokens;
+using Strongroom.Hsm.Tests.KmsKeys;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Tests.Cluster;

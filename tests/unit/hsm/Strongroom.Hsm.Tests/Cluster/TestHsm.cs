@@ -3,7 +3,7 @@ using System.Text;
 using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.KeyTokens;
+using Strongroom.Hsm.KmsKeys;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;

@@ -3,6 +3,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Mechanisms.CloudHsm;
+using Strongroom.Hsm.Mechanisms.HashAndHmac;
 using Strongroom.Hsm.Mechanisms.PostQuantum;
 using Strongroom.Hsm.Mechanisms.Rsa;
 using Strongroom.Hsm.Objects;

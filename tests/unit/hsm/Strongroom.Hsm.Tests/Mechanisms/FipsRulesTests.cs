@@ -1,6 +1,7 @@
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Settings;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Tests.Mechanisms;

@@ -6,6 +6,7 @@ using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Quorum;
 using Strongroom.Pkcs11;
 

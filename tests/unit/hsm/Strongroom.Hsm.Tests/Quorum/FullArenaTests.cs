@@ -2,6 +2,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.Tests.Quorum;
 

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Strongroom.Client;
+using Strongroom.HsmHost.Connections;
 using Strongroom.HsmHost.Membership;
 using Strongroom.Wire;
 

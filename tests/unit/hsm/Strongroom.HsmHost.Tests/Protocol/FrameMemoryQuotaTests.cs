@@ -1,3 +1,5 @@
+using Strongroom.HsmHost.Connections;
+
 namespace Strongroom.HsmHost.Protocol;
 
 public sealed class FrameMemoryQuotaTests

@@ -1,7 +1,7 @@
 using Strongroom.Hsm.Authorization;
 using Strongroom.Wire;
 using static Strongroom.Wire.Function;
-using QuorumService = Strongroom.Hsm.Cluster.QuorumService;
+using QuorumService = Strongroom.Hsm.Settings.QuorumService;
 
 namespace Strongroom.HsmHost.Protocol;
 

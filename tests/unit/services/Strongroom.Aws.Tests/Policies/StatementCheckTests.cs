@@ -1,5 +1,5 @@
 using Strongroom.Aws.Policies;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Tests.Policies;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Strongroom.Aws.Requests;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Tests.Requests;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Strongroom.Aws.Requests;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Tests.Requests;
 

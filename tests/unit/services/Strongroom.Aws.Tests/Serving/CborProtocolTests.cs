@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tests.Requests;
 

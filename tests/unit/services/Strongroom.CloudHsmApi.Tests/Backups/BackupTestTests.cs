@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.TestRestore;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

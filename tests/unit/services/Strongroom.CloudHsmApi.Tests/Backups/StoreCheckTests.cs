@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.S3;
 using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Aws.Services;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Kms.Records;
 using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.Trail;

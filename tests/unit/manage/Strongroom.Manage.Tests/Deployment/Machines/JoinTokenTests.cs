@@ -2,6 +2,7 @@ using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.MachineChanges;
+using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.SystemdSandbox;
+using Strongroom.Deployment.SystemdDropIns;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.ProcessLogs;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;

@@ -1,0 +1,40 @@
+using System.Buffers.Binary;
+using System.Text;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.Authentication;
+
+/// <summary>
+/// Recognises a repeated login request. A client repeats a login if it did not get the answer. Then the request has the same instance,
+/// number and password. It counts as one wrong password, even if several HSMs receive it. The same request number with another password is
+/// a new attempt.
+/// </summary>
+internal sealed class LoginAttempts(LastingKeys keys) : IDisposable
+{
+    /// <summary>The number of a request that other instances can repeat too. A repeated password tells a guesser nothing new.</summary>
+    public const ulong OfAnyInstance = ulong.MaxValue;
+
+    // Each tag is stored with its wrong password until newer ones replace it or the user is unlocked.
+    private readonly SecretBuffer _key = keys.Open(LastingKeys.Attempt);
+
+    /// <summary>Returns the tag of an attempt; 0 if the request has no number.</summary>
+    public ulong TagOf(InstanceKey instance, ulong request, string user, ReadOnlySpan<byte> password)
+    {
+        if (request == 0)
+        {
+            return 0;
+        }
+
+        byte[] name = Encoding.UTF8.GetBytes(user);
+        byte[] attempt = new byte[InstanceKey.Size + sizeof(ulong) + name.Length + 1];
+        (request == OfAnyInstance ? [] : instance.ToArray()).CopyTo(attempt, 0);
+        BinaryPrimitives.WriteUInt64BigEndian(attempt.AsSpan(InstanceKey.Size), request);
+        name.CopyTo(attempt, InstanceKey.Size + sizeof(ulong));
+        Span<byte> code = stackalloc byte[HmacSha256.Size];
+        HmacSha256.Compute(_key.Span, attempt, code, password);
+        return BinaryPrimitives.ReadUInt64BigEndian(code) | 1;
+    }
+
+    public void Dispose() => _key.Dispose();
+}

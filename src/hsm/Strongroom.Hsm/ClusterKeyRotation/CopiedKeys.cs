@@ -1,0 +1,42 @@
+using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.KmsKeys;
+using Strongroom.Hsm.KmsState;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.ClusterKeyRotation;
+
+/// <summary>Checks the keys in a copy of the store. They are encrypted a second time, so a record can open although its key does not.</summary>
+/// <param name="keys">The cluster keys that belong to the copy.</param>
+public sealed class CopiedKeys(ClusterKeys keys) : IDisposable
+{
+    private readonly SealedKeys _objects = new(keys);
+    private readonly Sealer _kms = new(keys, KeyTokenSecrets.SealingPurpose);
+
+    /// <returns>False if the record has a key of an object or a secret of the KMS that can't be decrypted.</returns>
+    public bool Opens(string path, ReadOnlyMemory<byte> content)
+    {
+        try
+        {
+            if (path.StartsWith(ObjectRecord.Prefix, StringComparison.Ordinal) && ObjectRecord.Read(path, 0, content) is { Sealed: not null } item)
+            {
+                _objects.Check(item);
+            }
+            else if (path.StartsWith(KmsRecords.Prefix, StringComparison.Ordinal) && KmsRecords.Read(path, content) is KmsSecret secret)
+            {
+                _kms.OpenSecret(path, secret.Sealed).Dispose();
+            }
+
+            return true;
+        }
+        catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
+        {
+            return false;
+        }
+    }
+
+    public void Dispose()
+    {
+        _objects.Dispose();
+        _kms.Dispose();
+    }
+}

@@ -1,0 +1,82 @@
+using Strongroom.Files;
+using Strongroom.Hsm.Membership;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.ClusterKeyRotation;
+
+/// <summary>Creates the changes that bring a new cluster key into use. Each method returns no changes if its step is not due.</summary>
+internal sealed class NewKeys(
+    string hsm,
+    Func<ulong, IReadOnlyList<Member>, EpochKey> drawEpochKey,
+    ClusterView state,
+    ClusterKeys keys,
+    LastingKeys lasting,
+    PassedTime passed
+)
+{
+    // Old keys accumulate while a member is down. The schedule then pauses, because all keys must fit into the admission of a new HSM.
+    private const int MaxScheduledKeys = 400;
+
+    // Programs that are in use renew their tickets every five minutes, so they keep their logins.
+    private static readonly TimeSpan OldTicketsLast = TimeSpan.FromMinutes(15);
+
+    private readonly MembershipView _membership = state.Membership;
+
+    /// <summary>Whether every HSM's program can work without the first cluster key.</summary>
+    public bool IsSupported => _membership.WrittenForm >= RotationRecord.Form;
+
+    public bool IsScheduledNow =>
+        _membership.Rotation is { Days: > 0 } rotation
+        && rotation.Epoch == keys.CurrentEpoch
+        && keys.Count < MaxScheduledKeys
+        && passed.Look().Since(rotation.Begun) >= TimeSpan.FromDays(rotation.Days);
+
+    /// <summary>Whether this HSM still has to report that it has stored the newest key.</summary>
+    public bool MustConfirm => _membership.Members.ContainsKey(hsm) && (_membership.Rotation?.Holders.GetValueOrDefault(hsm, 1UL) ?? 1) < keys.CurrentEpoch;
+
+    private DateTimeOffset Now => passed.Look().Wall;
+
+    /// <summary>Begins the next epoch. Its key is random, and only the members' own wrapping keys decrypt it.</summary>
+    /// <param name="isOrdered">Whether a person has ordered it. Then the old key may have leaked, with the next TLS key.</param>
+    /// <param name="changed">A member whose record the same commit replaces.</param>
+    public Change[] Begin(ISealedView view, bool isOrdered, Member? changed = null)
+    {
+        EpochKey key = drawEpochKey(keys.CurrentEpoch + 1, [.. _membership.Members.Values.Select(member => member.Hsm == changed?.Hsm ? changed : member)]);
+        RotationRecord rotation = lasting.RecordOrFirst(Now);
+        return
+        [
+            Change.Put(EpochRecord.PathOf(key.Epoch), EpochRecord.Write(key)) with
+            {
+                Epoch = view.Position.Epoch,
+            },
+            RotationRecord.Put(
+                rotation with
+                {
+                    Epoch = key.Epoch,
+                    Begun = Now,
+                    OrderedEpoch = isOrdered ? key.Epoch : rotation.OrderedEpoch,
+                    MinTokenEpoch = state.Kms.NewestEpoch + 1,
+                }
+            ),
+            .. isOrdered ? (Change[])[Change.Delete(NextKeyRecord.Path)] : [],
+        ];
+    }
+
+    public Change[] Schedule(int days) => [RotationRecord.Put(lasting.RecordOrFirst(Now) with { Days = days })];
+
+    /// <summary>Reports that this HSM has stored the key of an epoch. An epoch from a removal or an acceptance also restarts the schedule.</summary>
+    public Change[] Confirm(ulong epoch)
+    {
+        RotationRecord rotation = lasting.RecordOrFirst(Now);
+        rotation = rotation.Epoch < epoch ? rotation with { Epoch = epoch, Begun = Now } : rotation;
+        IEnumerable<string> gone = rotation.Holders.Keys.Except(_membership.Members.Keys);
+        return [RotationRecord.Put(rotation with { Holders = rotation.Holders.RemoveRange(gone).SetItem(hsm, epoch) })];
+    }
+
+    /// <summary>Ends the tickets that the owner of a leaked key could create.</summary>
+    public Change[] EndOldTickets() =>
+        _membership.Rotation is { } rotation && rotation.TicketEpoch < rotation.OrderedEpoch && passed.Look().Since(rotation.Begun) >= OldTicketsLast
+            ? [RotationRecord.Put(rotation with { TicketEpoch = rotation.OrderedEpoch })]
+            : [];
+}

@@ -1,0 +1,71 @@
+using Strongroom.Files;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Settings;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.ClusterKeyRotation;
+
+/// <summary>
+/// Decides when old cluster keys can be destroyed. All records must be re-encrypted, and every member must have stored the new key. Then two
+/// periods of <see cref="ClusterSettings.KmsRetention"/> follow, so that a copy of that age always works:
+/// 1. The epoch records stay. With them, an older copy of a state directory gets the new key. They are encrypted under the old keys.
+/// 2. Nothing in the store needs the old keys. They stay for older copies of the store.
+/// </summary>
+internal sealed class OldKeys(ClusterView state, ClusterKeys keys, Resealer records, PassedTime passed)
+{
+    private TimeSpan Period => state.Settings.KmsRetention;
+
+    /// <summary>When the last of the old keys can be destroyed; null if there are none, or if their first period has not begun.</summary>
+    public DateTimeOffset? KeptUntil =>
+        state.Membership.Rotation?.Retiring is [.., var last] && last.Before == keys.CurrentEpoch ? last.Since + ((last.IsUnused ? 1 : 2) * Period) : null;
+
+    /// <summary>The epoch before which this HSM must destroy its keys now; null if there are no such keys.</summary>
+    public ulong? DueBefore =>
+        state.Membership.Rotation is { OldestEpoch: var oldest } && keys.OldestEpoch < oldest && records.CountBefore(oldest) == 0 && !EpochsUpTo(oldest).Any()
+            ? oldest
+            : null;
+
+    /// <summary>Returns the members that have not confirmed the key of an epoch.</summary>
+    public IEnumerable<string> Lacking(ulong epoch) =>
+        state.Membership.Members.Keys.Where(hsm => (state.Membership.Rotation?.Holders.GetValueOrDefault(hsm, 1UL) ?? 1) < epoch).Order(StringComparer.Ordinal);
+
+    /// <summary>Returns the changes of the next step that is due, or none.</summary>
+    public Change[] NextStep()
+    {
+        if (state.Membership.Rotation is not { } rotation)
+        {
+            return [];
+        }
+
+        TimeRecord now = passed.Look();
+        ulong newest = keys.CurrentEpoch;
+        if (newest > Math.Max(1, rotation.OldestEpoch) && !rotation.Retiring.Exists(old => old.Before == newest) && IsReached(newest))
+        {
+            return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.Add(new(newest, now.Wall, IsUnused: false)) })];
+        }
+
+        if (rotation.Retiring is [{ IsUnused: true } unused, ..] && IsOver(unused) && records.CountBefore(unused.Before) == 0)
+        {
+            return [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.RemoveAt(0), OldestEpoch = unused.Before })];
+        }
+
+        if (rotation.Retiring.Find(old => !old.IsUnused) is not { } waiting || !IsOver(waiting) || !IsReached(waiting.Before))
+        {
+            return [];
+        }
+
+        // The epoch records also state which tickets have ended. This must stay known without them.
+        Change[] deleted = [.. EpochsUpTo(waiting.Before).Take(Committer.ChangesPerProposal - 1).Select(EpochRecord.PathOf).Select(Change.Delete)];
+        return deleted.Length > 0
+            ? [RotationRecord.Put(rotation with { TicketEpoch = state.Membership.OldestTicketEpoch }), .. deleted]
+            : [RotationRecord.Put(rotation with { Retiring = rotation.Retiring.Replace(waiting, new(waiting.Before, now.Wall, IsUnused: true)) })];
+
+        bool IsOver(Retirement old) => now.IsOver(old.Since + Period, Period);
+    }
+
+    // A confirmation is a commit in that epoch. So the head, and the records of all later epochs, need no earlier key either.
+    private bool IsReached(ulong epoch) => records.CountBefore(epoch) == 0 && !Lacking(epoch).Any();
+
+    private IEnumerable<ulong> EpochsUpTo(ulong last) => state.Membership.Epochs.Where(epoch => epoch <= last);
+}

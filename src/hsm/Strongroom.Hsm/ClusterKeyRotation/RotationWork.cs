@@ -1,0 +1,119 @@
+using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Settings;
+using Strongroom.Store;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.ClusterKeyRotation;
+
+/// <summary>
+/// The background work after each new epoch, whatever began it: confirms the key, re-encrypts the records and destroys old keys. It also
+/// carries out the schedule. Every HSM does this work, and all progress is in the store.
+/// </summary>
+internal sealed class RotationWork(
+    TimeProvider clock,
+    Action<string> notice,
+    Func<ulong, bool> keepClusterKeys,
+    SealedStore store,
+    ClusterKeys keys,
+    NewKeys newKeys,
+    OldKeys oldKeys,
+    InnerSecrets secrets,
+    Journal journal
+) : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
+
+    // Allows one round at a time.
+    private readonly SemaphoreSlim _working = new(1);
+
+    // Replaced by the loop before each round, completed by any thread.
+    private volatile TaskCompletionSource _wake = new();
+
+    /// <summary>Runs until it is cancelled.</summary>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        while (true)
+        {
+            _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            await FollowAsync(cancel);
+            await _wake.Task.WaitAsync(Interval, clock, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public void Wake() => _wake.TrySetResult();
+
+    /// <summary>Does everything that is due now. After a temporary failure, such as a full disk, the next round continues.</summary>
+    public async Task FollowAsync(CancellationToken cancel)
+    {
+        await _working.WaitAsync(cancel);
+        try
+        {
+            if (newKeys.IsSupported)
+            {
+                await BeginScheduledAsync(cancel);
+                await ConfirmAsync(cancel);
+                do
+                {
+                    await StepAsync(newKeys.EndOldTickets, cancel);
+                } while (await store.Resealer.ResealBatchAsync(cancel, secrets.Reseal));
+
+                while (await StepAsync(oldKeys.NextStep, cancel)) { }
+                await DestroyAsync();
+            }
+        }
+        catch (Exception passing) when (passing is StoreException { Fatal: false } or SecretArenaFullException or AuditFailedException { LacksRoom: true })
+        {
+            notice($"the rotation of the cluster key waits: {passing.Message}");
+        }
+        finally
+        {
+            _working.Release();
+        }
+    }
+
+    public void Dispose() => _working.Dispose();
+
+    private async Task BeginScheduledAsync(CancellationToken cancel)
+    {
+        if (newKeys.IsScheduledNow && await CommitAsync(view => newKeys.IsScheduledNow ? newKeys.Begin(view, isOrdered: false) : [], cancel))
+        {
+            await journal.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {keys.CurrentEpoch}, by the schedule");
+        }
+    }
+
+    private async Task ConfirmAsync(CancellationToken cancel)
+    {
+        ulong epoch = keys.CurrentEpoch;
+        if (newKeys.MustConfirm && keepClusterKeys(0))
+        {
+            await CommitAsync(_ => newKeys.Confirm(epoch), cancel);
+        }
+    }
+
+    private async Task DestroyAsync()
+    {
+        if (oldKeys.DueBefore is { } oldest && keepClusterKeys(oldest))
+        {
+            keys.DropBefore(oldest);
+            await journal.RecordAsync(AuditOperation.DestroyClusterKeys, $"before epoch {oldest}");
+        }
+    }
+
+    // The first evaluation only avoids waiting for the store when nothing is due. The one in the transaction decides.
+    private async Task<bool> StepAsync(Func<Change[]> step, CancellationToken cancel) => step().Length > 0 && await CommitAsync(_ => step(), cancel);
+
+    private async Task<bool> CommitAsync(Func<ISealedView, Change[]> step, CancellationToken cancel)
+    {
+        CommitResult<bool> result = await store.Committer.CommitAsync(
+            view =>
+            {
+                view.Version(ClusterSettings.Path);
+                return Proposal.Write(true, step(view));
+            },
+            cancel
+        );
+        return result.Status == ChangeStatus.Committed;
+    }
+}

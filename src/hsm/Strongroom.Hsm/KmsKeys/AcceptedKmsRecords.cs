@@ -1,0 +1,47 @@
+using Strongroom.Hsm.KmsState;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.KmsKeys;
+
+/// <summary>
+/// A store that admins have accepted may lack later decisions, for example a cancelled deletion. So nothing is destroyed only because this
+/// store says that it is due. The KMS servers must report again, and the waiting periods start again.
+/// </summary>
+internal static class AcceptedKmsRecords
+{
+    /// <summary>Returns the paths of the servers' reports. The commit that accepts the store must delete them.</summary>
+    public static IEnumerable<string> Reports(KmsView kms) => kms.Renewals.Keys.Select(KmsRecords.PathOfRenewal);
+
+    /// <summary>Restarts the retention of all epochs, and the waiting periods of keys whose deletion could still be cancelled in this store.</summary>
+    public static async Task RestartPeriodsAsync(Committer committer, ClusterView state, DateTimeOffset now, CancellationToken cancel)
+    {
+        KmsView kms = state.Kms;
+
+        // The store is at least as new as its newest epoch.
+        DateTimeOffset copied = kms.Epochs.Values.Max(epoch => epoch.Begun) ?? DateTimeOffset.MinValue;
+        DateTimeOffset end = now + KeyTokenRing.MaxWait;
+        await Task.WhenAll([
+            .. kms.Epochs.Keys.Select(number =>
+                RewriteAsync(KmsRecords.PathOfEpoch(number), () =>
+                    kms.Epochs.GetValueOrDefault(number) is { } epoch && epoch.Used < now ? KmsRecords.Write(epoch with { Used = now }) : null
+                )
+            ),
+            .. kms.Ends.Keys.Select(key =>
+                RewriteAsync(KmsRecords.PathOfEnd(key), () =>
+                    kms.Deletions.GetValueOrDefault(key) is { IsCancelled: false } deletion && deletion.At > copied && deletion.At < end
+                        ? Write(deletion with { At = end })
+                        : null
+                )
+            ),
+        ]);
+
+        byte[] Write(ScheduledDeletion deletion) =>
+            state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? KmsRecords.Write(deletion) : KmsRecords.WriteUnordered(deletion);
+
+        async Task RewriteAsync(string path, Func<byte[]?> content) =>
+            await committer.CommitAsync(
+                view => view.Version(path) is not null && content() is { } changed ? Proposal.Write(true, Change.Put(path, changed)) : Proposal.Refuse(false),
+                cancel
+            );
+    }
+}

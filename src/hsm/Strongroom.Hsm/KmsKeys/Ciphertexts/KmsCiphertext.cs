@@ -1,0 +1,69 @@
+using Strongroom.Hsm.Keys;
+
+namespace Strongroom.Hsm.KmsKeys.Ciphertexts;
+
+/// <summary>
+/// A ciphertext of a symmetric KMS key: format 1 (1 byte), key id (17), material id (32), salt (32), IV (12), the data encrypted with
+/// AES-256-GCM, and the tag (16).
+/// Each message has its own key. It is derived from the KMS key with HKDF-SHA-256 and a random salt. So no IV is used twice with the same
+/// key, even with a very large number of messages. The authenticated data is everything before the encrypted data, and the encryption
+/// context.
+/// </summary>
+internal static class KmsCiphertext
+{
+    /// <summary>The number of bytes by which a ciphertext is longer than its data.</summary>
+    public const int Overhead = DataAt + Aead.TagSize;
+
+    private const byte Format = 1;
+    private const int MaterialAt = 1 + KmsKeyId.Size;
+    private const int SaltAt = MaterialAt + KeyToken.MaterialIdSize;
+    private const int SaltSize = 32;
+    private const int IvAt = SaltAt + SaltSize;
+    private const int DataAt = IvAt + Aead.NonceSize;
+
+    private static ReadOnlySpan<byte> Purpose => "strongroom kms message v1"u8;
+
+    public static byte[] Seal(KeyToken token, ReadOnlySpan<byte> context, ReadOnlySpan<byte> data)
+    {
+        byte[] sealedData = new byte[data.Length + Overhead];
+        WriteName(token, sealedData);
+        RandomSource.Fill(sealedData.AsSpan(SaltAt, SaltSize + Aead.NonceSize));
+        using SecretBuffer key = KeyOf(token, sealedData);
+        Aead.Seal(key.Span, sealedData.AsSpan(IvAt, Aead.NonceSize), Associated(sealedData, context), data, sealedData.AsSpan(DataAt));
+        return sealedData;
+    }
+
+    /// <summary>Decrypts a ciphertext. Returns null if it was made with another key or another context.</summary>
+    public static SecretBuffer? Open(KeyToken token, ReadOnlySpan<byte> context, ReadOnlySpan<byte> sealedData)
+    {
+        Span<byte> name = stackalloc byte[SaltAt];
+        WriteName(token, name);
+
+        // The material id is not compared, because other clusters have other ids for the same material. The tag authenticates it.
+        if (sealedData.Length < Overhead || !sealedData.StartsWith(name[..MaterialAt]))
+        {
+            return null;
+        }
+
+        using SecretBuffer key = KeyOf(token, sealedData);
+        using SecretBuffer data = SecretBuffer.Allocate(sealedData.Length - Overhead);
+        if (Aead.TryOpen(key.Span, sealedData.Slice(IvAt, Aead.NonceSize), Associated(sealedData, context), sealedData[DataAt..], data.Span))
+        {
+            return data.Move();
+        }
+
+        return null;
+    }
+
+    private static void WriteName(KeyToken token, Span<byte> output)
+    {
+        output[0] = Format;
+        token.Id.Write(output[1..]);
+        token.MaterialId.Span.CopyTo(output[MaterialAt..]);
+    }
+
+    private static SecretBuffer KeyOf(KeyToken token, ReadOnlySpan<byte> sealedData) =>
+        Hkdf.DeriveKey(((SecretKey)token.Key).Value, sealedData.Slice(SaltAt, SaltSize), Purpose, Aead.KeySize);
+
+    private static byte[] Associated(ReadOnlySpan<byte> sealedData, ReadOnlySpan<byte> context) => [.. sealedData[..DataAt], .. context];
+}

@@ -1,0 +1,77 @@
+using Strongroom.Hsm.KmsState;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.KmsKeys;
+
+/// <summary>
+/// Compares the domain keys of this HSM with the epochs that the store lists. The store or the HSM's state directory may be an older copy.
+/// Epochs end in the order of their numbers. So only an epoch before the oldest listed one can have ended. Every other key is kept, and the
+/// HSM adds its epoch to the store again.
+/// </summary>
+internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
+{
+    // Leaves room in the commit to delete the records of all holders.
+    private const int MaxListedTogether = 64;
+
+    /// <summary>
+    /// Whether this HSM has the key of the newest epoch. It may lack older ones: an older store lists epochs whose keys were destroyed since.
+    /// </summary>
+    public bool HasNewest => store.Epochs.Values.MaxBy(epoch => epoch.Number) is not { } newest || Has(newest);
+
+    /// <summary>Whether this HSM has the key under which the cluster encrypts new tokens.</summary>
+    public bool CanSeal => store.SealingEpoch is var number && (store.Epochs.TryGetValue(number, out TokenEpoch? epoch) ? Has(epoch) : keys.Has(number));
+
+    /// <summary>The newest listed epoch whose key this HSM has; 0 if there is none.</summary>
+    public ulong Newest => store.Epochs.Values.Where(Has).Select(epoch => epoch.Number).Append(store.NewestInStore).Max();
+
+    /// <summary>Whether this HSM has a key that the store must list, but does not.</summary>
+    public bool HasUnlisted => Unlisted().Any();
+
+    private ulong OldestListed => store.Epochs.Keys.Concat(store.Secrets.Keys.Where(epoch => epoch > 0)).DefaultIfEmpty().Min();
+
+    public bool Has(TokenEpoch epoch) => keys.Has(epoch.Number, epoch.Check);
+
+    /// <summary>Whether there is proof that no record needs an epoch: the cluster has KMS servers, and each has reported this.</summary>
+    public bool IsUnused(ulong epoch) =>
+        store.Servers.Values.ToArray() is { Length: > 0 } servers && Array.TrueForAll(servers, server => store.Renewals.GetValueOrDefault(server.Name) > epoch);
+
+    /// <summary>Destroys the keys of epochs that have ended. An HSM that lacks the newest key keeps them, because it has nothing else.</summary>
+    /// <returns>Whether a key was destroyed.</returns>
+    public bool DestroyEnded() => OldestListed is var oldest && HasNewest && keys.Destroy(epoch => epoch < oldest && IsUnused(epoch));
+
+    /// <summary>Adds the unlisted epochs to the store. Like new epochs, they usually begin when every HSM has their keys.</summary>
+    public Proposal<Outcome> ListUnlisted(ISealedView view, DateTimeOffset now)
+    {
+        ulong[] unlisted = [.. Unlisted().Take(MaxListedTogether)];
+        foreach (ulong number in keys.Kept)
+        {
+            view.Version(KmsRecords.PathOfEpoch(number));
+        }
+
+        // Another HSM has generated a key with the same number, which nobody has used. This epoch begins at once, so that the other HSM
+        // gives up its key. The holders' records describe that key.
+        bool replaces = Array.Exists(unlisted, store.Epochs.ContainsKey);
+        DateTimeOffset? begun = replaces || !CanSeal ? now : null;
+        return Proposal.Write(
+            Outcome.Ok,
+            [
+                .. unlisted.Select(number =>
+                    Change.Put(KmsRecords.PathOfEpoch(number), KmsRecords.Write(new TokenEpoch(number, keys.CheckOf(number), begun, now)))
+                ),
+                .. store.Holders.Keys.Where(_ => replaces).Select(hsm => Change.Delete(KmsRecords.PathOfHolder(hsm))),
+            ]
+        );
+    }
+
+    private IEnumerable<ulong> Unlisted()
+    {
+        ulong oldest = OldestListed;
+        return keys
+            .Kept.Where(number =>
+                store.Epochs.TryGetValue(number, out TokenEpoch? listed)
+                    ? listed.Begun is null && !Has(listed)
+                    : number > oldest && !store.Secrets.ContainsKey(number)
+            )
+            .Order();
+    }
+}

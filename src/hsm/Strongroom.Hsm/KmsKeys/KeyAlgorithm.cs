@@ -1,0 +1,259 @@
+using System.Buffers;
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
+
+namespace Strongroom.Hsm.KmsKeys;
+
+/// <summary>
+/// An operation of KMS keys, with AWS's name for it. Encrypting data under a symmetric key is not among them. <c>KeyAlgorithm.Table.cs</c>
+/// lists all of them.
+/// </summary>
+/// <param name="Name">For example RSASSA_PSS_SHA_256.</param>
+internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
+{
+    /// <summary>Uses a key once.</summary>
+    /// <param name="key">The private or secret key.</param>
+    /// <param name="isDigest">Whether the data is already hashed.</param>
+    /// <param name="data">The input; for a key agreement the other party's point.</param>
+    /// <param name="output">Receives the result; for an encapsulation the ciphertext and the secret.</param>
+    public delegate Outcome Work(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output);
+
+    /// <summary>AWS's name for encryption with a symmetric key. It is not in the table.</summary>
+    public const string Symmetric = KmsKeySpec.Symmetric;
+
+    /// <summary>Null for AWS's algorithms. Otherwise this one only verifies, with the keys of the named algorithm.</summary>
+    private string? VerifiesFor { get; init; }
+
+    /// <summary>Returns the mechanism that computes the same, if <see cref="Mechanisms.FipsRules"/> can refuse it. All other algorithms are approved.</summary>
+    public Mechanisms.MechanismCall? MechanismOf(bool isDigest) =>
+        Name == "ED25519_PH_SHA_512" ? new(Pkcs11.Ckm.Eddsa, Bits: 1)
+        : VerifiesFor is not null ? new(Pkcs11.Ckm.RsaPkcsPss, Bits: FipsRules.AnySalt)
+        : isDigest && Name.StartsWith("ECDSA_", StringComparison.Ordinal) ? new(Pkcs11.Ckm.Ecdsa)
+        : null;
+
+    /// <summary>Returns the name from the table, or null if no algorithm has it.</summary>
+    public static string? NameOf(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
+
+    /// <summary>Returns the algorithm with this name, or null if the key can't be used for it.</summary>
+    public static KeyAlgorithm? Find(string name, KeyToken token, Use use) =>
+        Array.Find(All, algorithm => algorithm.Name == name) is { } known
+        && token.Spec.Row.AlgorithmsFor(token.Usage).Contains(use == Use.Verify ? known.VerifiesFor ?? name : name)
+            ? known
+            : null;
+
+    private static Outcome Mac(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, ReadOnlySpan<byte> mac, IBufferWriter<byte> output)
+    {
+        Span<byte> made = stackalloc byte[hash.Size];
+        Hmac.Compute(hash, ((SecretKey)key).Value, data, made);
+        if (use == Use.Sign)
+        {
+            output.Write(made);
+            return Outcome.Ok;
+        }
+
+        return use != Use.Verify ? Refusals.KmsAlgorithm
+            : System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(made, mac) ? Outcome.Ok
+            : Mechanisms.MechanismRefusals.SignatureInvalid;
+    }
+
+    private static Outcome Sign(
+        DigestAlgorithm hash,
+        SignatureScheme scheme,
+        Use use,
+        KeyMaterial key,
+        bool isDigest,
+        ReadOnlySpan<byte> data,
+        ReadOnlySpan<byte> signature,
+        IBufferWriter<byte> output
+    )
+    {
+        EvpKey evp = ((AsymmetricKey)key).Evp;
+        Span<byte> digest = stackalloc byte[hash.Size];
+        if (!isDigest)
+        {
+            Digest.Compute(hash, data, digest);
+        }
+        else if (!data.TryCopyTo(digest) || data.Length != hash.Size)
+        {
+            return Mechanisms.MechanismRefusals.DataLength;
+        }
+
+        // AWS encodes ECDSA signatures in DER.
+        bool isEcdsa = scheme.Kind == SignatureKind.Ecdsa;
+        Span<byte> plain = stackalloc byte[evp.SignatureSize];
+        if (use == Use.Sign)
+        {
+            evp.Sign(scheme, digest, plain);
+            Span<byte> der = stackalloc byte[isEcdsa ? EcdsaSignature.MaxDerSize(plain.Length / 2) : 0];
+            output.Write(isEcdsa ? der[..EcdsaSignature.ToDer(plain, der)] : plain);
+            return Outcome.Ok;
+        }
+
+        return use != Use.Verify ? Refusals.KmsAlgorithm
+            : (isEcdsa ? TryPlain(signature, plain) : signature.Length == plain.Length && signature.TryCopyTo(plain)) && evp.Verify(scheme, digest, plain)
+                ? Outcome.Ok
+            : Mechanisms.MechanismRefusals.SignatureInvalid;
+    }
+
+    private static bool TryPlain(ReadOnlySpan<byte> der, Span<byte> plain)
+    {
+        try
+        {
+            EcdsaSignature.FromDer(der, plain);
+            return true;
+        }
+        catch (CryptoException)
+        {
+            // The bytes are not a DER sequence of two integers, so they are not a valid signature.
+            return false;
+        }
+    }
+
+    private static Outcome SignWhole(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
+    {
+        EvpKey evp = ((RawKey)key).Evp;
+        if (isDigest || use is not (Use.Sign or Use.Verify))
+        {
+            return Refusals.KmsAlgorithm;
+        }
+
+        if (use == Use.Verify)
+        {
+            return signature.Length == Ed25519.SignatureSize && evp.VerifyWhole(data, signature) ? Outcome.Ok : Mechanisms.MechanismRefusals.SignatureInvalid;
+        }
+
+        evp.SignWhole(data, output.GetSpan(Ed25519.SignatureSize)[..Ed25519.SignatureSize]);
+        output.Advance(Ed25519.SignatureSize);
+        return Outcome.Ok;
+    }
+
+    // With this algorithm AWS's input is a digest, which is hashed again, like any message of Ed25519ph.
+    private static Outcome SignPrehash(
+        Use use,
+        KeyMaterial key,
+        bool isDigest,
+        ReadOnlySpan<byte> data,
+        ReadOnlySpan<byte> signature,
+        IBufferWriter<byte> output
+    )
+    {
+        EvpKey evp = ((RawKey)key).Evp;
+        if (!isDigest || use is not (Use.Sign or Use.Verify))
+        {
+            return Refusals.KmsAlgorithm;
+        }
+
+        if (data.Length != DigestAlgorithm.Sha512.Size)
+        {
+            return Mechanisms.MechanismRefusals.DataLength;
+        }
+
+        if (use == Use.Verify)
+        {
+            return Ed25519Variant.Verify(evp.ReadRawPublic(), Ed25519Form.Prehash, default, data, signature)
+                ? Outcome.Ok
+                : Mechanisms.MechanismRefusals.SignatureInvalid;
+        }
+
+        using SecretBuffer seed = evp.ReadRawPrivate();
+        Ed25519Variant.Sign(seed.Span, Ed25519Form.Prehash, default, data, output.GetSpan(Ed25519.SignatureSize)[..Ed25519.SignatureSize]);
+        output.Advance(Ed25519.SignatureSize);
+        return Outcome.Ok;
+    }
+
+    private static Outcome SignMlDsa(Use use, KeyMaterial key, bool isDigest, ReadOnlySpan<byte> data, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
+    {
+        var held = (PostQuantumKey)key;
+        var set = (MlDsaParameterSet)held.Set;
+        if (isDigest && data.Length != MlDsa.RepresentativeSize)
+        {
+            return Mechanisms.MechanismRefusals.DataLength;
+        }
+
+        switch (use)
+        {
+            case Use.Sign:
+                output.Write(
+                    isDigest
+                        ? MlDsa.SignRepresentative(set, held.Secret, deterministic: false, data)
+                        : MlDsa.Sign(set, held.Secret, default, deterministic: false, data)
+                );
+                return Outcome.Ok;
+            case Use.Verify:
+                return (
+                    isDigest ? MlDsa.VerifyRepresentative(set, held.PublicKey, data, signature) : MlDsa.Verify(set, held.PublicKey, default, data, signature)
+                )
+                    ? Outcome.Ok
+                    : Mechanisms.MechanismRefusals.SignatureInvalid;
+            default:
+                return Refusals.KmsAlgorithm;
+        }
+    }
+
+    private static Outcome Oaep(DigestAlgorithm hash, Use use, KeyMaterial key, ReadOnlySpan<byte> data, IBufferWriter<byte> output)
+    {
+        var rsa = (RsaKey)key;
+        RsaEncryption scheme = RsaEncryption.Oaep(hash, hash, default);
+        return use switch
+        {
+            Use.Encrypt => Mechanisms.Rsa.RsaCipher.Encrypt(scheme, rsa, data, output, Mechanisms.MechanismRefusals.DataLength).WithoutValue(),
+            Use.Decrypt => Mechanisms.Rsa.RsaCipher.Decrypt(scheme, rsa, data, output).WithoutValue(),
+            _ => Refusals.KmsAlgorithm,
+        };
+    }
+
+    private static Outcome Agree(Use use, KeyMaterial key, ReadOnlySpan<byte> point, IBufferWriter<byte> output)
+    {
+        var ec = (EcKey)key;
+        if (use != Use.Derive)
+        {
+            return Refusals.KmsAlgorithm;
+        }
+
+        if (!EvpKey.TryOpenEcPublic(ec.Curve, point, out EvpKey? peer))
+        {
+            return Mechanisms.MechanismRefusals.PeerInvalid;
+        }
+
+        using (peer)
+        {
+            using SecretBuffer? secret = ec.Evp.Agree(peer);
+            if (secret is null)
+            {
+                return Mechanisms.MechanismRefusals.PeerInvalid;
+            }
+
+            output.Write(secret.Span);
+            return Outcome.Ok;
+        }
+    }
+
+    private static Outcome Encapsulate(Use use, KeyMaterial key, ReadOnlySpan<byte> ciphertext, IBufferWriter<byte> output)
+    {
+        var held = (PostQuantumKey)key;
+        var set = (MlKemParameterSet)held.Set;
+        if (use == Use.Encapsulate)
+        {
+            Span<byte> made = output.GetSpan(set.CiphertextSize)[..set.CiphertextSize];
+            using SecretBuffer shared = MlKem.Encapsulate(set, held.PublicKey, made)
+                ?? throw new CryptoException("A stored ML-KEM key has no valid public key.");
+            output.Advance(set.CiphertextSize);
+            output.Write(shared.Span);
+            return Outcome.Ok;
+        }
+
+        if (use != Use.Decapsulate)
+        {
+            return Refusals.KmsAlgorithm;
+        }
+
+        if (ciphertext.Length != set.CiphertextSize)
+        {
+            return Mechanisms.MechanismRefusals.EncryptedDataLength;
+        }
+
+        using SecretBuffer found = MlKem.Decapsulate(set, held.Secret, ciphertext);
+        output.Write(found.Span);
+        return Outcome.Ok;
+    }
+}

@@ -1,0 +1,217 @@
+using System.Buffers.Binary;
+using System.Collections.Immutable;
+using Strongroom.Store;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.KmsKeys;
+
+/// <summary>
+/// The domain keys that this HSM has. The file contains format 1 (1 byte), and then for each epoch its number (8 bytes) and its key (32
+/// bytes), oldest first.
+/// </summary>
+internal sealed class KeyTokenKeys : IDisposable
+{
+    private const byte Format = 1;
+    private const int CheckSize = 16;
+    private const int NumberSize = sizeof(ulong),
+        EntrySize = NumberSize + ClusterKeys.KeyLength;
+
+    private readonly StoreClusterId _cluster;
+    private readonly ITokenKeyFile _file;
+    private readonly Lock _changing = new();
+
+    // Written under the lock, read without it.
+    private volatile Opened _opened;
+
+    // The previous value, because a request may still be using it.
+    private Opened? _replaced;
+
+    /// <exception cref="FormatException">This version does not know the format of the file.</exception>
+    public KeyTokenKeys(StoreClusterId cluster, ITokenKeyFile file)
+    {
+        (_cluster, _file) = (cluster, file);
+        using SecretBuffer? kept = file.Read();
+        _opened = new Opened(cluster);
+        if (kept is not null)
+        {
+            _opened.Add(kept.Span);
+        }
+    }
+
+    /// <summary>Encrypts key tokens. Each is bound to the id of its key.</summary>
+    public Sealer Tokens => _opened.Tokens;
+
+    /// <summary>Encrypts the private keys for imports that are not complete.</summary>
+    public Sealer Imports => _opened.Imports;
+
+    /// <summary>The newest epoch whose key this HSM has; 0 if there is none.</summary>
+    public ulong Newest => _opened.Keys.CurrentEpoch;
+
+    /// <summary>The epochs whose keys are in the file.</summary>
+    public IReadOnlyCollection<ulong> Kept => _opened.Kept;
+
+    public bool Has(ulong epoch) => _opened.Keys.Has(epoch);
+
+    /// <summary>Whether the key is also in the file.</summary>
+    public bool Keeps(ulong epoch) => _opened.Kept.Contains(epoch);
+
+    /// <summary>Whether this HSM has the key that the cluster uses for this epoch.</summary>
+    public bool Has(ulong epoch, ReadOnlyMemory<byte> check) => _opened.Checks.GetValueOrDefault(epoch) is { } own && own.AsSpan().SequenceEqual(check.Span);
+
+    /// <summary>Returns the value that identifies this HSM's key of an epoch.</summary>
+    public ReadOnlyMemory<byte> CheckOf(ulong epoch) => _opened.Checks[epoch];
+
+    /// <summary>Returns a value that identifies a key without revealing anything about it.</summary>
+    public static byte[] CheckOf(ReadOnlySpan<byte> key)
+    {
+        using SecretBuffer check = Hkdf.DeriveKey(key, default, "strongroom token epoch check v1"u8, CheckSize);
+        return check.Span.ToArray();
+    }
+
+    /// <summary>Derives the key that encrypts the KMS's records in an epoch after the first. The caller must dispose it.</summary>
+    public SecretBuffer DeriveMetadataKey(ulong epoch) => _opened.Keys.Derive("kms metadata", epoch);
+
+    /// <summary>Adds a key that is in the store. Nothing is written to the file.</summary>
+    public void Open(ulong epoch, ReadOnlySpan<byte> key)
+    {
+        lock (_changing)
+        {
+            if (!Has(epoch))
+            {
+                _opened.Add(epoch, key);
+            }
+        }
+    }
+
+    /// <summary>Stores a key, and replaces another key of the same epoch.</summary>
+    public void Keep(ulong epoch, ReadOnlySpan<byte> key)
+    {
+        using SecretBuffer entry = SecretBuffer.Allocate(1 + EntrySize);
+        entry.Span[0] = Format;
+        BinaryPrimitives.WriteUInt64BigEndian(entry.Span[1..], epoch);
+        key.CopyTo(entry.Span[(1 + NumberSize)..]);
+        Keep(entry.Span);
+    }
+
+    /// <summary>Stores the keys that another HSM has sent, in the form that <see cref="Copy"/> returns.</summary>
+    /// <exception cref="FormatException">This version does not know their format.</exception>
+    public void Keep(ReadOnlySpan<byte> sent)
+    {
+        lock (_changing)
+        {
+            using SecretBuffer? kept = _file.Read();
+            ImmutableHashSet<ulong> replaced = [.. Numbers(sent)];
+            Write(kept is null ? default : kept.Span, number => !replaced.Contains(number), sent);
+        }
+    }
+
+    /// <summary>Destroys the keys of epochs that have ended.</summary>
+    /// <param name="isGone">Whether an epoch has ended.</param>
+    /// <returns>Whether a key was destroyed.</returns>
+    public bool Destroy(Predicate<ulong> isGone)
+    {
+        lock (_changing)
+        {
+            using SecretBuffer? kept = _file.Read();
+            if (kept is null || !Numbers(kept.Span).Any(number => isGone(number)))
+            {
+                return false;
+            }
+
+            Write(kept.Span, number => !isGone(number), [Format]);
+            return true;
+        }
+    }
+
+    /// <summary>Returns everything that is stored, or null if there is nothing. The caller must dispose it.</summary>
+    public SecretBuffer? Copy() => _file.Read();
+
+    public void Dispose()
+    {
+        _replaced?.Dispose();
+        _opened.Dispose();
+    }
+
+    private static List<ulong> Numbers(ReadOnlySpan<byte> keys)
+    {
+        if (keys.IsEmpty || keys[0] != Format || keys.Length % EntrySize != 1)
+        {
+            throw new FormatException("The domain keys of the KMS have a format that this version does not know.");
+        }
+
+        var numbers = new List<ulong>();
+        for (int at = 1; at < keys.Length; at += EntrySize)
+        {
+            numbers.Add(BinaryPrimitives.ReadUInt64BigEndian(keys[at..]));
+        }
+
+        return numbers;
+    }
+
+    // Writes the file first. Otherwise a token could be encrypted under a key that is lost in a crash.
+    private void Write(ReadOnlySpan<byte> kept, Predicate<ulong> stays, ReadOnlySpan<byte> added)
+    {
+        using SecretBuffer all = SecretBuffer.Allocate(Math.Max(1, kept.Length) + added.Length - 1);
+        all.Span[0] = Format;
+        int length = 1;
+        for (int at = 1; at < kept.Length; at += EntrySize)
+        {
+            if (stays(BinaryPrimitives.ReadUInt64BigEndian(kept[at..])))
+            {
+                kept.Slice(at, EntrySize).CopyTo(all.Span[length..]);
+                length += EntrySize;
+            }
+        }
+
+        added[1..].CopyTo(all.Span[length..]);
+        length += added.Length - 1;
+        _file.Write(all.Span[..length]);
+        var opened = new Opened(_cluster);
+        opened.Add(all.Span[..length]);
+        _replaced?.Dispose();
+        (_replaced, _opened) = (_opened, opened);
+    }
+
+    /// <summary>Domain keys in locked memory, with the objects that encrypt with them.</summary>
+    private sealed class Opened : IDisposable
+    {
+        public Opened(StoreClusterId cluster)
+        {
+            Keys = new ClusterKeys(cluster);
+            (Tokens, Imports) = (new Sealer(Keys, "key token"), new Sealer(Keys, "key import"));
+        }
+
+        public ClusterKeys Keys { get; }
+
+        public Sealer Tokens { get; }
+
+        public Sealer Imports { get; }
+
+        public ImmutableDictionary<ulong, byte[]> Checks { get; private set; } = ImmutableDictionary<ulong, byte[]>.Empty;
+
+        public ImmutableHashSet<ulong> Kept { get; private set; } = [];
+
+        public void Add(ReadOnlySpan<byte> keys)
+        {
+            List<ulong> numbers = Numbers(keys);
+            Kept = [.. numbers];
+            for (int i = 0; i < numbers.Count; i++)
+            {
+                Add(numbers[i], keys.Slice(1 + (i * EntrySize) + NumberSize, ClusterKeys.KeyLength));
+            }
+        }
+
+        public void Add(ulong epoch, ReadOnlySpan<byte> key)
+        {
+            Keys.Add(epoch, SecretBuffer.CopyOf(key));
+            Checks = Checks.SetItem(epoch, CheckOf(key));
+        }
+
+        public void Dispose()
+        {
+            Tokens.Dispose();
+            Imports.Dispose();
+            Keys.Dispose();
+        }
+    }
+}

@@ -1,0 +1,164 @@
+using System.Buffers.Binary;
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Time;
+using Strongroom.Pkcs11;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.KmsKeys;
+
+/// <summary>Creates key tokens, for new keys and for imported key material. Only this cluster can unwrap the imported key material.</summary>
+internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, ClusterMode mode)
+{
+    private const int ExpirySize = sizeof(long);
+    private static readonly byte[] F4 = [1, 0, 1];
+
+    // The same time as in AWS.
+    private static readonly TimeSpan ImportWithin = TimeSpan.FromHours(24);
+
+    /// <summary>Generates a key.</summary>
+    public Outcome<MadeToken> Make(KmsKeyId id, string spec, string usage) =>
+        Find(spec, usage)
+            .Then(kind =>
+            {
+                using KeyMaterial key = kind.Generate();
+                return (Outcome<MadeToken>)Seal(id, kind, usage, key);
+            });
+
+    /// <summary>
+    /// Generates a key pair for an import. It returns the public key, with which the customer wraps key material, and a token. The token
+    /// contains the private key and is valid for 24 hours.
+    /// </summary>
+    public Outcome<ImportKey> BeginImport(KmsKeyId id, string wrappingSpec)
+    {
+        if (KeySpec.Find(wrappingSpec) is not { Type: KeyType.Rsa } kind)
+        {
+            return Refusals.KmsKeySpec;
+        }
+
+        using KeyMaterial pair = kind.Generate();
+        using SecretBuffer encoded = pair.Encode();
+        using SecretBuffer waiting = SecretBuffer.Allocate(ExpirySize + encoded.Length);
+        DateTimeOffset until = DateTimeOffset.FromUnixTimeSeconds((clock.Wall + ImportWithin).ToUnixTimeSeconds());
+        BinaryPrimitives.WriteInt64BigEndian(waiting.Span, until.ToUnixTimeSeconds());
+        encoded.Span.CopyTo(waiting.Span[ExpirySize..]);
+        return new ImportKey(secrets.SealImport(id.ToString(), waiting.Span), PublicKeyOf(pair), until);
+    }
+
+    /// <summary>Unwraps imported key material and returns it as a token.</summary>
+    /// <param name="importToken">The token from <see cref="BeginImport"/>.</param>
+    /// <param name="algorithm">The wrapping algorithm, with AWS's name. NONE for a test key, which is not wrapped and has no import token.</param>
+    /// <param name="wrapped">The wrapped key material from the customer.</param>
+    public Outcome<MadeToken> FinishImport(
+        KmsKeyId id,
+        ReadOnlyMemory<byte> importToken,
+        string algorithm,
+        ReadOnlyMemory<byte> wrapped,
+        string spec,
+        string usage
+    )
+    {
+        // This gives a KMS server no new right: it can also wrap any material that it knows.
+        if (algorithm == "NONE" && importToken.IsEmpty)
+        {
+            return Import(kind => KeyImport.FromUnwrapped(kind.Class, kind.Type, wrapped.Span, mode));
+        }
+
+        Outcome<KeyMaterial> opened = OpenImport(id, importToken);
+        if (!opened.IsOk)
+        {
+            return opened.Cause;
+        }
+
+        using KeyMaterial under = opened.Value;
+        return Import(kind => Unwrap(kind, under, algorithm, wrapped.Span));
+
+        Outcome<MadeToken> Import(Func<KeySpec, Outcome<KeyMaterial>> read) =>
+            Find(spec, usage)
+                .Then(kind =>
+                    read(kind)
+                        .Then(key =>
+                        {
+                            using (key)
+                            {
+                                return kind.Fits(key) ? Seal(id, kind, usage, key) : (Outcome<MadeToken>)Refusals.KmsImportWrong;
+                            }
+                        })
+                );
+    }
+
+    /// <summary>Returns the SubjectPublicKeyInfo of a key pair; empty for symmetric and HMAC keys.</summary>
+    public static ReadOnlyMemory<byte> PublicKeyOf(KeyMaterial key) =>
+        Array.Find(key.PublicAttributes(), attribute => attribute.Type == AttributeType.PublicKeyInfo) is { Value: { } info }
+            ? info
+            : ReadOnlyMemory<byte>.Empty;
+
+    /// <summary>Returns the type of key with this name, if the cluster's mode allows it and it can have this usage.</summary>
+    public Outcome<KeySpec> Find(string spec, string usage) =>
+        KeySpec.Find(spec) is not { } kind || kind.Row.AlgorithmsFor(usage).Length == 0 || (mode == ClusterMode.Fips && !kind.IsApproved)
+            ? Refusals.KmsKeySpec
+            : kind;
+
+    private MadeToken Seal(KmsKeyId id, KeySpec spec, string usage, KeyMaterial key)
+    {
+        var token = new KeyToken(id, spec, usage, MaterialIdOf(id, key), key);
+        using SecretBuffer encoded = token.Encode();
+        return new MadeToken(secrets.Seal(id.ToString(), encoded.Span), token.MaterialId, PublicKeyOf(key));
+    }
+
+    // The same material of the same key always gets the same id. The id does not help an attacker to guess the material.
+    private byte[] MaterialIdOf(KmsKeyId id, KeyMaterial key)
+    {
+        Span<byte> name = stackalloc byte[KmsKeyId.Size];
+        id.Write(name);
+        byte[] materialId = new byte[KeyToken.MaterialIdSize];
+        using SecretBuffer secret = secrets.Derive("material id");
+        using SecretBuffer encoded = key.Encode();
+        HmacSha256.Compute(secret.Span, name, materialId, encoded.Span);
+        return materialId;
+    }
+
+    private Outcome<KeyMaterial> OpenImport(KmsKeyId id, ReadOnlyMemory<byte> importToken)
+    {
+        try
+        {
+            using SecretBuffer waiting = secrets.Epochs.Imports.OpenSecret(id.ToString(), importToken);
+            return DateTimeOffset.FromUnixTimeSeconds(BinaryPrimitives.ReadInt64BigEndian(waiting.Span)) > clock.Wall
+                ? KeyEncoding.Open(waiting.Span[ExpirySize..])
+                : Refusals.KmsImportExpired;
+        }
+        catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
+        {
+            return Refusals.KmsImportToken;
+        }
+    }
+
+    private Outcome<KeyMaterial> Unwrap(KeySpec kind, KeyMaterial under, string algorithm, ReadOnlySpan<byte> wrapped)
+    {
+        (ulong hash, ulong mgf) = algorithm.EndsWith("SHA_1", StringComparison.Ordinal) ? (Ckm.Sha1, Ckg.Mgf1Sha1) : (Ckm.Sha256, Ckg.Mgf1Sha256);
+        MechanismCall? call = algorithm switch
+        {
+            "RSAES_OAEP_SHA_1" or "RSAES_OAEP_SHA_256" when kind.Type != KeyType.Rsa => new MechanismCall(
+                Ckm.RsaPkcsOaep,
+                ParameterShape.Oaep,
+                Hash: hash,
+                Mgf: mgf
+            ),
+            "RSA_AES_KEY_WRAP_SHA_1" or "RSA_AES_KEY_WRAP_SHA_256" => new MechanismCall(
+                Ckm.RsaAesKeyWrap,
+                ParameterShape.RsaAesWrap,
+                Bits: 256,
+                Hash: hash,
+                Mgf: mgf
+            ),
+            _ => null,
+        };
+        if (call is not { } known)
+        {
+            return Refusals.KmsAlgorithm;
+        }
+
+        Outcome<KeyMaterial> key = MechanismCatalog.Find(known.Number, Use.Unwrap)!.Unwrap(known, under, wrapped, new KeyTarget(kind.Class, kind.Type), mode);
+        return key.IsOk ? key : Refusals.KmsImportWrong;
+    }
+}

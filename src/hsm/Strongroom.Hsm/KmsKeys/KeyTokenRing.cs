@@ -1,0 +1,151 @@
+using System.Collections.Concurrent;
+using Strongroom.Files;
+using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.KmsState;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.KmsKeys;
+
+/// <summary>
+/// The only access to the keys of tokens. An enrolled KMS server gets a key only for the usage that is in the encrypted token, and only if
+/// the key is not scheduled for deletion. Other statements of the server about a key are ignored.
+/// </summary>
+internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, PassedTime passed) : IDisposable
+{
+    // Together with the keys of objects (ModuleOptions.LiveKeys) they fit into the locked memory.
+    private const int Capacity = 4096;
+
+    /// <summary>The longest waiting period before a key is deleted.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromDays(30);
+
+    private readonly OpenedCache<SealedName, KeyToken> _live = new(Capacity);
+    private readonly ConcurrentDictionary<ulong, bool> _used = new();
+    private readonly HeldEpochs _held = new(state.Kms, secrets.Epochs);
+
+    /// <summary>Checks whether the caller is an enrolled KMS server.</summary>
+    public Outcome Admit(CallingInstance caller)
+    {
+        EnrolledKmsServer? server = state.Kms.ServerWith(caller.Instance);
+        caller.Server = server;
+        Outcome permitted = Permissions.Check(server, Permission.UseKeyTokens);
+        return !permitted.IsOk ? permitted
+            : !secrets.Follow() ? Refusals.NotAKmsServer
+            : _held.CanSeal ? permitted
+            : Refusals.KmsKeysComing;
+    }
+
+    /// <summary>
+    /// Re-encrypts a token under the newest domain key. This is also allowed for a key that is scheduled for deletion, until it is deleted.
+    /// </summary>
+    public Outcome<ReadOnlyMemory<byte>> Renew(KmsKeyId id, ReadOnlyMemory<byte> token)
+    {
+        if (HasEnded(id))
+        {
+            return Refusals.KmsKeyEnded;
+        }
+
+        try
+        {
+            // A token that is new enough is decrypted too, because the KMS finds its unusable keys in this way.
+            using Crypto.SecretBuffer encoded = secrets.Epochs.Tokens.OpenSecret(id.ToString(), token);
+            return Sealer.EpochOf(token) == state.Kms.SealingEpoch ? token : (ReadOnlyMemory<byte>)secrets.Seal(id.ToString(), encoded.Span);
+        }
+        catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
+        {
+            return Refusals.KeyTokenWrong;
+        }
+    }
+
+    /// <summary>Returns the epochs before the newest one whose tokens were used since the last call.</summary>
+    public IReadOnlyList<ulong> TakeUsed() => [.. _used.Keys.Where(epoch => _used.TryRemove(epoch, out _))];
+
+    /// <summary>Returns the key of a token, with a reference that the caller must release.</summary>
+    /// <param name="id">The key to which the token must belong.</param>
+    /// <param name="usage">The required usage of the key.</param>
+    public Outcome<KeyToken> Use(CallingInstance caller, KmsKeyId id, ReadOnlyMemory<byte> token, string? usage)
+    {
+        if (Admit(caller) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (EndOf(id) is not null)
+        {
+            return HasEnded(id) ? Refusals.KmsKeyEnded : Refusals.KmsKeyEnding;
+        }
+
+        Outcome<KeyToken> opened = Open(id, token);
+        if (opened.IsOk && usage is not null && opened.Value.Usage != usage)
+        {
+            opened.Value.Release();
+            return Refusals.KmsKeyUsage;
+        }
+
+        return opened;
+    }
+
+    /// <summary>Returns the deletion time of a key that is scheduled for deletion. Returns null for other keys.</summary>
+    public DateTimeOffset? EndOf(KmsKeyId id) => state.Kms.Ends.TryGetValue(id.ToString(), out DateTimeOffset end) ? end : null;
+
+    /// <summary>Returns the end of a waiting period that starts now, in whole seconds.</summary>
+    public DateTimeOffset EndIn(TimeSpan wait) => DateTimeOffset.FromUnixTimeSeconds((passed.Look().Wall + wait).ToUnixTimeSeconds());
+
+    /// <summary>Whether a key is permanently deleted.</summary>
+    public bool HasEnded(KmsKeyId id) => EndOf(id) is { } end && HasEnded(end);
+
+    /// <summary>Whether a key with this deletion time is permanently deleted.</summary>
+    public bool HasEnded(DateTimeOffset end) => passed.IsOver(end, MaxWait);
+
+    /// <summary>Key pairs for use outside the HSM.</summary>
+    public PairPool Pairs { get; } = new();
+
+    public void Dispose()
+    {
+        Pairs.Dispose();
+        _live.Dispose();
+    }
+
+    private Outcome<KeyToken> Open(KmsKeyId id, ReadOnlyMemory<byte> token)
+    {
+        SealedName name = SealedName.Of(token.Span);
+        if (_live.Retain(name) is { } live)
+        {
+            if (live.Id == id && secrets.Epochs.Has(live.Epoch))
+            {
+                return Used(live);
+            }
+
+            live.Release();
+            return Refusals.KeyTokenWrong;
+        }
+
+        try
+        {
+            using Crypto.SecretBuffer encoded = secrets.Epochs.Tokens.OpenSecret(id.ToString(), token);
+            KeyToken opened = KeyToken.Decode(id, encoded.Span) with { Epoch = Sealer.EpochOf(token) };
+            opened.TryRetain();
+            _live.Keep(name, opened);
+            return Used(opened);
+        }
+        catch (UnknownEpochException) when (state.Kms.Epochs.GetValueOrDefault(Sealer.EpochOf(token)) is { Begun: null })
+        {
+            return Refusals.KmsKeysComing;
+        }
+        catch (Exception wrong) when (wrong is FormatException or UnknownEpochException)
+        {
+            return Refusals.KeyTokenWrong;
+        }
+    }
+
+    // Remembers the epoch of a used token, so that this epoch is kept.
+    private KeyToken Used(KeyToken token)
+    {
+        if (token.Epoch != state.Kms.SealingEpoch)
+        {
+            _used[token.Epoch] = true;
+        }
+
+        return token;
+    }
+}

@@ -1,0 +1,89 @@
+using Strongroom.Hsm.KmsState;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Hsm.KmsKeys;
+
+/// <summary>
+/// The secrets for key tokens: the domain keys, and one secret that never changes and that the cluster stores encrypted. The epochs of key
+/// tokens are independent of the cluster's own epochs.
+/// </summary>
+internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenKeyFile file) : IDisposable
+{
+    public const string SealingPurpose = "kms secret";
+    private const int Length = ClusterKeys.KeyLength;
+
+    private readonly Sealer _sealer = new(cluster, SealingPurpose);
+    private readonly Lock _opening = new();
+
+    // Written under the lock. If a reader finds null, it must open the secrets first.
+    private volatile SecretBuffer? _lasting;
+
+    /// <summary>The domain keys.</summary>
+    public KeyTokenKeys Epochs { get; } = new(cluster.Cluster, file);
+
+    /// <summary>Generates the first secrets of a cluster that has none yet.</summary>
+    /// <param name="withEpoch">Whether the cluster has an HSM with an older program, which needs the domain keys in the store.</param>
+    public IEnumerable<Change> Draw(bool withEpoch) => !view.Secrets.ContainsKey(0) ? [Draw(0), .. withEpoch ? [Draw(1)] : Array.Empty<Change>()] : [];
+
+    /// <summary>Opens secrets that are new in the cluster. Fast if there are none.</summary>
+    /// <returns>False if the cluster has no secrets, because no KMS server was ever enrolled.</returns>
+    public bool Follow()
+    {
+        if (_lasting is null || (view.NewestInStore is > 0 and var newest && !Epochs.Has(newest)))
+        {
+            Open();
+        }
+
+        return _lasting is not null;
+    }
+
+    /// <summary>Encrypts a key token under the newest domain key that every HSM has.</summary>
+    public byte[] Seal(string id, ReadOnlySpan<byte> token) => Epochs.Tokens.Seal(view.SealingEpoch, id, 0, token);
+
+    /// <summary>Encrypts the data of an import that is not complete.</summary>
+    public byte[] SealImport(string id, ReadOnlySpan<byte> waiting) => Epochs.Imports.Seal(view.SealingEpoch, id, 0, waiting);
+
+    /// <summary>Derives a key for one purpose. It never changes. The caller must dispose it.</summary>
+    public SecretBuffer Derive(string purpose) =>
+        Hkdf.DeriveKey(
+            (_lasting ?? throw new InvalidOperationException("Call Follow first.")).Span,
+            default,
+            System.Text.Encoding.ASCII.GetBytes($"strongroom kms v1\0{purpose}"),
+            Length
+        );
+
+    /// <summary>Decrypts a domain key from the store. The caller must dispose it.</summary>
+    public SecretBuffer Open(KmsSecret secret) => _sealer.OpenSecret(KmsRecords.PathOfSecret(secret.Epoch), secret.Sealed);
+
+    public void Dispose()
+    {
+        Epochs.Dispose();
+        _lasting?.Dispose();
+        _sealer.Dispose();
+    }
+
+    private void Open()
+    {
+        lock (_opening)
+        {
+            foreach (KmsSecret secret in view.Secrets.Values.Where(secret => secret.Epoch > 0).OrderBy(secret => secret.Epoch))
+            {
+                using SecretBuffer key = Open(secret);
+                Epochs.Open(secret.Epoch, key.Span);
+            }
+
+            if (_lasting is null && view.Secrets.TryGetValue(0, out KmsSecret? lasting))
+            {
+                _lasting = Open(lasting);
+            }
+        }
+    }
+
+    private Change Draw(ulong epoch)
+    {
+        string path = KmsRecords.PathOfSecret(epoch);
+        using SecretBuffer drawn = SecretBuffer.Random(Length);
+        return Change.Put(path, KmsRecords.Write(new KmsSecret(epoch, _sealer.Seal(path, 0, drawn.Span))));
+    }
+}

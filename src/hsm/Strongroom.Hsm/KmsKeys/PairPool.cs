@@ -1,0 +1,85 @@
+using System.Collections.Concurrent;
+using Strongroom.Hsm.Keys;
+
+namespace Strongroom.Hsm.KmsKeys;
+
+/// <summary>
+/// RSA key pairs that were generated in advance, because generating one takes from tenths of a second to several seconds. After the first
+/// request for a size, pairs of this size are kept ready. Each pair is used only once.
+/// </summary>
+/// <param name="generate">Generates a key pair.</param>
+internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposable
+{
+    private const int Ahead = 4;
+
+    private readonly ConcurrentDictionary<string, ConcurrentQueue<KeyMaterial>> _ready = new();
+
+    // 1 while a thread generates pairs. There is at most one such thread, so that other work can continue.
+    private int _filling;
+    private volatile bool _isClosed;
+
+    public PairPool()
+        : this(spec => spec.Generate()) { }
+
+    /// <summary>Returns a new key pair. The caller must dispose it.</summary>
+    public KeyMaterial Take(KeySpec spec)
+    {
+        if (spec.Type != KeyType.Rsa)
+        {
+            return generate(spec);
+        }
+
+        ConcurrentQueue<KeyMaterial> ready = _ready.GetOrAdd(spec.Name, _ => new ConcurrentQueue<KeyMaterial>());
+        KeyMaterial pair = ready.TryDequeue(out KeyMaterial? made) ? made : generate(spec);
+        if (Interlocked.Exchange(ref _filling, 1) == 0)
+        {
+            new Thread(Fill) { IsBackground = true, Name = "RSA pairs" }.Start();
+        }
+
+        return pair;
+    }
+
+    /// <summary>Returns how many pairs of a type are ready.</summary>
+    public int CountOf(string spec) => _ready.TryGetValue(spec, out ConcurrentQueue<KeyMaterial>? ready) ? ready.Count : 0;
+
+    public void Dispose()
+    {
+        _isClosed = true;
+        foreach (ConcurrentQueue<KeyMaterial> ready in _ready.Values)
+        {
+            while (ready.TryDequeue(out KeyMaterial? pair))
+            {
+                pair.Dispose();
+            }
+        }
+    }
+
+    private void Fill()
+    {
+        // If somebody takes a pair while this thread is ending, no new thread is started. So check again.
+        do
+        {
+            try
+            {
+                while (Lacking() is { Value: { } ready, Key: var name })
+                {
+                    ready.Enqueue(generate(KeySpec.Find(name)!));
+                    if (_isClosed)
+                    {
+                        Dispose();
+                    }
+                }
+            }
+            catch (CryptoException)
+            {
+                // For example, the memory for keys is full. The next request for a pair reports this, or starts another thread.
+                Volatile.Write(ref _filling, 0);
+                return;
+            }
+
+            Volatile.Write(ref _filling, 0);
+        } while (Lacking().Key is not null && Interlocked.Exchange(ref _filling, 1) == 0);
+    }
+
+    private KeyValuePair<string, ConcurrentQueue<KeyMaterial>> Lacking() => _isClosed ? default : _ready.FirstOrDefault(kind => kind.Value.Count < Ahead);
+}

@@ -1,0 +1,196 @@
+using System.Formats.Cbor;
+using System.Globalization;
+using Strongroom.Hsm.Membership;
+
+namespace Strongroom.Hsm.KmsState;
+
+/// <summary>
+/// The records of a cluster for its KMS, below <c>kms/</c>. The formats depend on the cluster's record form (<see cref="Member"/>).
+/// From form 3 on: <c>servers/NAME</c> is [1, instance key], <c>secret</c> is [1, 32 encrypted bytes], <c>ends/KEY</c> is [1, seconds since
+/// 1970], <c>epochs/N</c> is [1, 32 encrypted bytes], which are the epoch's key.
+/// From form 4 on, the domain keys are not in the store: <c>epochs/N</c> is [2, check, begun, used], with seconds since 1970 or 0,
+/// <c>holders/HSM</c> is [1, newest epoch, question, answer], and <c>renewals/NAME</c> is [1, oldest epoch].
+/// From form 5 on: <c>partners/NAME</c> is [1, public key].
+/// From form 6 on: <c>ends/KEY</c> is [2, seconds since 1970, version, is cancelled].
+/// From form 7 on: <c>rotation</c> is [1, wanted epoch, reached epoch, days, scheduled], and <c>servers/NAME</c> of a server whose identity was
+/// rotated is [2, instance key, next instance key or nothing, rotated].
+/// </summary>
+internal static class KmsRecords
+{
+    public const string Prefix = "kms/";
+
+    /// <summary>The first record form with these records.</summary>
+    public const int Form = 3;
+
+    /// <summary>The first record form in which the domain keys are not in the store.</summary>
+    public const int FormOfKeptEpochs = 4;
+
+    /// <summary>The first record form with key partners.</summary>
+    public const int FormOfPartners = 5;
+
+    /// <summary>The first record form in which messages about the deletion of a key have versions.</summary>
+    public const int FormOfOrderedEnds = 6;
+
+    /// <summary>The first record form in which the metadata key and the servers' identities can be rotated.</summary>
+    public const int FormOfRotation = 7;
+
+    public const string PathOfRotation = "kms/rotation";
+
+    private const int Format = 1,
+        FormatOfKeptEpochs = 2,
+        FormatOfRotatedServers = 2,
+        FormatOfOrderedEnds = 2;
+    private const string Secret = "kms/secret",
+        Servers = "kms/servers/",
+        Epochs = "kms/epochs/",
+        Ends = "kms/ends/",
+        Holders = "kms/holders/",
+        Renewals = "kms/renewals/",
+        Partners = "kms/partners/";
+
+    public static string PathOfServer(string name) => Servers + name;
+
+    public static string PathOfSecret(ulong epoch) => epoch == 0 ? Secret : PathOfEpoch(epoch);
+
+    public static string PathOfEpoch(ulong epoch) => string.Create(CultureInfo.InvariantCulture, $"{Epochs}{epoch:d20}");
+
+    public static string PathOfEnd(string key) => Ends + key;
+
+    public static string PathOfHolder(string hsm) => Holders + hsm;
+
+    public static string PathOfRenewal(string server) => Renewals + server;
+
+    public static string PathOfPartner(string name) => Partners + name;
+
+    /// <summary>Returns the last part of a path: name of the server or partner, epoch of the secret, id of the HSM or id of the key.</summary>
+    public static string NameIn(string path) => path[(path.LastIndexOf('/') + 1)..];
+
+    public static bool IsServer(string path) => path.StartsWith(Servers, StringComparison.Ordinal);
+
+    public static bool IsEnd(string path) => path.StartsWith(Ends, StringComparison.Ordinal);
+
+    public static bool IsHolder(string path) => path.StartsWith(Holders, StringComparison.Ordinal);
+
+    public static bool IsRenewal(string path) => path.StartsWith(Renewals, StringComparison.Ordinal);
+
+    public static bool IsPartner(string path) => path.StartsWith(Partners, StringComparison.Ordinal);
+
+    public static byte[] Write(EnrolledKmsServer server) =>
+        server.Rotated is not { } rotated
+            ? Write(Format, writer => writer.WriteByteString(server.Key.ToArray()))
+            : Write(
+                FormatOfRotatedServers,
+                writer => writer.WriteByteString(server.Key.ToArray()),
+                writer => writer.WriteByteString(server.NextKey?.ToArray() ?? []),
+                writer => writer.WriteInt64(rotated.ToUnixTimeSeconds())
+            );
+
+    public static byte[] Write(MetadataRotation rotation) =>
+        Write(
+            Format,
+            writer => writer.WriteUInt64(rotation.Wanted),
+            writer => writer.WriteUInt64(rotation.Reached),
+            writer => writer.WriteInt32(rotation.Days),
+            writer => writer.WriteInt64(rotation.Scheduled.ToUnixTimeSeconds())
+        );
+
+    public static byte[] Write(KeyPartner partner) => Write(Format, writer => writer.WriteByteString(partner.Key.Span));
+
+    public static byte[] Write(KmsSecret secret) => Write(Format, writer => writer.WriteByteString(secret.Sealed.Span));
+
+    /// <summary>The format before <see cref="FormOfOrderedEnds"/>.</summary>
+    public static byte[] WriteUnordered(ScheduledDeletion end) => Write(Format, writer => writer.WriteInt64(end.At.ToUnixTimeSeconds()));
+
+    public static byte[] Write(ScheduledDeletion end) =>
+        Write(
+            FormatOfOrderedEnds,
+            writer => writer.WriteInt64(end.At.ToUnixTimeSeconds()),
+            writer => writer.WriteUInt64(end.Version),
+            writer => writer.WriteBoolean(end.IsCancelled)
+        );
+
+    public static byte[] Write(Renewal renewal) => Write(Format, writer => writer.WriteUInt64(renewal.Oldest));
+
+    public static byte[] Write(KeyHolder holder) =>
+        Write(
+            Format,
+            writer => writer.WriteUInt64(holder.Newest),
+            writer => writer.WriteByteString(holder.Asks.Span),
+            writer => writer.WriteByteString(holder.Answer.Span)
+        );
+
+    public static byte[] Write(TokenEpoch epoch) =>
+        Write(
+            FormatOfKeptEpochs,
+            writer => writer.WriteByteString(epoch.Check.Span),
+            writer => writer.WriteInt64(epoch.Begun?.ToUnixTimeSeconds() ?? 0),
+            writer => writer.WriteInt64(epoch.Used.ToUnixTimeSeconds())
+        );
+
+    /// <exception cref="FormatException">The record has an unknown format.</exception>
+    public static object Read(string path, ReadOnlyMemory<byte> content)
+    {
+        try
+        {
+            var reader = new CborReader(content, CborConformanceMode.Canonical);
+            (int? length, int format) = (reader.ReadStartArray(), reader.ReadInt32());
+            bool isEpoch = path.StartsWith(Epochs, StringComparison.Ordinal);
+            return (length, format) switch
+            {
+                (4, FormatOfKeptEpochs) when isEpoch => new TokenEpoch(
+                    NumberIn(path),
+                    reader.ReadByteString(),
+                    reader.ReadInt64() is > 0 and var begun ? Time(begun) : null,
+                    Time(reader.ReadInt64())
+                ),
+                (4, Format) when IsHolder(path) => new KeyHolder(NameIn(path), reader.ReadUInt64(), reader.ReadByteString(), reader.ReadByteString()),
+                (2, Format) when isEpoch => new KmsSecret(NumberIn(path), reader.ReadByteString()),
+                (2, Format) when path == Secret => new KmsSecret(0, reader.ReadByteString()),
+                (2, Format) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString())),
+                (4, FormatOfRotatedServers) when IsServer(path) => new EnrolledKmsServer(NameIn(path), new InstanceKey(reader.ReadByteString()))
+                {
+                    NextKey = reader.ReadByteString() is { Length: > 0 } next ? new InstanceKey(next) : null,
+                    Rotated = Time(reader.ReadInt64()),
+                },
+                (5, Format) when path == PathOfRotation => new MetadataRotation(
+                    reader.ReadUInt64(),
+                    reader.ReadUInt64(),
+                    reader.ReadInt32(),
+                    Time(reader.ReadInt64())
+                ),
+                (2, Format) when IsPartner(path) => new KeyPartner(NameIn(path), reader.ReadByteString()),
+                (4, FormatOfOrderedEnds) when IsEnd(path) => new ScheduledDeletion(
+                    NameIn(path),
+                    Time(reader.ReadInt64()),
+                    reader.ReadUInt64(),
+                    reader.ReadBoolean()
+                ),
+                (2, Format) when IsEnd(path) => new ScheduledDeletion(NameIn(path), Time(reader.ReadInt64())),
+                (2, Format) when IsRenewal(path) => new Renewal(NameIn(path), reader.ReadUInt64()),
+                _ => throw new FormatException($"{path} is a record that this version does not know."),
+            };
+        }
+        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
+        {
+            throw new FormatException($"{path} can't be read: {broken.Message}", broken);
+        }
+    }
+
+    private static ulong NumberIn(string path) => ulong.Parse(NameIn(path), CultureInfo.InvariantCulture);
+
+    private static DateTimeOffset Time(long seconds) => DateTimeOffset.FromUnixTimeSeconds(seconds);
+
+    private static byte[] Write(int format, params Action<CborWriter>[] values)
+    {
+        var writer = new CborWriter(CborConformanceMode.Canonical);
+        writer.WriteStartArray(1 + values.Length);
+        writer.WriteInt32(format);
+        foreach (Action<CborWriter> value in values)
+        {
+            value(writer);
+        }
+
+        writer.WriteEndArray();
+        return writer.Encode();
+    }
+}

@@ -1,0 +1,137 @@
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using Strongroom.Files;
+using Strongroom.HsmHost.Protocol;
+
+namespace Strongroom.HsmHost.Connections;
+
+/// <summary>
+/// Limits the number of connections before TLS begins, so that a flood of connections uses few resources. One limit applies to all
+/// connections, another to unfinished handshakes. At a limit, a new connection replaces an idle one whose client loses nothing by that.
+/// </summary>
+internal sealed class Admission(ConnectionLimits limits, ListenerCounters counters, ILogger logger)
+{
+    private readonly LogThrottle _refusals = new(),
+        _evictions = new();
+
+    // Guards the three lists. Each place is in one of them, and the oldest is the first.
+    private readonly Lock _gate = new();
+    private readonly LinkedList<Place> _handshakes = [],
+        _open = [],
+        _closing = [];
+
+    /// <summary>Returns null if a limit is reached and no connection can be closed.</summary>
+    public Place? Admit(Socket connection)
+    {
+        Place? admitted = null,
+            evicted = null;
+        LimitCounters? reached;
+        lock (_gate)
+        {
+            reached =
+                _handshakes.Count >= limits.Handshakes ? counters.HandshakeLimit
+                : _handshakes.Count + _open.Count >= limits.Connections ? counters.ConnectionLimit
+                : null;
+            if (reached is not null)
+            {
+                var idleBefore = Environment.TickCount64 - (long)limits.IdleAfter.TotalMilliseconds;
+                evicted = FindSlowHandshake(idleBefore) ?? (reached == counters.ConnectionLimit ? FindIdle(idleBefore) : null);
+                reached.Count(isEvicted: evicted is not null);
+            }
+
+            if (evicted is not null)
+            {
+                Move(evicted, _closing);
+            }
+
+            if (reached is null || evicted is not null)
+            {
+                Move(admitted = new Place(this), _handshakes);
+            }
+        }
+
+        evicted?.Socket!.EndInput();
+        if (evicted is not null && _evictions.TryPass())
+        {
+            Log.Evicted(logger, evicted.Socket!.Address.ToString(), reached!.Max, reached.Name);
+        }
+
+        if (admitted is null && _refusals.TryPass())
+        {
+            Log.TurnedAway(logger, connection.RemoteEndPoint?.ToString() ?? "unknown", $"there are {reached!.Max} {reached.Name}, and none can be closed");
+        }
+
+        return admitted;
+    }
+
+    private Place? FindSlowHandshake(long before) => _handshakes.First?.Value is { Socket: not null } oldest && oldest.AdmittedAt <= before ? oldest : null;
+
+    private Place? FindIdle(long before)
+    {
+        Place? oldest = null;
+        foreach (var place in _open)
+        {
+            if (place.Socket!.WaitingSince is var since && since < before && LosesNothing(place.Connection!))
+            {
+                (oldest, before) = (place, since);
+            }
+        }
+
+        return oldest;
+    }
+
+    // The client connects again for its next call, and its ticket restores the login. A closing connection does not keep the instance.
+    private bool LosesNothing(DataConnection connection) =>
+        !connection.HasRunningRequests
+        && (
+            connection.Caller is not { } caller
+            || caller.Connections - _closing.Count(closing => closing.Connection?.Caller == caller) > 1
+            || !caller.HasStateToLose
+        );
+
+    private void Move(Place place, LinkedList<Place>? to)
+    {
+        place.Node.List?.Remove(place.Node);
+        to?.AddLast(place.Node);
+        (counters.HandshakeLimit.Used, counters.ConnectionLimit.Used) = (_handshakes.Count, _handshakes.Count + _open.Count);
+    }
+
+    /// <summary>A connection that counts towards the limits. Dispose it when the connection has ended.</summary>
+    internal sealed class Place : IDisposable
+    {
+        private readonly Admission _admission;
+
+        public Place(Admission admission) => (_admission, Node) = (admission, new(this));
+
+        public LinkedListNode<Place> Node { get; }
+
+        public long AdmittedAt { get; } = Environment.TickCount64;
+
+        /// <summary>Set once, before the handshake.</summary>
+        public ClientSocket? Socket { get; set; }
+
+        /// <summary>Null during the handshake.</summary>
+        public DataConnection? Connection { get; private set; }
+
+        /// <summary>Stops counting the handshake, because it is complete.</summary>
+        public void Opened(DataConnection connection)
+        {
+            lock (_admission._gate)
+            {
+                Connection = connection;
+                if (Node.List == _admission._handshakes)
+                {
+                    _admission.Move(this, _admission._open);
+                }
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (_admission._gate)
+            {
+                _admission.Move(this, null);
+            }
+        }
+    }
+}

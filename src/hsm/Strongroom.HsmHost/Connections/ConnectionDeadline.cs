@@ -1,0 +1,59 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.HsmHost.Protocol;
+
+namespace Strongroom.HsmHost.Connections;
+
+/// <summary>
+/// The event that a connection is waiting for, and its time limit. After this limit, the connection is ended within seconds. A timer checks
+/// the limit every few seconds, so setting it only costs a write to memory.
+/// </summary>
+internal sealed class ConnectionDeadline : IAsyncDisposable
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(2);
+    private readonly ClientSocket _connection;
+    private readonly TimeProvider _clock;
+    private readonly ILogger _logger;
+    private readonly string _address;
+    private readonly ITimer _timer;
+
+    // The reading loop writes these fields, and the timer reads them. The text is written before the time. The time is 0 while the
+    // connection does not wait for anything.
+    private string _awaited = "";
+    private long _due;
+
+    public ConnectionDeadline(ClientSocket connection, TimeProvider clock, ILogger logger, string address)
+    {
+        _connection = connection;
+        _clock = clock;
+        _logger = logger;
+        _address = address;
+        _timer = clock.CreateTimer(static state => ((ConnectionDeadline)state!).Look(), this, Tick, Tick);
+    }
+
+    /// <summary>Whether a time limit is running.</summary>
+    public bool IsArmed => _due != 0;
+
+    /// <summary>Starts the time limit.</summary>
+    public void Arm(string awaited, TimeSpan within)
+    {
+        _awaited = awaited;
+        Volatile.Write(ref _due, _clock.GetTimestamp() + (long)(within.TotalSeconds * _clock.TimestampFrequency));
+    }
+
+    /// <summary>Stops the time limit, because the event has occurred.</summary>
+    public void Disarm() => Volatile.Write(ref _due, 0);
+
+    public ValueTask DisposeAsync() => _timer.DisposeAsync();
+
+    private void Look()
+    {
+        _connection.LookForClose();
+        var due = Volatile.Read(ref _due);
+        if (due != 0 && _clock.GetTimestamp() > due)
+        {
+            var cause = $"no {_awaited} within the deadline";
+            Log.TurnedAway(_logger, _address, cause);
+            _connection.Abort();
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using System.Buffers;
+using Strongroom.HsmHost.Protocol;
+
+namespace Strongroom.HsmHost.Connections;
+
+/// <summary>The part of the memory quota for long frames (<see cref="FrameMemoryQuota"/>) that one connection uses.</summary>
+internal sealed class ConnectionMemory(ServingHsm hsm, string host, ClientSocket connection, ConnectionDeadline deadline, CancellationToken stopping)
+{
+    // The quota for the long frame that is being read. It is returned when the reply has been sent. Only the reading loop uses this field.
+    private int _received;
+
+    /// <summary>How many bytes may be read before they are served. A frame with quota is read only to its end.</summary>
+    public int ReadLimit => _received > 0 ? Frames.PrefixSize + _received : hsm.Limits.BatchOf(connection) + Frames.PrefixSize;
+
+    /// <summary>
+    /// Waits for quota before the rest of a long frame is read. While it waits, nothing more is read from the socket, and no time limit
+    /// runs.
+    /// </summary>
+    public async ValueTask TakeForRestAsync(ReadOnlySequence<byte> part)
+    {
+        if (_received > 0 || Frames.Announced(part) is not { } length || length <= hsm.Limits.SmallFrame)
+        {
+            return;
+        }
+
+        deadline.Disarm();
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.Closed);
+        await hsm.FrameMemoryQuota.TakeAsync(host, length, ending.Token);
+        _received = length;
+    }
+
+    /// <summary>Returns the quota for the frame that was read.</summary>
+    public void GiveReceived()
+    {
+        if (_received > 0)
+        {
+            hsm.FrameMemoryQuota.Give(host, _received);
+            _received = 0;
+        }
+    }
+
+    /// <summary>Waits for quota for a long reply to a short frame. A short reply needs no quota.</summary>
+    /// <returns>The quota to return when the reply has been sent. Null if the connection ended first.</returns>
+    public async ValueTask<int?> TakeForReplyAsync(int bytes)
+    {
+        if (bytes <= hsm.Limits.SmallFrame)
+        {
+            return 0;
+        }
+
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping, connection.Closed);
+        try
+        {
+            await hsm.FrameMemoryQuota.TakeAsync(host, bytes, ending.Token);
+            return bytes;
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the quota for a reply.</summary>
+    public void GiveReply(int bytes)
+    {
+        if (bytes > 0)
+        {
+            hsm.FrameMemoryQuota.Give(host, bytes);
+        }
+    }
+}

@@ -1,0 +1,312 @@
+using System.Buffers;
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Requests;
+using Strongroom.HsmHost.Protocol;
+
+namespace Strongroom.HsmHost.Connections;
+
+/// <summary>
+/// The connection of an application. The reading loop serves all complete frames that a read returned, and sends all their replies in one
+/// write. Requests that write to the store or take long run outside the loop (<see cref="DeferredRequests"/>). Each reply contains the id
+/// of its request, so replies can be sent in any order.
+/// </summary>
+internal sealed class DataConnection : IAsyncDisposable
+{
+    private static readonly Cause UnknownFunction = new(Rv.FunctionNotSupported, "this HSM does not serve the function");
+
+    private readonly ServingHsm _hsm;
+    private readonly ILogger _logger;
+    private readonly Peer _peer;
+    private readonly ClientSocket _socket;
+    private readonly CleanBuffer _input = new();
+    private readonly Replies _replies;
+    private readonly Exchange _exchange;
+    private readonly ConnectionDeadline _deadline;
+    private readonly ConnectionMemory _memory;
+    private readonly DeferredRequests _deferred;
+    private readonly CancellationToken _stopping;
+
+    // Whether the unsent replies of the loop report events other than uses of keys. Then these events must be written to disk before the
+    // replies are sent.
+    private bool _tellsOfEvents;
+
+    public DataConnection(ClientSocket connection, ClientIdentity client, ServingHsm hsm, TimeProvider clock, ILogger logger, CancellationToken stopping)
+    {
+        _hsm = hsm;
+        _logger = logger;
+        _stopping = stopping;
+        _peer = new Peer(hsm, connection);
+        ClientAnchor = _peer.ClientAnchor = client.Anchor;
+        IsHsm = client.IsHsm;
+        _socket = connection;
+        _replies = new Replies(connection, _peer, hsm.Limits, logger);
+        _exchange = new Exchange(_peer, _replies.Output);
+        _deadline = new ConnectionDeadline(connection, clock, logger, _peer.Address);
+        _memory = new ConnectionMemory(hsm, _peer.Host, connection, _deadline, stopping);
+        _deferred = new DeferredRequests(connection, hsm, _peer, _replies, _memory, logger, stopping);
+    }
+
+    /// <summary>The trust anchor under which the client's certificate is valid. Null if the client presented no valid certificate.</summary>
+    public ClientTrustAnchor? ClientAnchor { get; }
+
+    /// <summary>Whether the client presented the cluster's own certificate. Then it is another HSM, which can only compare heads.</summary>
+    public bool IsHsm { get; }
+
+    public Hsm.Sessions.CallingInstance? Caller => _peer.Caller;
+
+    public bool HasMoved => _peer.HasMoved;
+
+    /// <summary>Whether requests run outside the reading loop. Any thread can ask.</summary>
+    public bool HasRunningRequests => !_deferred.NextEndAsync().IsCompleted;
+
+    /// <summary>Accepts no more requests, answers the running ones, and then ends the connection.</summary>
+    public void End(string cause)
+    {
+        Log.TurnedAway(_logger, _peer.Address, cause);
+        _peer.Ending = cause;
+        _socket.EndInput();
+    }
+
+    /// <summary>Serves requests until the client or the HSM ends the connection.</summary>
+    public async Task RunAsync()
+    {
+        _hsm.Counters.Opened();
+        var cause = "the client closed it";
+        try
+        {
+            await ReadAsync();
+            cause = _peer.Ending ?? cause;
+        }
+        catch (WireFormatException e)
+        {
+            _hsm.Counters.CountMalformed();
+            Log.ConnectionClosed(_logger, _peer.Address, e.Message);
+            cause = e.Message;
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException or TimeoutException or AuditFailedException)
+        {
+            cause = e.Message;
+        }
+
+        Log.ConnectionEnded(_logger, _peer.Address, cause);
+    }
+
+    /// <summary>Waits for the requests outside the loop, and detaches the connection from the application's instance.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _input.Dispose();
+        _socket.LookForClose();
+        await _deadline.DisposeAsync();
+
+        // Requests outside the loop still write replies, so the transport must stay open until they have ended.
+        await _deferred.AllEndedAsync();
+        if (_peer.Caller is { } caller)
+        {
+            _hsm.Module.Logins.Detach(caller, isCutOff: _peer.Ending is not null);
+        }
+
+        _memory.GiveReceived();
+        _exchange.Scratch.Wipe();
+        _replies.Dispose();
+        _hsm.Counters.Closed();
+    }
+
+    private async Task ReadAsync()
+    {
+        _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
+        while (await _socket.WaitAsync())
+        {
+            _input.MaxExpected = _replies.Output.MaxExpected = _hsm.Limits.BatchOf(_socket) + Frames.PrefixSize;
+            _socket.Read(_input, _memory.ReadLimit);
+            var requests = await ServeInputAsync();
+            if (_peer.Ending is not null)
+            {
+                return;
+            }
+
+            if (_peer.Caller is not null)
+            {
+                await _memory.TakeForRestAsync(new(_input.Written));
+                Await(requests, isPart: _input.Length > 0);
+            }
+        }
+    }
+
+    // Serves all complete frames, and returns their number.
+    private async ValueTask<ulong> ServeInputAsync()
+    {
+        for (ulong requests = 0; ; await _deferred.NextEndAsync())
+        {
+            var progress = await ServeAllAsync();
+            requests += progress.Requests;
+            if (progress.Requests > 0)
+            {
+                _memory.GiveReceived();
+            }
+
+            if (!progress.IsFull)
+            {
+                return requests;
+            }
+
+            _socket.Closed.ThrowIfCancellationRequested();
+        }
+    }
+
+    // A frame must be complete within a time limit, which starts with its first byte. Idle connections have no time limit.
+    private void Await(ulong served, bool isPart)
+    {
+        if (!isPart)
+        {
+            _deadline.Disarm();
+        }
+        else if (served > 0 || !_deadline.IsArmed)
+        {
+            _deadline.Arm("rest of a frame", _hsm.Limits.FrameWithin);
+        }
+    }
+
+    private async ValueTask<Progress> ServeAllAsync()
+    {
+        await _replies.TakeTurnAsync(_stopping);
+        try
+        {
+            var rest = new ReadOnlySequence<byte>(_input.Written);
+            ulong requests = 0;
+            var isFull = false;
+            while (_peer.Ending is null)
+            {
+                var before = rest;
+                if (!Frames.TryTake(ref rest, out var frame, _peer.Caller is null ? _hsm.Limits.FirstFrame : ProtocolLimits.Frame))
+                {
+                    break;
+                }
+
+                if (_peer.Caller is null)
+                {
+                    await CatchUpForTicketAsync(frame.First);
+                }
+
+                if (!Serve(frame.First))
+                {
+                    rest = before;
+                    isFull = true;
+                    break;
+                }
+
+                requests++;
+                if (_replies.AreMany)
+                {
+                    await SendAsync();
+                }
+            }
+
+            _input.RemoveFirst(_input.Length - (int)rest.Length);
+            _hsm.Counters.CountRequests(requests);
+            if (_replies.AreWritten)
+            {
+                await SendAsync();
+            }
+
+            return new Progress(isFull, requests);
+        }
+        catch (WireFormatException) when (_replies.AreWritten)
+        {
+            // Send the replies to the requests before the malformed frame now, after their events are logged. Otherwise, the next reply
+            // from outside the loop would send them without waiting for the log.
+            await SendAsync();
+            throw;
+        }
+        finally
+        {
+            _exchange.Reader.Release();
+            _replies.EndTurn();
+        }
+    }
+
+    // Attach may present a ticket from another HSM. The ticket may be encrypted under the key of a new epoch, or be for a new user, which
+    // this HSM has not read from the store yet.
+    private async ValueTask CatchUpForTicketAsync(ReadOnlyMemory<byte> frame)
+    {
+        _exchange.Start(frame);
+        var seen = new Position(_exchange.Head.Epoch, _exchange.Head.Sequence);
+        var ticket = _exchange.Head.Function == Function.Attach ? _exchange.Reader.Fields<AttachRequest>().Ticket : null;
+        if (seen > _hsm.Module.Position)
+        {
+            _ = await _hsm.Module.CatchUpAsync(seen, _stopping);
+        }
+
+        await _hsm.Recovery.CheckAsync(ticket ?? default, _stopping);
+    }
+
+    /// <returns>False if the limit on running requests is reached. Then the frame is served later.</returns>
+    private bool Serve(ReadOnlyMemory<byte> frame)
+    {
+        _exchange.Start(frame);
+        var head = _exchange.Head;
+        if (Functions.Find(head.Function) is not { } function)
+        {
+            _exchange.Refuse(UnknownFunction);
+            return true;
+        }
+
+        if (IsHsm && head.Function is not (Function.Hello or Function.Attach or Function.CompareHeads))
+        {
+            throw new WireFormatException($"{head.Function} by a client that shows the cluster's own certificate");
+        }
+
+        // Functions that only set up the connection are served on the loop, even if this HSM is behind the store.
+        var setsUp = _peer.Caller is null || head.Function is Function.ConnectLocalSocket or Function.MoveToLocalSocket;
+        var isCurrent = setsUp || _hsm.Module.IsCurrent(new Position(head.Epoch, head.Sequence));
+        var replyBytes = function.ReplyBytes(_exchange);
+        if (function.IsDeferred || !isCurrent || replyBytes > _hsm.Limits.SmallFrame)
+        {
+            return _deferred.TryStart(function, frame.Span, replyBytes);
+        }
+
+        if (replyBytes > 0)
+        {
+            _exchange.Start(frame);
+        }
+
+        // Wait only for events that this thread logs. Other requests of the same instance log events on other threads. A signature must not
+        // wait for the disk because a key is wrapped at the same time.
+        var mark = AuditRequests.MarkOfThread;
+        try
+        {
+            var served = function.ServeAsync(_exchange, _stopping);
+            Debug.Assert(served.IsCompletedSuccessfully, "an immediate function has answered when it returns");
+            if (_exchange.MustCatchUp)
+            {
+                return _deferred.TryStart(function, frame.Span, replyBytes);
+            }
+
+            if (_exchange.SlowKey is { } key)
+            {
+                return _deferred.TryStart(function, frame.Span, replyBytes, key);
+            }
+        }
+        catch (Exception e) when (e is not WireFormatException)
+        {
+            Log.RequestFailed(_logger, _peer.Address, head.Id, head.Function, e);
+            _exchange.Scratch.Wipe();
+            _exchange.RefuseAfterFailure();
+        }
+
+        _tellsOfEvents |= AuditRequests.MarkOfThread != mark;
+        return true;
+    }
+
+    private async ValueTask SendAsync()
+    {
+        await _replies.SendAsync(_tellsOfEvents ? _peer.Caller : null);
+        _tellsOfEvents = false;
+    }
+
+    /// <param name="IsFull">Whether a frame must wait until running requests have ended.</param>
+    /// <param name="Requests">The number of frames that were served.</param>
+    private readonly record struct Progress(bool IsFull, ulong Requests);
+}

@@ -1,0 +1,98 @@
+using Strongroom.HsmHost.Protocol;
+
+namespace Strongroom.HsmHost.Connections;
+
+/// <summary>
+/// Limits the memory for long frames, in total and for each source address. The rest of a long frame is read only when there is quota for
+/// the whole frame. The quota is returned when the reply has been sent. A short request with a long reply is answered when there is quota
+/// for the reply. Short frames need no quota, so clients with long frames can't block them.
+/// </summary>
+internal sealed class FrameMemoryQuota(ConnectionLimits limits)
+{
+    // Guards all fields below. It is held only for a few instructions.
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, long> _bySource = [];
+    private readonly LinkedList<(string Source, int Bytes, TaskCompletionSource Granted)> _waiting = [];
+    private long _taken;
+
+    /// <summary>
+    /// Waits for quota. Returned quota is given to the waiting requests in the order of their arrival. If a request needs more than is
+    /// available, a later and smaller request can go first.
+    /// </summary>
+    public async Task TakeAsync(string source, int bytes, CancellationToken cancel)
+    {
+        LinkedListNode<(string, int, TaskCompletionSource Granted)> turn;
+        lock (_lock)
+        {
+            if (TryTake(source, bytes))
+            {
+                return;
+            }
+
+            turn = _waiting.AddLast((source, bytes, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)));
+        }
+
+        using var registration = cancel.Register(() => turn.Value.Granted.TrySetCanceled(cancel));
+        try
+        {
+            await turn.Value.Granted.Task;
+        }
+        catch (OperationCanceledException)
+        {
+            lock (_lock)
+            {
+                if (turn.List is not null)
+                {
+                    _waiting.Remove(turn);
+                }
+            }
+
+            throw;
+        }
+    }
+
+    public void Give(string source, int bytes)
+    {
+        lock (_lock)
+        {
+            Return(source, bytes);
+            for (var turn = _waiting.First; turn is not null; )
+            {
+                var next = turn.Next;
+                if (TryTake(turn.Value.Source, turn.Value.Bytes))
+                {
+                    _waiting.Remove(turn);
+                    if (!turn.Value.Granted.TrySetResult())
+                    {
+                        // The waiting request was cancelled in the meantime.
+                        Return(turn.Value.Source, turn.Value.Bytes);
+                    }
+                }
+
+                turn = next;
+            }
+        }
+    }
+
+    private void Return(string source, int bytes)
+    {
+        _taken -= bytes;
+        if ((_bySource[source] -= bytes) == 0)
+        {
+            _bySource.Remove(source);
+        }
+    }
+
+    private bool TryTake(string source, int bytes)
+    {
+        var ofSource = _bySource.GetValueOrDefault(source);
+        if (_taken + bytes > limits.LongFrames || ofSource + bytes > limits.LongFramesOfSource)
+        {
+            return false;
+        }
+
+        _taken += bytes;
+        _bySource[source] = ofSource + bytes;
+        return true;
+    }
+}

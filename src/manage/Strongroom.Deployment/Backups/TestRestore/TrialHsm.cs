@@ -1,0 +1,212 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Processes;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Backups.TestRestore;
+
+/// <summary>
+/// The temporary HSM of a backup test. It has its own store and loopback address, and neither a TPM nor receivers for its audit log. It ends with this
+/// process. Its passphrase is random and is never stored, so nobody can open the state directory that a crash leaves.
+/// </summary>
+internal sealed class TrialHsm : IAsyncDisposable
+{
+    private static readonly TimeSpan Within = TimeSpan.FromMinutes(2);
+
+    private readonly Layout _layout;
+    private readonly TimeProvider _time;
+    private readonly FileStream _turn;
+    private readonly IPAddress _address;
+    private Process? _process;
+
+    /// <exception cref="RefusalException">Another test is running.</exception>
+    public TrialHsm(Layout layout, TimeProvider time)
+    {
+        (_layout, _time) = (layout, time);
+        _address = HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
+        _turn = TryTakeTurn(layout) ?? throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.");
+    }
+
+    public HsmId Id { get; } = HsmId.New();
+
+    public string Folder => _layout.BackupTest.Root;
+
+    // Shorter than the paths of the deployment's HSMs, so the path of the socket fits.
+    public string State => StateIn(_layout);
+
+    public string Socket => Path.Combine(State, "control.sock");
+
+    /// <summary>Whether a killed test has left its folder.</summary>
+    public static bool IsLeftBehind(Layout layout)
+    {
+        using var turn = Directory.Exists(layout.BackupTest.Root) ? TryTakeTurn(layout) : null;
+        return turn is not null && Directory.Exists(layout.BackupTest.Root);
+    }
+
+    /// <summary>Removes the folder, unless a test is running.</summary>
+    public static async Task RemoveLeftoversAsync(Layout layout, TimeProvider time)
+    {
+        await using var turn = Directory.Exists(layout.BackupTest.Root) ? TryTakeTurn(layout) : null;
+        await (turn is null ? Task.CompletedTask : RemoveAsync(layout, time));
+    }
+
+    /// <summary>Creates the folder, after removing what a killed test has left.</summary>
+    public async Task PrepareAsync()
+    {
+        await RemoveAsync(_layout, _time);
+        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+    }
+
+    /// <summary>Creates, starts and unseals the HSM.</summary>
+    /// <param name="fipsLike">The state directory of an HSM whose FIPS provider it uses; null for none.</param>
+    public async Task StartAsync(string? fipsLike, CancellationToken cancel)
+    {
+        var passphrase = GC.AllocateArray<byte>(64, pinned: true);
+        RandomNumberGenerator.GetItems("0123456789abcdef"u8, passphrase);
+        try
+        {
+            await CreateAsync(passphrase, fipsLike, cancel);
+            _process = Start(["run", "--state", State, "--exit-with-parent"]);
+            await AwaitStartAsync(_process.StandardError.ReadToEndAsync(CancellationToken.None), cancel);
+            await using var control = new ControlClient(Socket);
+            await control.UnsealAsync(passphrase, cancel);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(passphrase);
+        }
+    }
+
+    /// <summary>Returns how clients connect to the restored cluster.</summary>
+    public async Task<HsmClientOptions> ClientOptionsAsync(DeployedCluster cluster, SslStreamCertificateContext? clientCertificate, CancellationToken cancel)
+    {
+        await using var control = new ControlClient(Socket);
+        var certificates = await control.GetCertificatesAsync(cancel);
+        var authority = Path.Combine(Folder, "customerCA.crt");
+        PrivateFile.Write(authority, certificates.TrustAnchor);
+        using var certificate = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
+        return new HsmClientOptions
+        {
+            ClusterId = cluster.Cluster,
+            Hsms = [new IPEndPoint(_address, HsmAddress.Port)],
+            Trust = ClusterTrust.FromFile(authority, ClusterTrust.KeySha256(certificate)),
+            ClientCertificate = clientCertificate,
+            Application = "strongroom",
+        };
+    }
+
+    /// <summary>Stops the HSM, which then signs the end of its audit log. Moves the log out of the temporary folder, and returns its new path.</summary>
+    public async Task<string> KeepLogAsync(CancellationToken cancel)
+    {
+        _process!.StandardInput.Close();
+        await _process.WaitForExitAsync(cancel).WaitAsync(Within, _time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_process is not { HasExited: true, ExitCode: 0 })
+        {
+            throw new RefusalException("The temporary HSM did not stop cleanly, so its audit log is not a proof.", "Repeat the command.");
+        }
+
+        var kept = Path.Combine(_layout.TestedBackups, Id.Value);
+        Directory.Move(Path.Combine(State, "audit"), kept);
+        DiskSync.DirectoryOf(kept);
+        return kept;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            _process?.Kill();
+            await (_process?.WaitForExitAsync() ?? Task.CompletedTask);
+            await RemoveAsync(_layout, _time);
+        }
+        finally
+        {
+            _process?.Dispose();
+            await _turn.DisposeAsync();
+        }
+    }
+
+    private static string StateIn(Layout layout) => Path.Combine(layout.BackupTest.Root, "hsm");
+
+    private static FileStream? TryTakeTurn(Layout layout)
+    {
+        var file = layout.BackupTest.Root + ".lock";
+        try
+        {
+            return new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException) when (File.Exists(file))
+        {
+            return null;
+        }
+    }
+
+    private static Process Start(string[] arguments)
+    {
+        var start = HsmProgram.StartInfo(arguments);
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        return Process.Start(start)!;
+    }
+
+    private static RefusalException NotStarted(string cause) =>
+        new($"The temporary HSM did not start: {cause.Trim()}", "Remove the cause, and repeat the command.");
+
+    private async Task CreateAsync(byte[] passphrase, string? fipsLike, CancellationToken cancel)
+    {
+        string[] place = ["--state", State, "--hsm", Id.Value, "--address", _address.ToString(), "--store", Path.Combine(Folder, "store.db")];
+        string[] fips = fipsLike is null ? [] : ["--fips-like", fipsLike];
+        using var create = Start(["create", .. place, .. fips, "--root-of-trust", RootsOfTrust.Passphrase, "--passphrase-stdin"]);
+        await create.StandardInput.BaseStream.WriteAsync(passphrase, cancel);
+        create.StandardInput.Close();
+        var errors = await create.StandardError.ReadToEndAsync(cancel);
+        await create.WaitForExitAsync(cancel);
+        if (create.ExitCode != 0)
+        {
+            throw NotStarted(errors);
+        }
+    }
+
+    private async Task AwaitStartAsync(Task<string> log, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(Within, _time); !log.IsCompleted && !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            try
+            {
+                await using var control = new ControlClient(Socket);
+                if (await control.DescribeAsync(cancel) is { State: (ulong)HsmState.Sealed, Cause: not "starts" })
+                {
+                    return;
+                }
+            }
+            catch (HsmUnreachableException)
+            {
+                // It does not listen yet.
+            }
+        }
+
+        throw NotStarted(log.IsCompleted ? await log : "it does not answer.");
+    }
+
+    // This also ends a command of the HSM's program that still waits for the backup's passphrase.
+    private static async Task RemoveAsync(Layout layout, TimeProvider time)
+    {
+        while (ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--state", StateIn(layout)]) is { } found)
+        {
+            using var left = found;
+            left.End();
+            await left.WaitAsync(time, CancellationToken.None);
+        }
+
+        if (Directory.Exists(layout.BackupTest.Root))
+        {
+            PrivateFile.Shred(Path.Combine(layout.BackupTest.Root, NewestBackup.RootKeyName));
+            Directory.Delete(layout.BackupTest.Root, recursive: true);
+        }
+    }
+}

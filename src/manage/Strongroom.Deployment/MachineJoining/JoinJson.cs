@@ -1,0 +1,17 @@
+using System.Text.Json.Serialization;
+using Strongroom.Deployment.MachineChanges;
+
+namespace Strongroom.Deployment.MachineJoining;
+
+/// <summary>Reads and writes the messages of a join.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(JoinQuestion))]
+[JsonSerializable(typeof(JoinOffer))]
+[JsonSerializable(typeof(JoinRequest))]
+[JsonSerializable(typeof(JoinAnswer))]
+internal sealed partial class JoinJson : JsonSerializerContext;

@@ -1,0 +1,99 @@
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.Client;
+using Strongroom.Deployment.Apply;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Apply;
+
+/// <summary><c>strongroom apply</c> changes a deployment until it matches the description in a file. It shows the changes before it makes them.</summary>
+internal static class ApplyCommand
+{
+    private static readonly Argument<string> Description = new("FILE") { Description = "describes the deployment; docs/operate/hsms.md has an example" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask for confirmation" };
+
+    public static Command Create()
+    {
+        var command = CommandLineOptions.Command(
+            "apply",
+            "Make the deployment match a file that describes its endpoint, HSMs and zones, backup locations and prices. Shows the plan and asks first. Parts that the file does not name are not changed.",
+            "strongroom apply deployment.json",
+            RunAsync,
+            [CommandLineOptions.Directory, Yes, .. AdminCredentialsInput.Options]
+        );
+        command.Add(Description);
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var (layout, file) = (parsed.Layout(), Path.GetFullPath(parsed.GetValue(Description)!));
+        var credentials = new List<WireAdminWord>();
+        var hasDone = false;
+        try
+        {
+            var wanted = WantedDeployment.Read(file);
+            var planner = new DeploymentPlan(
+                layout,
+                new TerminalHsmCommands(),
+                Screen.Progress,
+                TimeProvider.System,
+                Path.GetDirectoryName(file)!,
+                credentials
+            );
+            var plan = new AgreedPlan(
+                async () => await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel),
+                () => planner.ReadAsync(wanted, cancel),
+                IsAgreed
+            );
+            if (!await plan.RunAsync(Tell, cancel))
+            {
+                return 1;
+            }
+
+            if (!hasDone)
+            {
+                Screen.Done($"{layout.Root} is as {parsed.GetValue(Description)} says");
+            }
+
+            return 0;
+        }
+        catch (HsmRefusedException refusal) when (credentials.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
+        {
+            throw new RefusalException($"An admin must approve changes of the cluster's HSMs: {refusal.Message}", "Repeat the command with --as admin.");
+        }
+        finally
+        {
+            AdminCredentialsInput.Wipe(credentials);
+        }
+
+        void Tell(PlannedStep step)
+        {
+            hasDone = true;
+            Screen.Done(step.Text);
+        }
+
+        bool IsAgreed(IReadOnlyList<PlannedStep> plan)
+        {
+            Screen.Heading($"To do in {layout.Root}:");
+            foreach (var step in plan)
+            {
+                Screen.Line($"  - {step.Text}");
+            }
+
+            if (!parsed.GetValue(Yes) && !Question.Confirm("Go on?", "Nothing was done: there is no terminal to ask on. Repeat the command with --yes."))
+            {
+                return false;
+            }
+
+            if (credentials.Count == 0 && AdminCredentialsInput.AreGiven(parsed))
+            {
+                AdminCredentialsInput.Read(parsed, credentials, "to change the cluster's HSMs");
+            }
+
+            return true;
+        }
+    }
+}

@@ -1,0 +1,249 @@
+using System.Security.Cryptography;
+using Strongroom.AdminCli.Ceremony;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Machines;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.Client;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.HsmJoining;
+using Strongroom.Deployment.MachineChanges;
+using Strongroom.Deployment.MachineJoining;
+using Strongroom.Deployment.Provisioning;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Hsms;
+
+/// <summary>
+/// <c>strongroom hsm host</c> adds an HSM on another machine to a cluster whose records are in etcd. Each command prints the
+/// next command, which runs on the other machine.
+/// </summary>
+internal static class HostCommand
+{
+    private static readonly Option<string> Cluster = new("--cluster")
+    {
+        Description = "the cluster that the new HSM will join",
+        HelpName = "CLUSTER",
+        Required = true,
+    };
+    private static readonly Option<string?> Hsm = new("--hsm") { Description = "HSM id; a new HSM gets a random one by default", HelpName = "HSM" };
+    private static readonly Option<string> Application = FileOf("--application", "what `host enroll` wrote on the new machine");
+    private static readonly Option<string> Admission = FileOf("--admission", "what `host admit` wrote on a machine of the cluster");
+    private static readonly Option<string> Sha256 = new("--sha256")
+    {
+        Description = "SHA-256 of that file, as shown on the machine that wrote it",
+        HelpName = "HEX",
+        Required = true,
+    };
+    private static readonly Option<bool> MachinesFips = new("--machine-fips-module")
+    {
+        Description = "use the FIPS provider that `strongroom fips use` has named",
+    };
+    private static readonly Option<bool> WithServers = new("--with-servers")
+    {
+        Description = "also join with an endpoint and a KMS server; admins then approve with `strongroom approve`",
+    };
+    private static readonly Option<string?> Out = new("--out") { Description = "file to write (default: named after the HSM)", HelpName = "FILE" };
+
+    public static Command Create()
+    {
+        var command = new Command(
+            "host",
+            "Offer machines to the CloudHSM API, and let an HSM leave. To add a machine, use `strongroom join`; with an etcd of your own, see docs/operate/etcd.md."
+        )
+        {
+            CommandLineOptions.Command(
+                "enroll",
+                "On the new machine: create an HSM for a cluster that is stored in etcd, and write its request to join.",
+                "strongroom hsm host enroll --cluster cluster-abcdefghijk --zone b --address 10.0.0.12",
+                EnrollAsync,
+                [
+                    CommandLineOptions.Directory,
+                    Cluster,
+                    Hsm,
+                    HsmMembersCommand.Zone,
+                    HsmMembersCommand.RootOfTrust,
+                    .. NewHsmOptions.All,
+                    MachinesFips,
+                    WithServers,
+                    AddressOption.Address,
+                    .. StoreOption.Etcd,
+                    Out,
+                ]
+            ),
+            CommandLineOptions.Command(
+                "admit",
+                "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
+                "strongroom hsm host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
+                AdmitAsync,
+                [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. AdminCredentialsInput.Options, MachineOptions.NoWait, Out]
+            ),
+            CommandLineOptions.Command(
+                "join",
+                "On the new machine: give the HSM its admission. The HSM then starts serving.",
+                "strongroom hsm host join --admission hsm-abcdefghijk.admission --sha256 HEX",
+                JoinAsync,
+                CommandLineOptions.Directory,
+                Admission,
+                Sha256
+            ),
+            CommandLineOptions.Command(
+                "leave",
+                "On the machine of an HSM that leaves its cluster: destroy the HSM's keys, and write a receipt for `hsm remove` on another machine of the cluster.",
+                "strongroom hsm host leave --hsm hsm-abcdefghijk --out receipt",
+                LeaveAsync,
+                CommandLineOptions.Directory,
+                Hsm,
+                Out
+            ),
+            PoolCommands.Add(),
+            PoolCommands.Remove(),
+        };
+        foreach (var older in command.Subcommands.Where(one => one.Name is "enroll" or "admit" or "join"))
+        {
+            older.Hidden = true;
+        }
+
+        return ExampleHelp.Add(command, "strongroom hsm host leave --hsm hsm-abcdefghijk --out receipt");
+    }
+
+    private static async Task<int> EnrollAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var id = ClusterId.Parse(parsed.GetValue(Cluster)!);
+        var root = parsed.GetValue(HsmMembersCommand.RootOfTrust);
+        var namesModule = NewHsmOptions.Given(parsed).Contains("--fips-module");
+        var ofMachine =
+            !parsed.GetValue(MachinesFips) ? null
+            : namesModule ? throw new RefusalException($"Give either {MachinesFips.Name} or --fips-module.")
+            : FipsFiles.OfMachine(layout) ?? throw new RefusalException("This machine has no FIPS provider.", FipsFiles.HowToName(layout));
+        string[] options = [.. NewHsmOptions.Given(parsed), .. ofMachine?.Options ?? []];
+        var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
+        var (hsm, file, sha256) = await addition.EnrollAsync(id, root, ReadOptions, parsed.GetValue(Out), cancel, options, parsed.GetValue(WithServers));
+        Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
+        Screen.Line("Next, copy that file to a machine of the cluster, and there:");
+        string[] admin = parsed.GetValue(WithServers) ? [] : ["--as", "admin"];
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "host admit", ["--application", Path.GetFileName(file), "--sha256", sha256, .. admin]));
+        return 0;
+
+        NewHsm ReadOptions()
+        {
+            var address = parsed.GetValue(AddressOption.Address)
+                ?? throw new RefusalException(
+                    "--address is missing: the IP address of this machine at which the cluster's applications reach the HSM.",
+                    "`ip -brief address` shows those of this machine."
+                );
+            return new NewHsm(root, parsed.GetValue(HsmMembersCommand.Zone)!, layout.Ceremony, address, StoreOption.FindEtcd(parsed).StoreOf(id))
+            {
+                Id = parsed.GetValue(Hsm) is { } chosen ? HsmId.Parse(chosen) : null,
+                Options = options,
+            };
+        }
+    }
+
+    private static async Task<int> AdmitAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var application = RemoteJoining.Read(Path.GetFullPath(parsed.GetValue(Application)!), parsed.GetValue(Sha256)!);
+        var file = parsed.GetValue(Out) ?? $"{HsmId.Parse(application.Hsm)}.admission";
+        var sha256 = await (
+            application.KmsServer is null ? AdmitHsmAsync(parsed, application, file, cancel) : AdmitWithServersAsync(parsed, application, file, cancel)
+        );
+        Screen.Done($"{application.Hsm}, which will serve on {application.Address}, is admitted to {application.Cluster}: {file}");
+        Screen.Line("Next, copy that file to the HSM's machine, and there:");
+        string[] given = ["--admission", Path.GetFileName(file), "--sha256", sha256];
+        Screen.Command(
+            application.Directory is { } there
+                ? string.Join(' ', ["strongroom", "host join", "--dir", ShellWord.Quote(there), .. given.Select(ShellWord.Quote)])
+                : OwnCommand.Elsewhere(layout.Root, "host join", given)
+        );
+        return 0;
+    }
+
+    private static Task<string> AdmitWithServersAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
+    {
+        var admission = new HostAdmission(parsed.Layout(), Screen.Progress, TimeProvider.System) { Waits = !parsed.GetValue(MachineOptions.NoWait) };
+        return RootsOption.All.Concat(AdminCredentialsInput.Options).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } unused
+            ? throw new RefusalException(
+                $"{unused.Name} is not for a machine that joins with its servers.",
+                "Leave it out. The admins use `strongroom approve`."
+            )
+            : admission.RunAsync(application, Path.GetFullPath(file), cancel);
+    }
+
+    private static async Task<string> AdmitHsmAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
+    {
+        if (parsed.GetValue(MachineOptions.NoWait))
+        {
+            throw new RefusalException("--no-wait is only for a machine that joins with its servers.", "Leave it out.");
+        }
+
+        var layout = parsed.Layout();
+        var ceremony = RootsOption.Find(parsed, new ClusterControl(layout).Find(application.Cluster).Cluster);
+        var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
+        var credentials = new List<WireAdminWord>();
+        try
+        {
+            if (AdminCredentialsInput.AreGiven(parsed))
+            {
+                AdminCredentialsInput.Read(parsed, credentials, $"to admit {application.Hsm}");
+            }
+
+            return await new RemoteJoining(layout, TimeProvider.System).AdmitAsync(
+                application,
+                ceremony,
+                passphrase,
+                [.. credentials],
+                Path.GetFullPath(file),
+                cancel
+            );
+        }
+        catch (HsmRefusedException refusal) when (credentials.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
+        {
+            throw new RefusalException($"{application.Hsm} is not admitted: {refusal.Message}", "Repeat the command with --as admin.");
+        }
+        finally
+        {
+            AdminCredentialsInput.Wipe(credentials);
+            CryptographicOperations.ZeroMemory(passphrase);
+        }
+    }
+
+    private static async Task<int> JoinAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
+        var (cluster, hsm) = await new RemoteJoining(layout, TimeProvider.System).JoinAsync(
+            Path.GetFullPath(parsed.GetValue(Admission)!),
+            parsed.GetValue(Sha256)!,
+            cancel
+        );
+        Screen.Done($"{hsm.Hsm} has joined {cluster.Cluster}; it serves on {hsm.Address} in zone {hsm.Zone}");
+        await ShellHint.ShowAsync(layout, cluster, cancel);
+        return 0;
+    }
+
+    private static async Task<int> LeaveAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
+        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == parsed.GetValue(Hsm))
+            ?? throw new RefusalException($"{layout.Root} has no HSM {parsed.GetValue(Hsm)}.", OwnCommand.In(layout, "status"));
+        var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.receipt";
+        DurableFile.WriteOutput(Path.GetFullPath(file), (await new HsmMembership(layout, TimeProvider.System).LeaveAsync(hsm, cancel)).Span);
+        Screen.Done($"{hsm.Hsm} has destroyed its keys: {file}");
+        Screen.Line("Next, copy that file to another machine of the cluster, and there:");
+        Screen.Command(OwnCommand.Elsewhere(layout.Root, "hsm remove", "--hsm", hsm.Hsm, "--receipt", Path.GetFileName(file)));
+        Screen.Line("Then delete what is left here:");
+        Screen.Command(OwnCommand.In(layout, "cluster delete", "--cluster", hsm.Cluster));
+        return 0;
+    }
+
+    private static Option<string> FileOf(string name, string description) =>
+        new(name)
+        {
+            Description = description,
+            HelpName = "FILE",
+            Required = true,
+        };
+}

@@ -1,0 +1,175 @@
+using System.Text.Json;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Users;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Users;
+
+/// <summary>
+/// The commands for the users of a cluster. Passwords are typed, or read from files or a pipe. In a pipe, the first line is the password of the user who
+/// logs in, and the second line is the new password.
+/// </summary>
+internal static class UserCommands
+{
+    private static readonly Option<string> Name = new Option<string>("--name")
+    {
+        Description = "the user",
+        HelpName = "USER",
+        Required = true,
+    }.WithOtherNames();
+    private static readonly Option<string> UserRole = MakeRole("--role", "the user's role", "crypto-user");
+    private static readonly Option<string> AsRole = MakeRole("--as-role", "the role of the acting user", "admin");
+    private static readonly Option<string?> NewOwner = new("--new-owner")
+    {
+        Description = "crypto-user who gets the deleted user's keys and other objects",
+        HelpName = "USER",
+    };
+    private static readonly Option<string?> PasswordFile = new("--password-file")
+    {
+        Description = "file whose first line is the user's new password",
+        HelpName = "FILE",
+    };
+
+    public static Command Create()
+    {
+        var command = new Command("user", "Manage the admins and crypto users of a cluster. For the users of AWS's APIs, see `strongroom iam`.");
+        foreach (var one in Subcommands())
+        {
+            command.Add(one);
+        }
+
+        return ExampleHelp.Add(command, "strongroom user list");
+    }
+
+    private static IEnumerable<Command> Subcommands()
+    {
+        Option[] actor = [.. Actor.Options, AsRole];
+        yield return CommandLineOptions.Command(
+            "create",
+            "Create a user. Needs an admin.",
+            "strongroom user create --name app --role crypto-user",
+            CreateAsync,
+            [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]
+        );
+        yield return CommandLineOptions.Command(
+            "list",
+            "List the users. Needs no login.",
+            "strongroom user list --json",
+            ListAsync,
+            CommandLineOptions.Directory,
+            ClusterCommand.Cluster,
+            CommandLineOptions.Json
+        );
+        yield return CommandLineOptions.Command(
+            "delete",
+            "Delete a user. A user who owns keys needs --new-owner. Needs an admin.",
+            "strongroom user delete --name app --role crypto-user",
+            DeleteAsync,
+            [.. actor, Name, UserRole, NewOwner, ApprovalPrompt.File]
+        );
+        yield return CommandLineOptions.Command(
+            "change-password",
+            "Set a user's password, which ends the user's logins. Needs an admin, or the same user (--as).",
+            "strongroom user change-password --name app --role crypto-user",
+            ChangePasswordAsync,
+            [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]
+        );
+    }
+
+    private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await using var users = await LoginAsync(parsed, cancel);
+        var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
+        var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
+        await ApprovalPrompt.RunAsync(
+            parsed,
+            users.Approvals,
+            new ApprovedChange(ApprovedOperation.CreateUser, name, RoleName.Parse(role)),
+            () => users.CreateAsync(name, RoleName.Parse(role), password, cancel),
+            cancel
+        );
+        Screen.Done($"created the {role} {name}");
+        return 0;
+    }
+
+    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await using var users = await LoginAsync(parsed, cancel);
+        var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
+        if (parsed.GetValue(NewOwner) is not { } newOwner)
+        {
+            await ApprovalPrompt.RunAsync(
+                parsed,
+                users.Approvals,
+                new ApprovedChange(ApprovedOperation.DeleteUser, name, RoleName.Parse(role)),
+                () => users.DeleteAsync(name, RoleName.Parse(role), cancel),
+                cancel
+            );
+            Screen.Done($"deleted the {role} {name}");
+            return 0;
+        }
+
+        if (RoleName.Parse(role) != Role.CryptoUser)
+        {
+            throw new RefusalException("--new-owner is for crypto-users: admins own no keys.");
+        }
+
+        var given = 0L;
+        await ApprovalPrompt.RunAsync(
+            parsed,
+            users.Approvals,
+            new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Role.CryptoUser),
+            async () => given = await users.DeleteAsync(name, newOwner, cancel),
+            cancel
+        );
+        Screen.Done($"deleted the {role} {name}; {newOwner} has got {given} keys and other objects");
+        return 0;
+    }
+
+    private static async Task<int> ChangePasswordAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await using var users = await LoginAsync(parsed, cancel);
+        var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
+        var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
+        await ApprovalPrompt.RunAsync(
+            parsed,
+            users.Approvals,
+            new ApprovedChange(ApprovedOperation.ChangePassword, name, RoleName.Parse(role)),
+            () => users.ChangePasswordAsync(name, RoleName.Parse(role), password, cancel),
+            cancel
+        );
+        Screen.Done($"changed the password of the {role} {name}; its logins have ended");
+        return 0;
+    }
+
+    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(parsed.Layout());
+        await using var users = await ClusterUsers.AnonymousAsync(clusters, clusters.Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
+        var list = await users.ListAsync(cancel);
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            Screen.Line(JsonSerializer.Serialize(list, PrintedJson.Default.UserDescriptionArray));
+        }
+        else
+        {
+            Screen.Table(
+                ["user", "role", "locked"],
+                [.. list.Select(user => new Cell[] { user.Name, user.Role, new(user.Locked ? "yes" : "no", user.Locked ? Tone.Bad : Tone.Neutral) })]
+            );
+        }
+
+        return 0;
+    }
+
+    private static async Task<ClusterUsers> LoginAsync(ParseResult parsed, CancellationToken cancel) =>
+        new(await Actor.LoginAsync(parsed, RoleName.Parse(parsed.GetValue(AsRole)!), cancel));
+
+    private static Option<string> MakeRole(string name, string description, string usual) =>
+        new Option<string>(name)
+        {
+            Description = description,
+            HelpName = "ROLE",
+            DefaultValueFactory = _ => usual,
+        }.AcceptOnlyFromAmong(RoleName.Creatable);
+}

@@ -1,0 +1,110 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Strongroom.Aws.ApiModels;
+
+/// <summary>Reads a service model in botocore's format.</summary>
+internal static class ServiceModelReader
+{
+    /// <param name="name">Name of the resource with AWS's model.</param>
+    /// <param name="own">Name of a resource with operations that AWS does not have. Null if there are none.</param>
+    public static ServiceModel ReadResource(string name, string? own = null)
+    {
+        using var document = Parse(name);
+        using var more = own is null ? null : Parse(own);
+        return Read(document.RootElement, more?.RootElement);
+    }
+
+    private static JsonDocument Parse(string name)
+    {
+        using var resource = typeof(ServiceModelReader).Assembly.GetManifestResourceStream(name)
+            ?? throw new InvalidOperationException($"The assembly has no resource {name}.");
+        return JsonDocument.Parse(resource);
+    }
+
+    private static ServiceModel Read(JsonElement model, JsonElement? more)
+    {
+        // Strongroom's shapes replace AWS's shapes of the same name.
+        JsonProperty[] described = [.. Enumerable.Reverse(All("shapes")).DistinctBy(shape => shape.Name)];
+        var shapes = described.ToDictionary(shape => shape.Name, shape => ReadShape(shape.Name, shape.Value), StringComparer.Ordinal);
+        foreach (var shape in described)
+        {
+            Connect(shapes[shape.Name], shape.Value, shapes);
+        }
+
+        var metadata = model.GetProperty("metadata");
+        var prefix = metadata.GetProperty("endpointPrefix").GetString()!;
+        return new ServiceModel(
+            metadata.GetProperty("serviceFullName").GetString()!,
+            metadata.GetProperty("targetPrefix").GetString()!,
+            metadata.TryGetProperty("signingName", out var signingName) ? signingName.GetString()! : prefix,
+            All("operations").ToDictionary(operation => operation.Name, operation => ReadOperation(operation, shapes), StringComparer.Ordinal),
+            described.Where(shape => Has(shape.Value, "exception")).ToDictionary(shape => shape.Name, shape => shapes[shape.Name], StringComparer.Ordinal)
+        )
+        {
+            Namespace = $"com.amazonaws.{prefix}",
+        };
+
+        JsonProperty[] All(string part) =>
+            [.. model.GetProperty(part).EnumerateObject(), .. more is { } own ? own.GetProperty(part).EnumerateObject() : Enumerable.Empty<JsonProperty>()];
+    }
+
+    private static ServiceOperation ReadOperation(JsonProperty operation, Dictionary<string, Shape> shapes) =>
+        new(
+            operation.Name,
+            operation.Value.TryGetProperty("input", out var input) ? Target(input, shapes) : new Shape(operation.Name + "Request", ShapeKind.Structure),
+            operation.Value.TryGetProperty("output", out var output) ? Target(output, shapes) : null,
+            operation.Value.TryGetProperty("errors", out var errors)
+                ? errors.EnumerateArray().Select(error => Target(error, shapes)).ToDictionary(error => error.Name, StringComparer.Ordinal)
+                : []
+        );
+
+    private static Shape ReadShape(string name, JsonElement shape)
+    {
+        // CloudHSM's model has ARNs of only two partitions. Clients must be able to send back the ARNs of all others too.
+        var pattern = shape.TryGetProperty("pattern", out var written)
+            ? written.GetString()!.Replace("arn:aws(-(us-gov))?:", "arn:aws(-[a-z-]+)?:", StringComparison.Ordinal)
+            : null;
+        return new Shape(name, Enum.Parse<ShapeKind>(shape.GetProperty("type").GetString()!, ignoreCase: true))
+        {
+            Min = Number(shape, "min"),
+            Max = Number(shape, "max"),
+            Pattern = pattern,
+            WholePattern = pattern is null
+                ? null
+                : new(() => new Regex($@"\A(?:{pattern})\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking | RegexOptions.Singleline)),
+            Values = Strings(shape, "enum"),
+            Required = Strings(shape, "required"),
+            IsSensitive = Has(shape, "sensitive"),
+            IsFault = Has(shape, "fault"),
+        };
+    }
+
+    // Shapes refer to each other, so connect them after all of them exist.
+    private static void Connect(Shape shape, JsonElement described, Dictionary<string, Shape> shapes)
+    {
+        if (described.TryGetProperty("members", out var members))
+        {
+            shape.Members = members.EnumerateObject().ToDictionary(member => member.Name, member => Target(member.Value, shapes), StringComparer.Ordinal);
+        }
+
+        if (described.TryGetProperty("key", out var key))
+        {
+            shape.Key = Target(key, shapes);
+        }
+
+        if (described.TryGetProperty("member", out var item) || described.TryGetProperty("value", out item))
+        {
+            shape.Item = Target(item, shapes);
+        }
+    }
+
+    private static Shape Target(JsonElement reference, Dictionary<string, Shape> shapes) => shapes[reference.GetProperty("shape").GetString()!];
+
+    private static bool Has(JsonElement shape, string trait) => shape.TryGetProperty(trait, out var value) && value.ValueKind == JsonValueKind.True;
+
+    private static long? Number(JsonElement shape, string name) => shape.TryGetProperty(name, out var value) ? value.GetInt64() : null;
+
+    private static string[] Strings(JsonElement shape, string name) =>
+        shape.TryGetProperty(name, out var values) ? [.. values.EnumerateArray().Select(value => value.GetString()!)] : [];
+}

@@ -1,0 +1,272 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Strongroom.CloudHsmApi.Backups.Retention;
+using Strongroom.CloudHsmApi.Clusters;
+using Strongroom.CloudHsmApi.Hsms;
+using Strongroom.CloudHsmApi.Work;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.CloudHsmApi.Backups.Schedule;
+
+/// <summary>Makes and copies backups when they are due.</summary>
+internal sealed class BackupSteps(
+    ApiFile records,
+    IHsmFleet fleet,
+    IBackupFiles files,
+    RegionSteps regions,
+    string account,
+    TimeProvider time,
+    PassedTime passed,
+    ILogger log
+)
+{
+    private static readonly TimeSpan MakeEvery = TimeSpan.FromHours(24);
+
+    // People who create a cluster with commands add its users and keys next. The first backup waits for them.
+    private static readonly TimeSpan FirstAfter = TimeSpan.FromMinutes(5);
+
+    // The KMS may have been unreadable only for a moment, for example while it started.
+    private static readonly TimeSpan RetryKmsAfter = TimeSpan.FromMinutes(1);
+
+    // With this pause and a count every minute, a new key is in the store within 15 minutes.
+    private static readonly TimeSpan ExtraAfter = TimeSpan.FromMinutes(10),
+        CountEvery = TimeSpan.FromMinutes(1);
+
+    // A store that damages every backup must not be filled with new ones.
+    private static readonly TimeSpan ReplaceDamagedAfter = TimeSpan.FromHours(1);
+
+    private readonly BackupExpiry _expiry = new(records, files, regions, time, passed, log);
+
+    // When the new keys of each cluster were last counted.
+    private readonly ConcurrentDictionary<string, long> _counted = new(StringComparer.Ordinal);
+
+    // The backups that this process is writing. If the record lists another backup as being written, that backup was interrupted.
+    private readonly HashSet<string> _writing = new(StringComparer.Ordinal);
+    private readonly Lock _lock = new();
+
+    public DateTimeOffset Now => time.GetUtcNow();
+
+    /// <summary>
+    /// Whether an active cluster needs a backup: it has none, its newest regular one is a day old, its newest one is damaged or lacks the KMS, or its HSMs,
+    /// their roots or its store have changed. A new automatic backup is the newest, whatever its date is. So a clock that was set forward and back causes only one backup.
+    /// </summary>
+    public bool IsDue(ClusterEntry cluster) =>
+        cluster is { IsDeployed: true, Stage: ClusterStage.Active }
+        && (
+            records.Current.LastBackupOf(cluster) is not { } last
+                ? !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter)
+                : IsPast((records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsExtra) ?? last).Created, MakeEvery)
+                    || (last.Damage is not null && IsPast(last.Created, ReplaceDamagedAfter))
+                    || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
+                    || HasNewRoot(cluster)
+                    || HasNewStore(cluster)
+                    || NeedsKms(cluster, last)
+                    || MayHaveLostKms(cluster, last)
+        );
+
+    /// <summary>Returns the step that makes an extra backup if the cluster has new keys. Returns null if it is too early, or if backups stay in DIR.</summary>
+    public Func<CancellationToken, Task>? NextExtra(ClusterEntry cluster)
+    {
+        if (
+            cluster is not { IsDeployed: true, Stage: ClusterStage.Active }
+            || (_counted.TryGetValue(cluster.Cluster, out var counted) && time.GetElapsedTime(counted) < CountEvery)
+            || records.Current.LastBackupOf(cluster) is not { } last
+            || !IsPast(last.Created, ExtraAfter)
+            || files.StoreOf(last) is null
+            || files.IsWaiting(last)
+        )
+        {
+            return null;
+        }
+
+        return async cancel =>
+        {
+            _counted[cluster.Cluster] = time.GetTimestamp();
+            var whole = records
+                .Current.BackupsOf(cluster)
+                .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null });
+            await (whole is null || await files.CountNewKeysAsync(whole, cancel) > 0 ? MakeAsync(cluster, cancel, isExtra: true) : Task.CompletedTask);
+        };
+    }
+
+    /// <exception cref="DeploymentException">No HSM has anything to back up.</exception>
+    /// <returns>The backup's id.</returns>
+    public async Task<string> MakeAsync(ClusterEntry cluster, CancellationToken cancel, bool isExtra = false)
+    {
+        if ((await fleet.DescribeAsync(cluster.Cluster, cancel)).Hsms is { Length: > 0 } hsms && hsms.All(hsm => hsm.State == HsmState.Unaccepted))
+        {
+            throw new DeploymentException("there is no new backup until an admin has accepted the restored users and keys (strongroom store accept)");
+        }
+
+        var backup = new BackupEntry(
+            "backup-" + ResourceName.Draw(),
+            cluster.Account,
+            cluster.Region,
+            cluster.Cluster,
+            cluster.HsmType,
+            cluster.Mode,
+            BackupState.Creating,
+            Now
+        )
+        {
+            IsExtra = isExtra,
+            ClusterMade = cluster.Created,
+            Hsms = HsmsOf(cluster),
+            RootVersions = files.RootVersions(HsmsOf(cluster)),
+            NamedStore = files.TargetOf(cluster.Region),
+        };
+        Write(backup.Backup, isWriting: true);
+        try
+        {
+            records.Change(record => record.With(backup));
+            var written = await files.BackupAsync(cluster, backup, cancel);
+            Keep(backup, written);
+            log.BackupMade(backup.Backup, cluster.Cluster);
+            if (written.KmsFault is { } cause)
+            {
+                log.BackupLacksKms(backup.Backup, cluster.Cluster, cause);
+            }
+
+            return backup.Backup;
+        }
+        finally
+        {
+            Write(backup.Backup, isWriting: false);
+        }
+    }
+
+    /// <summary>Finds backups that commands have written to the regions' folders, and adds them to the API's records.</summary>
+    public void FollowFiles()
+    {
+        if (files.FindBackups(records.Current.Backups.Select(backup => backup.Backup).ToHashSet()) is not { Count: > 0 } found)
+        {
+            return;
+        }
+
+        records.Change(record =>
+            found
+                .Where(backup => record.Backups.All(known => known.Backup != backup.Backup))
+                .OrderBy(backup => backup.Written)
+                .Aggregate(record, (with, backup) => with.With(Entry(with, backup)))
+        );
+        foreach (var backup in records.Current.Backups.Where(backup => found.Any(one => one.Backup == backup.Backup)))
+        {
+            regions.Hurry(backup);
+        }
+    }
+
+    private BackupEntry Entry(ApiRecord record, FoundBackup found)
+    {
+        var cluster = record.Find(found.File.Cluster);
+        return new BackupEntry(
+            found.Backup,
+            cluster?.Account ?? account,
+            found.Region,
+            found.File.Cluster,
+            cluster?.HsmType ?? HsmTypes.Newest,
+            found.File.Mode,
+            BackupState.Ready,
+            found.Written
+        )
+        {
+            Hsm = found.File.Hsm,
+            Bytes = found.Bytes,
+            IsFound = true,
+            Restored = Now,
+            Position = found.Position,
+            HasKms = found.File.HasKms,
+            ClusterMade = cluster?.Created.ToUnixTimeSeconds() <= found.Written.ToUnixTimeSeconds() ? cluster!.Created : null,
+            Hsms = cluster is null ? null : HsmsOf(cluster),
+        };
+    }
+
+    /// <summary>The next step of a backup; null if there is none.</summary>
+    public Func<CancellationToken, Task>? Next(BackupEntry backup) =>
+        backup switch
+        {
+            { State: BackupState.Creating, IsDeleted: false, Origin: { } origin } => cancel => CopyAsync(backup, origin, cancel),
+            _ => _expiry.Next(backup, IsWriting),
+        };
+
+    private async Task CopyAsync(BackupEntry copy, BackupOrigin origin, CancellationToken cancel)
+    {
+        if (records.Current.Backups.FirstOrDefault(backup => backup.Backup == origin.Backup) is not { } source)
+        {
+            await _expiry.DeleteAsync(copy, $"{origin.Backup}, which it was to copy, is gone", cancel);
+            return;
+        }
+
+        Keep(copy, await files.CopyBackupAsync(source, copy, cancel));
+    }
+
+    private void Keep(BackupEntry backup, WrittenBackup written)
+    {
+        records.ChangeBackup(backup.Backup, entry =>
+            entry with
+            {
+                State = BackupState.Ready,
+                Hsm = written.Hsm,
+                Bytes = written.Bytes,
+                Position = written.Position ?? entry.Position,
+                HasKms = written.HasKms,
+                KmsFault = written.KmsFault,
+                IsMissing = false,
+            }
+        );
+        regions.Hurry(backup);
+    }
+
+    // People discard the earlier secret, and the new one does not open earlier backups.
+    private bool HasNewRoot(ClusterEntry cluster) =>
+        files.RootVersions(HsmsOf(cluster)).Except(records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.RootVersions ?? []).Any();
+
+    // A restored cluster writes to the store that its backup names.
+    private bool HasNewStore(ClusterEntry cluster) =>
+        records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.NamedStore is { } named && named != files.TargetOf(cluster.Region);
+
+    // A failure is retried only once. Otherwise a damaged KMS would fill the store with incomplete backups.
+    private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>
+        last.HasKms == false
+        && (
+            last.KmsFault is null
+                ? files.HasKms(cluster.Cluster)
+                : IsPast(last.Created, RetryKmsAfter) && records.Current.BackupsOf(cluster).SkipLast(1).LastOrDefault()?.KmsFault is null
+        );
+
+    // Only automatic backups find out whether the servers of a missing KMS were withdrawn.
+    private bool MayHaveLostKms(ClusterEntry cluster, BackupEntry last) =>
+        last is { IsFound: true, HasKms: false }
+        && !files.HasKms(cluster.Cluster)
+        && records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound) is { KmsFault: not null };
+
+    private bool IsPast(DateTimeOffset then, TimeSpan wait) => (Now - then).Duration() >= wait;
+
+    // The cluster's HSMs without those that are being deleted.
+    private string[] HsmsOf(ClusterEntry cluster) =>
+        [
+            .. fleet
+                .Read()
+                .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
+                .Select(hsm => hsm.Hsm)
+                .Except(cluster.Tasks.Where(task => task.IsDeletion).Select(task => task.Hsm))
+                .Order(),
+        ];
+
+    private void Write(string backup, bool isWriting)
+    {
+        lock (_lock)
+        {
+            _ = isWriting ? _writing.Add(backup) : _writing.Remove(backup);
+        }
+    }
+
+    private bool IsWriting(string backup)
+    {
+        lock (_lock)
+        {
+            return _writing.Contains(backup);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Strongroom.CloudHsmApi.Work;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Files;
+
+namespace Strongroom.CloudHsmApi.Backups.Schedule;
+
+/// <summary>Moves backups to their region's store, and adds the backups that other deployments have put there to the API's records.</summary>
+/// <param name="files">Moves and finds the backups.</param>
+/// <param name="account">The account that owns backups of other deployments.</param>
+/// <param name="log">Receives why a backup can't be used.</param>
+internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string account, TimeProvider time, PassedTime passed, ILogger log)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    // When each region's store was last used, and when a command had last set it or asked for a check.
+    private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, DateTime> _set = new(StringComparer.Ordinal);
+
+    // Separate from the troubles of other steps, because a new backup or a new store ends the pause after a failure.
+    private readonly Troubles _troubles = new(time);
+
+    /// <summary>The next step of a region; null if there is none.</summary>
+    public Func<CancellationToken, Task>? Next(string region) =>
+        !_looked.TryGetValue(region, out var last)
+        || _set.GetValueOrDefault(region) != files.StoreSet(region)
+        || (_troubles.Of(region) is null ? time.GetElapsedTime(last) >= Interval : _troubles.MayTry(region))
+            ? cancel => StoreAsync(region, cancel)
+            : null;
+
+    /// <summary>Makes the next step of a backup's store due now.</summary>
+    public void Hurry(BackupEntry backup) => _looked.TryRemove(files.StoreOf(backup) ?? "", out _);
+
+    private async Task StoreAsync(string region, CancellationToken cancel)
+    {
+        var set = files.StoreSet(region);
+        if (_set.GetOrAdd(region, set) != set)
+        {
+            ReadAgain(region);
+        }
+
+        (_looked[region], _set[region]) = (time.GetTimestamp(), set);
+        BackupEntry[] known = [.. records.Current.Backups.Where(backup => files.StoreOf(backup) == region)];
+        RegionSnapshot snapshot;
+        try
+        {
+            snapshot = await files.StoreAsync(region, records, time.GetUtcNow(), cancel);
+        }
+        catch (Exception error) when (!cancel.IsCancellationRequested)
+        {
+            log.StepFailed(region, error.Message);
+            _troubles.Add(region, error.Message);
+            Record(region, new StoreFault(region, error.Message, [.. known.Where(files.IsWaiting).Select(backup => backup.Backup)]));
+            return;
+        }
+
+        _troubles.Forget(region);
+
+        Record(region, null);
+        if (snapshot.Found.Length > 0 || snapshot.Gone.Length > 0)
+        {
+            var found = snapshot.Found.Select(backup => backup with { Account = account });
+            records.Change(record =>
+                record with
+                {
+                    Backups =
+                    [
+                        .. record.Backups.Where(backup => !snapshot.Gone.Contains(backup.Backup)),
+                        .. found.Where(backup => record.Backups.All(known => known.Backup != backup.Backup)),
+                    ],
+                }
+            );
+        }
+
+        if (snapshot.Unreadable.Length > 0)
+        {
+            log.StepFailed(region, snapshot.Unreadable);
+        }
+
+        foreach (var lost in await files.DeleteLostAsync(region, records.Current, passed, cancel))
+        {
+            records.Change(record => record.WithoutBackup(lost));
+            log.BackupDeleted(lost, "`strongroom backup region expire` has declared its deployment lost");
+        }
+    }
+
+    // The next round reads the newest backups that have no date of a check.
+    private void ReadAgain(string region) =>
+        records.Change(record =>
+            record
+                .Backups.Where(backup => backup is { IsForeign: false, Damage: null } && files.StoreOf(backup) == region)
+                .Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => entry with { Checked = null }))
+        );
+
+    // Commands read the result of the last attempt from the API's record.
+    private void Record(string region, StoreFault? fault) =>
+        records.Change(record =>
+        {
+            var others = (record.StoreFaults ?? []).Where(known => known.Region != region).ToArray();
+            return fault is not null ? record with { StoreFaults = [.. others, fault] }
+                : others.Length < record.StoreFaults?.Length ? record with { StoreFaults = others }
+                : record;
+        });
+}

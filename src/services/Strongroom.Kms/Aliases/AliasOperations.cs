@@ -1,0 +1,173 @@
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Keys;
+
+namespace Strongroom.Kms.Aliases;
+
+/// <summary>
+/// CreateAlias, UpdateAlias, DeleteAlias and ListAliases. To change an alias, a caller needs two permissions: for the alias, from its
+/// own policies, and for the key. To list aliases, its own policies are sufficient.
+/// </summary>
+internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAccess access, TimeProvider time)
+{
+    private const int MaxPerKey = 50;
+
+    public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
+    {
+        var (name, arn) = ReadName(call);
+        // Records from earlier releases can contain such aliases. They can still be used, changed and deleted.
+        if (name.Contains(':', StringComparison.Ordinal))
+        {
+            throw KmsErrors.Invalid($"{name} contains invalid characters for an alias");
+        }
+
+        call.Rights.Require("kms:CreateAlias", arn);
+        var key = access.Require(call, call.Operation, call.Input.Text("TargetKeyId")).Record;
+        var now = time.GetUtcNow();
+        return await WriteAsync(
+            set =>
+                set.Alias(key.Region, key.Account, name) is not null
+                    ? throw new AwsException("AlreadyExistsException", $"An alias with the name {arn} already exists")
+                    : new AliasRecord(key.Account, key.Region, name, key.Id, now, now),
+            key,
+            cancel
+        );
+    }
+
+    public async Task<JsonObject> UpdateAsync(AwsCall call, CancellationToken cancel)
+    {
+        var (name, arn) = ReadName(call);
+        call.Rights.Require("kms:UpdateAlias", arn);
+        var key = access.Require(call, call.Operation, call.Input.Text("TargetKeyId")).Record;
+        KeyStates.Require(key, KeyNeed.NotEnding);
+        var old = Find(call, name, arn);
+        if (state.Key(new KeyName(old.Region, old.Key)) is { } before)
+        {
+            access.Authorise(call, call.Operation, before, context: null);
+            if (before.Record.Usage != key.Usage || Kind(before.Record) != Kind(key))
+            {
+                throw KmsErrors.Invalid(
+                    $"Alias {arn} cannot be changed from key {before.Arn} to {key.Arn}: both must be symmetric, asymmetric or HMAC keys, of the same key usage."
+                );
+            }
+        }
+
+        return await WriteAsync(
+            set => (set.Alias(key.Region, key.Account, name) ?? throw NotFound(arn)) with { Key = key.Id, Updated = time.GetUtcNow() },
+            key,
+            cancel
+        );
+    }
+
+    public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
+    {
+        var (name, arn) = ReadName(call);
+        call.Rights.Require("kms:DeleteAlias", arn);
+        var old = Find(call, name, arn);
+        if (state.Key(new KeyName(old.Region, old.Key)) is { } key)
+        {
+            access.Authorise(call, call.Operation, key, context: null);
+        }
+
+        await records.ChangeAsync(
+            set =>
+            {
+                set.Delete((set.Alias(old.Region, old.Account, name) ?? throw NotFound(arn)).Path);
+                return true;
+            },
+            cancel
+        );
+        return [];
+    }
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        call.Rights.Require("kms:ListAliases", "*");
+        var (region, account) = (call.Region, call.Caller.AccountId);
+        if (call.Input.ContainsKey("KeyId"))
+        {
+            return Task.FromResult(
+                Paging.Of(
+                    call,
+                    "Aliases",
+                    50,
+                    state.AliasesOf(access.RequireWithoutPolicy(call).Record.Name).Order(StringComparer.Ordinal),
+                    name => name,
+                    name => Show(region, account, name)!,
+                    most: 100
+                )
+            );
+        }
+
+        // The aliases of services are listed even while they have no key.
+        string[] Next(string after, int most) =>
+            [
+                .. state
+                    .AliasesOf(region, account)
+                    .Next(after, most)
+                    .Union(ManagedKeys.Services.Select(ManagedKeys.AliasOf).Where(name => string.CompareOrdinal(name, after) > 0))
+                    .Order(StringComparer.Ordinal)
+                    .Take(most),
+            ];
+        return Task.FromResult(Paging.Of(call, "Aliases", 50, Next, name => Show(region, account, name), most: 100));
+    }
+
+    private JsonObject? Show(string region, string account, string name) =>
+        state.Alias(region, account, name) is { } alias
+            ? new JsonObject
+            {
+                ["AliasName"] = name,
+                ["AliasArn"] = alias.Arn,
+                ["TargetKeyId"] = alias.Key,
+                ["CreationDate"] = Members.Seconds(alias.Created),
+                ["LastUpdatedDate"] = Members.Seconds(alias.Updated),
+            }
+        : ManagedKeys.ServiceOf(name) is null ? null
+        : new JsonObject { ["AliasName"] = name, ["AliasArn"] = AliasRecord.ArnOf(region, account, name) };
+
+    private async Task<JsonObject> WriteAsync(Func<ChangeSet, AliasRecord> change, KeyRecord key, CancellationToken cancel)
+    {
+        if (key.Service is not null)
+        {
+            throw KmsErrors.Managed(key.Arn);
+        }
+
+        await records.ChangeInTurnAsync(
+            key.Name.Path,
+            set =>
+            {
+                var alias = change(set);
+                KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.NotEnding);
+                if (set.State.AliasesOf(key.Name) is { Count: >= MaxPerKey } names && !names.Contains(alias.Name))
+                {
+                    throw KmsErrors.Limit($"A key has at most {MaxPerKey} aliases.");
+                }
+
+                set.Put(alias);
+                return true;
+            },
+            cancel
+        );
+        return [];
+    }
+
+    private AliasRecord Find(AwsCall call, string name, string arn) => state.Alias(call.Region, call.Caller.AccountId, name) ?? throw NotFound(arn);
+
+    private static AwsException NotFound(string arn) => KmsErrors.NotFound($"Alias {arn} is not found.");
+
+    private static (string Name, string Arn) ReadName(AwsCall call)
+    {
+        var name = call.Input.Text("AliasName");
+        return !name.StartsWith("alias/", StringComparison.Ordinal) || name.Length == "alias/".Length
+                ? throw KmsErrors.Invalid(
+                    "Alias must start with the prefix \"alias/\". Please see https://docs.aws.amazon.com/kms/latest/developerguide/kms-alias.html"
+                )
+            : name.StartsWith(ManagedKeys.Prefix, StringComparison.Ordinal)
+                ? throw new AwsException("NotAuthorizedException", $"The alias name for a customer managed CMK cannot begin with {ManagedKeys.Prefix}.")
+            : (name, AliasRecord.ArnOf(call.Region, call.Caller.AccountId, name));
+    }
+
+    private static string Kind(KeyRecord key) =>
+        key.Spec == KeyKinds.Symmetric ? "symmetric"
+        : KeyKinds.IsAsymmetric(key.Spec) ? "asymmetric"
+        : "HMAC";
+}

@@ -1,0 +1,104 @@
+using Strongroom.Files;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.Keys;
+
+namespace Strongroom.Kms.Deletion;
+
+/// <summary>
+/// ScheduleKeyDeletion and CancelKeyDeletion. The HSMs measure the waiting period too, and refuse to use the key as soon as the period
+/// begins. So even an attacker who controls this server can't shorten the period, and an older copy of the records does not restore the key.
+/// In the HSMs, a multi-Region key ends with its last region.
+/// </summary>
+internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange changes, KeyFleet fleet, PassedTime passedTime, TimeProvider time)
+{
+    private const int MinDays = 7,
+        MaxDays = 30;
+
+    public async Task<JsonObject> ScheduleAsync(AwsCall call, CancellationToken cancel)
+    {
+        var days = call.Input.Number("PendingWindowInDays") ?? MaxDays;
+        var key = access.Require(call).Record;
+        if (days is < MinDays or > MaxDays)
+        {
+            throw KmsErrors.Invalid(
+                $"1 validation error detected: Value '{days}' at 'pendingWindowInDays' failed to satisfy constraint: Member must have value from {MinDays} to {MaxDays}"
+            );
+        }
+
+        if (key.Service is not null)
+        {
+            throw KmsErrors.Managed(key.Arn);
+        }
+
+        passedTime.Look();
+
+        // The record is changed first. If this server stops now, the background work informs the HSMs later.
+        key = await changes.ChangeAsync(
+            key.Name,
+            KeyNeed.NotEnding,
+            old =>
+                kmsState.Kmip.NeedOf(old.Name) is { } needy
+                    ? throw KmsErrors.State(old.Arn, $"needed by {needy}. Disable the key, or first run `strongroom kmip move-scope`")
+                    : old with
+                    {
+                        Decisions = old.Decisions + 1,
+                        DeletionWait = days,
+                        Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
+                    },
+            cancel
+        );
+        if (IsLast(key, kmsState))
+        {
+            await fleet.SetEndAsync(call.RequestId, key.Id, days, key.Decisions, cancel);
+        }
+
+        return Members.Compact(
+            new JsonObject
+            {
+                ["KeyId"] = key.Arn,
+                ["DeletionDate"] = key.Deletion is { } deletion ? Members.Seconds(deletion) : null,
+                ["KeyState"] = KeyStates.Of(key).ToString(),
+                ["PendingWindowInDays"] = days,
+            }
+        );
+    }
+
+    public async Task<JsonObject> CancelAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call).Record;
+        if (key.DeletionWait is null || key.IsUnmade)
+        {
+            throw KmsErrors.State(key.Arn, "not pending deletion");
+        }
+
+        // The background work deletes the key within a minute, and may have begun already.
+        if (IsOver(key, passedTime))
+        {
+            throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist");
+        }
+
+        if (IsLast(key, kmsState))
+        {
+            await fleet.SetEndAsync(call.RequestId, key.Id, 0, key.Decisions + 1, cancel);
+        }
+
+        await changes.ChangeAsync(
+            key.Name,
+            KeyNeed.None,
+            old => old.DeletionWait is null ? old : old with { Decisions = old.Decisions + 1, DeletionWait = null, Deletion = null, IsDisabled = true },
+            cancel
+        );
+        return new JsonObject { ["KeyId"] = key.Arn };
+    }
+
+    /// <summary>Whether a key's waiting period is over. Then its deletion can no longer be cancelled.</summary>
+    public static bool IsOver(KeyRecord key, PassedTime passed) =>
+        key is { Deletion: { } end, DeletionWait: { } days } && passed.IsOver(end, key.IsUnmade ? KeyStoreKeyCreation.MadeWithin : TimeSpan.FromDays(days));
+
+    /// <summary>Whether this record is the last one of a key in the KMS's own HSMs. A multi-Region key has one record for each region.</summary>
+    public static bool IsLast(KeyRecord key, KmsState state) =>
+        key.Origin != KeyRecord.InCluster
+        && (!key.IsMultiRegion || KeyChange.RegionsOf(key).All(region => region == key.Region || state.Key(key.Name with { Region = region }) is null));
+}

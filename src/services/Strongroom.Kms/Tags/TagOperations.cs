@@ -1,0 +1,33 @@
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Keys;
+
+namespace Strongroom.Kms.Tags;
+
+/// <summary>TagResource, UntagResource and ListResourceTags.</summary>
+internal sealed class TagOperations(KeyAccess access, KeyChange changes)
+{
+    public Task<JsonObject> TagAsync(AwsCall call, CancellationToken cancel)
+    {
+        var added = TagRules.Read(call.Input);
+        return changes.ChangeAsync(call, key => key with { Tags = TagRules.Merge(key.Tags, added) }, cancel);
+    }
+
+    public Task<JsonObject> UntagAsync(AwsCall call, CancellationToken cancel)
+    {
+        var removed = call.Input.Texts("TagKeys").ToHashSet(StringComparer.Ordinal);
+        return changes.ChangeAsync(call, key => key with { Tags = [.. key.Tags.Where(tag => !removed.Contains(tag.Key))] }, cancel);
+    }
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel) =>
+        Task.FromResult(
+            Paging.Of(
+                call,
+                "Tags",
+                TagRules.MaxTags,
+                access.Require(call).Record.Tags.OrderBy(tag => tag.Key, StringComparer.Ordinal),
+                tag => tag.Key,
+                tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value },
+                TagRules.MaxTags
+            )
+        );
+}

@@ -1,0 +1,29 @@
+using Strongroom.Kms.Keys;
+
+namespace Strongroom.Kms.Tags;
+
+/// <summary>The rules for tags. A key has at most 50 tags, all with different names. No name begins with aws:.</summary>
+internal static class TagRules
+{
+    public const int MaxTags = 50;
+
+    /// <exception cref="AwsException">The request's tags break a rule.</exception>
+    public static Tag[] Read(JsonObject input)
+    {
+        Tag[] tags = [.. (input["Tags"]?.AsArray() ?? []).Select(tag => new Tag(tag!.AsObject().Text("TagKey"), tag.AsObject().Text("TagValue")))];
+        return tags.Any(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) ? throw KmsErrors.Tag("Tags beginning with aws: are reserved")
+            : tags.DistinctBy(tag => tag.Key).Count() < tags.Length ? throw KmsErrors.Tag("Duplicate tag keys")
+            : Count(tags) > MaxTags ? throw KmsErrors.Tag("Too many tags")
+            : tags;
+    }
+
+    /// <summary>Adds new tags to a key's tags. A new tag replaces an old tag with the same name.</summary>
+    public static Tag[] Merge(Tag[] old, Tag[] added)
+    {
+        Tag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
+        return Count(merged) <= MaxTags ? merged : throw KmsErrors.Tag("Too many tags");
+    }
+
+    // `migrate kms` adds these two to a key's own tags.
+    private static int Count(Tag[] tags) => tags.Count(tag => tag.Key is not ("migrated-from" or "migration-awaits-material"));
+}
