@@ -27,7 +27,7 @@ internal sealed class EtcdStore : IStore
         Keys = new(location.Name);
         Etcd = new(location, options.Clock, options.MembersFile);
         History = new(options);
-        Queue = new(this);
+        Queue = new(this, options.MaxTurn);
         _compacted = new(this);
     }
 

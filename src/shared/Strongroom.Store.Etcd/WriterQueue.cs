@@ -7,13 +7,11 @@ namespace Strongroom.Store.Etcd;
 /// The queue of writers in different processes. Each writer has a key in etcd, and they take turns in the order in which the keys were created. Without the
 /// queue, writers whose commits conflict would disturb each other again and again.
 /// The queue only saves work. The compares of the transactions protect the records. So a writer that has died or is slow blocks nobody: the writer behind it
-/// removes its place after <see cref="MaxTurn"/>.
+/// removes its place after <see cref="EtcdStoreOptions.MaxTurn"/>.
 /// Only the process's current turn uses this object.
 /// </summary>
-internal sealed class WriterQueue(EtcdStore store) : IDisposable
+internal sealed class WriterQueue(EtcdStore store, TimeSpan maxTurn) : IDisposable
 {
-    private static readonly TimeSpan MaxTurn = TimeSpan.FromMilliseconds(100);
-
     // A watch of the queue. It stays open from one turn to the next as long as other processes write. A new watch that starts at an earlier revision would have
     // to wait, because etcd serves such watches only every 100 ms.
     private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? _stream;
@@ -33,7 +31,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
         var before = Before(own, queue);
         if (before.Count == 0)
         {
-            if (store.Clock.GetElapsedTime(_met) > MaxTurn)
+            if (store.Clock.GetElapsedTime(_met) > maxTurn)
             {
                 Leave();
             }
@@ -59,7 +57,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
 
     public async Task RemoveAsync(ByteString place)
     {
-        using var deadline = new CancellationTokenSource(MaxTurn);
+        using var deadline = new CancellationTokenSource(maxTurn);
         try
         {
             await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.GiveUp(place), options), deadline.Token);
@@ -89,7 +87,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
     private async Task FollowAsync(CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(MaxTurn);
+        deadline.CancelAfter(maxTurn);
         _stream = store.Etcd.Watch(CancellationToken.None).Stream;
         await _stream.RequestStream.SendAsync(
             new()
@@ -104,7 +102,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
 
     private async Task WaitAsync(List<ByteString> before, long at, CancellationToken cancel)
     {
-        var turn = Task.Delay(MaxTurn, cancel);
+        var turn = Task.Delay(maxTurn, cancel);
         while (before.Count > 0)
         {
             var first = before[0];
@@ -130,7 +128,7 @@ internal sealed class WriterQueue(EtcdStore store) : IDisposable
             }
             if (before.Count > 0 && before[0] != first)
             {
-                turn = Task.Delay(MaxTurn, cancel);
+                turn = Task.Delay(maxTurn, cancel);
             }
         }
     }

@@ -59,7 +59,8 @@ refused "no backup of" strongroom backup expire --from "${root[@]}" --including-
 
 echo "== the newest backup is damaged, and a thief overwrites another"
 new_alias b late
-on b status | grep '1 key is newer than the last backup'
+eventually on b status
+grep '1 key is newer than the last backup' attempt
 whole=$(back_up a)
 new_alias c lost
 newest=$(back_up c)
@@ -106,5 +107,5 @@ eventually refused "would choose .* of epoch 3" on restored status
 on restored cluster rotate-key "${admin[@]}"
 on restored cluster rotate-key "${admin[@]}"
 back_up restored
-on restored status
+eventually on restored status
 on empty restore --from "${root[@]}" --dry-run | grep 'It has epoch 4'

@@ -5,6 +5,7 @@
 
 tar -C /srv -xzf "$here/../../data/released/machines-0.1.tar.gz"
 says() { on "$1" status >said 2>&1 || true; cat said; grep -E -- "$2" said; } # MACHINE TEXT
+has_its_secret() { eventually secret "$1" "$2" && [ "$(cat attempt)" = "$(cat "$2.secret")" ]; } # MACHINE TOKEN
 start_etcd
 
 echo "== the import waits for the last machine, and users can be changed meanwhile"
@@ -12,7 +13,7 @@ for machine in a b; do on $machine up || true; done
 eventually says a "waits for $(server_of c)"
 on b iam user create --user meanwhile
 eventually eval 'on a iam user list | grep meanwhile'
-[ "$(secret b other)" = "$(cat other.secret)" ]
+has_its_secret b other
 eventually ls /srv/{a,b}/endpoint/identities.sealed.imported
 ls /srv/{a,b}/backups/*-before-import.backup
 
@@ -24,13 +25,13 @@ for machine in b c; do serve_proxy $machine; done
 for machine in a b c; do
     eventually has_every_feature $machine
     eventually refused UnrecognizedClient kms $machine unshared ListKeys '{}'
-    [ "$(secret $machine other)" = "$(cat other.secret)" ]
+    has_its_secret $machine other
 done
 eventually refused "different secrets" on a status
 on b vault rename-secret --mount mariadb --id 1 --new-mount billing
 eventually eval '[ "$(secret a other billing)" = "$(cat other.secret)" ]'
-[ "$(secret a other)" = "$(cat other.secret)" ]
-[ "$(secret a db)" = "$(cat db.secret)" ]
+has_its_secret a other
+has_its_secret a db
 eventually on a status
 
 echo "== a backup of that release restores through the same import"

@@ -63,7 +63,7 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         Assert.Equal("1", await OnlyChangeAsync(watch));
 
         // After a conflict, a writer stays in the queue until its turn ends. The writer behind it watches the queue.
-        await using var other = await new EtcdStoreKind().OpenAsync(etcd.Location("cluster-test"), Cancel);
+        await using var other = await SharedEtcd.OpenPatientAsync(etcd.Location("cluster-test"));
         await using var turn = await store.TakeTurnAsync(Cancel);
         Assert.Equal(CommitStatus.Conflict, (await turn.CommitAsync(new([new("a", first)], [StoreOperation.Put("a", "2"u8.ToArray())]), Cancel)).Status);
         watches.BreakNext();

@@ -75,7 +75,7 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
         var stores = new List<IStore>();
         for (var i = 0; i < 5; i++)
         {
-            stores.Add(await OpenAsync());
+            stores.Add(await SharedEtcd.OpenPatientAsync(_location));
         }
         var attempts = await Task.WhenAll(
             stores.Select(store =>
