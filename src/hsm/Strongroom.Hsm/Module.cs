@@ -1,7 +1,7 @@
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Requests;
 using Strongroom.Hsm.ClusterKeyRotation;
+using Strongroom.Hsm.Requests;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Metrics;
 using Strongroom.Store;

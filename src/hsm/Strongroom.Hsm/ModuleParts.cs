@@ -12,7 +12,6 @@ using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Requests;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Time;
-using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
 

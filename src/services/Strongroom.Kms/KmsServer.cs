@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
-using Strongroom.Aws.Records;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Client;
 using Strongroom.Files;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Aws.Delegation;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Serving;
 using Strongroom.CloudHsmApi;
 using Strongroom.Deployment.ControlPlane;

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
 using Strongroom.Hsm.Membership;
-using Strongroom.Hsm.Users;
 
 namespace Strongroom.Hsm.Authentication;
 

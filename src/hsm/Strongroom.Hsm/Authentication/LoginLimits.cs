@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Users;
-
 namespace Strongroom.Hsm.Authentication;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Hsm.Cluster;
 
 namespace Strongroom.Hsm.Settings;
 

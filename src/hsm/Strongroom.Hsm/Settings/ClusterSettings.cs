@@ -1,5 +1,4 @@
 using System.Formats.Cbor;
-using Strongroom.Hsm.Cluster;
 
 namespace Strongroom.Hsm.Settings;
 

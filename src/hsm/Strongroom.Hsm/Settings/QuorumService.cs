@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Cluster;
-
 namespace Strongroom.Hsm.Settings;
 
 /// <summary>The operations that approvals are for. The numbers are those of the protocol.</summary>

@@ -1,5 +1,3 @@
-using Strongroom.Hsm.Cluster;
-
 namespace Strongroom.Hsm.Settings;
 
 /// <summary>How many approvals the admins' services need, and how long quorum tokens are valid.</summary>

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
-using Strongroom.HsmHost.Protocol;
 
 namespace Strongroom.HsmHost.Connections;
 

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.HsmHost.Protocol;
 
 namespace Strongroom.HsmHost.Connections;
 

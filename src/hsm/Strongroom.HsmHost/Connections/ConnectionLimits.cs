@@ -1,5 +1,4 @@
 using Strongroom.Files;
-using Strongroom.HsmHost.Protocol;
 
 namespace Strongroom.HsmHost.Connections;
 

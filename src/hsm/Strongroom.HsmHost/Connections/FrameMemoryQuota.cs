@@ -1,5 +1,3 @@
-using Strongroom.HsmHost.Protocol;
-
 namespace Strongroom.HsmHost.Connections;
 
 /// <summary>

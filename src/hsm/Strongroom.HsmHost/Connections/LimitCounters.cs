@@ -1,4 +1,3 @@
-using Strongroom.HsmHost.Protocol;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Connections;

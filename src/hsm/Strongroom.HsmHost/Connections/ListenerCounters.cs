@@ -1,5 +1,4 @@
 using Strongroom.Files;
-using Strongroom.HsmHost.Protocol;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Connections;

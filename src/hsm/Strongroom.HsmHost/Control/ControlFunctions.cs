@@ -1,6 +1,5 @@
 using Strongroom.Hsm.Authentication;
 using Strongroom.HsmHost.Backups;
-using Strongroom.HsmHost.Connections;
 using Strongroom.HsmHost.Protocol;
 using static Strongroom.HsmHost.Control.ControlFunction;
 

@@ -2,7 +2,6 @@ using Strongroom.Hsm;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Settings;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Protocol;
 

@@ -2,7 +2,6 @@ using Strongroom.HsmHost.AuditForwarding;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Connections;
-using Strongroom.HsmHost.Protocol;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Metrics;

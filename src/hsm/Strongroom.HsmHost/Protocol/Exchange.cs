@@ -5,7 +5,6 @@ using Strongroom.Hsm;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Sessions;
-using Strongroom.HsmHost.Connections;
 
 namespace Strongroom.HsmHost.Protocol;
 

@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.MachineJoining;
 
 namespace Strongroom.Deployment.Diagnosis;

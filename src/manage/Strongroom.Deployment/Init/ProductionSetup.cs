@@ -197,13 +197,24 @@ public sealed class ProductionSetup(
         }
 
         var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
-        var record = RegionRecord.Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root).WithS3Options(answers.S3Ca, null, null);
+        var record = RegionRecord
+            .Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root)
+            .WithS3Options(answers.S3Ca, null, null);
         var files = new RegionFiles(layout);
 
         // `init` does not ask for the options that only `backup region store` has, so a repeated run must keep them.
         if (
-            (files.Read(region) is { } present ? present with { S3Authorities = answers.S3Ca is null ? null : present.S3Authorities, S3Encryption = null, S3KmsKey = null, IsMarked = record.IsMarked } : null)
-            != record
+            (
+                files.Read(region) is { } present
+                    ? present with
+                    {
+                        S3Authorities = answers.S3Ca is null ? null : present.S3Authorities,
+                        S3Encryption = null,
+                        S3KmsKey = null,
+                        IsMarked = record.IsMarked,
+                    }
+                    : null
+            ) != record
         )
         {
             await new RegionStoreChange(layout).RunAsync(region, record, BackupKeyFile(answers), cancel);

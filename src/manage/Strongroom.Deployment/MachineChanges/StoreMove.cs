@@ -2,6 +2,7 @@ using System.Net;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
@@ -58,6 +59,7 @@ public sealed class StoreMove(Layout layout, IHsmCommands commands, IProgress<Pr
             Array.ForEach(Directory.GetFiles(Path.GetDirectoryName(old)!, Path.GetFileName(old) + "*"), File.Delete);
         }
 
+        WarnOfLocalEndpoint(cluster.Member!.Address);
         progress.Done($"{cluster.Cluster} serves from etcd. To add machines:");
         progress.Command(OwnCommand.In(layout, "machine invite"));
 
@@ -69,6 +71,18 @@ public sealed class StoreMove(Layout layout, IHsmCommands commands, IProgress<Pr
                 await NewEtcd.CopyAsync(_kms.Store, new ClusterStore(layout, cluster).OfKms(location), cancel);
                 _kms.SetShared(true);
             }
+        }
+    }
+
+    private void WarnOfLocalEndpoint(string address)
+    {
+        var files = new EndpointFiles(layout);
+        if (files.Read() is { } endpoint && IPAddress.IsLoopback(endpoint.Listens.Address))
+        {
+            string[] options = ["--port", $"{endpoint.Port}", "--region", endpoint.Region, .. endpoint.AllNames.SelectMany(name => new[] { "--name", name })];
+            progress.Warning($"A load balancer can't reach {endpoint.Url}. To move the endpoint with its users and keys, run this, and update the bundles:");
+            progress.Command($"rm {ShellWord.Quote(Path.Combine(files.Folder, "endpoint.json"))}");
+            progress.Command(OwnCommand.In(layout, "endpoint create", ["--address", address, .. options]));
         }
     }
 

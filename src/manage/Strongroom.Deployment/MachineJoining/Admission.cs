@@ -5,7 +5,6 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.HsmJoining;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Users;
 using Strongroom.Wire;

@@ -3,7 +3,6 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.HsmJoining;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Users;
 

@@ -5,7 +5,6 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Reporting;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Strongroom.Deployment.MachineChanges;
 
 namespace Strongroom.Deployment.MachineJoining;
 

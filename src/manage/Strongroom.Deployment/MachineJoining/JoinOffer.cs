@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
 
 namespace Strongroom.Deployment.MachineJoining;

@@ -1,5 +1,3 @@
-using Strongroom.Deployment.MachineChanges;
-
 namespace Strongroom.Deployment.MachineJoining;
 
 /// <summary>A new machine's first message. It asks for the <see cref="JoinOffer"/>, and has created nothing yet.</summary>

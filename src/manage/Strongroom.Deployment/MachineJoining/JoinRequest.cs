@@ -2,7 +2,6 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.HsmJoining;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
 
 namespace Strongroom.Deployment.MachineJoining;

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
 
 namespace Strongroom.Deployment.MachineJoining;

@@ -7,7 +7,6 @@ using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.HsmJoining;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.ProcessLogs;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Store;

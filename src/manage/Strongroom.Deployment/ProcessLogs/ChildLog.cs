@@ -1,5 +1,3 @@
-using Strongroom.Deployment.Processes;
-
 namespace Strongroom.Deployment.ProcessLogs;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Text;
-using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.ProcessLogs;
 

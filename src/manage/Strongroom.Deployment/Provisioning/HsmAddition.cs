@@ -1,8 +1,8 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.HsmJoining;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;

@@ -92,7 +92,9 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         progress.Line($"SHA-256 fingerprint of the CA: {fingerprint}");
         if (present.Trim() != trusted.Trim())
         {
-            progress.Warning("The CA in this file has changed. Copy the file to the clients on other machines.");
+            progress.Warning(
+                "The CA in this file has changed. Copy the file to the clients on other machines. Also put it into `endpoint_ca` of each bundle, or `connect` installs the old CA again."
+            );
         }
 
         if (replacesAuthority && new KmsFiles(layout).Read() is { IsShared: true })

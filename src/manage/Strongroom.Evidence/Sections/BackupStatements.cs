@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.TestRestore;
 
 namespace Strongroom.Evidence.Sections;

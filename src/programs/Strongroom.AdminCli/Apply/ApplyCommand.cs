@@ -1,4 +1,3 @@
-using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
 using Strongroom.Deployment.Apply;

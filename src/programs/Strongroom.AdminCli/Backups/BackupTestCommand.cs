@@ -6,7 +6,6 @@ using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.TestRestore;
 
 namespace Strongroom.AdminCli.Backups;

@@ -44,7 +44,7 @@ internal static class CeremonyCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("ceremony", "Make the two identity CAs (roots), certify HSMs under them, and create key shares.")
+            new Command("ceremony", "Make the two identity CAs, certify HSMs under them, and create key shares.")
             {
                 MakeRoots,
                 Certify,

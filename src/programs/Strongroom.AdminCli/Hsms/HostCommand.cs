@@ -6,7 +6,6 @@ using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.HsmJoining;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Pkcs11;

@@ -1,5 +1,4 @@
 using System.Net;
-using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.HostPool;
 
 namespace Strongroom.AdminCli.Hsms;

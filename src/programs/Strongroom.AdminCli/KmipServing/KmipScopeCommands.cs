@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Servers;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using Strongroom.Deployment.LoadBalancer;
-using Strongroom.Deployment.Machines;
 
 namespace Strongroom.AdminCli.Machines;
 

@@ -3,7 +3,6 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Init;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;

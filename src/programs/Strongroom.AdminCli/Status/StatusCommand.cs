@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using Strongroom.AdminCli.Certificates;
-using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Hsms;

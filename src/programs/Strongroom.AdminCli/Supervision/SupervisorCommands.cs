@@ -1,9 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Certificates;
-using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Status;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.TestRestore;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;

@@ -1,4 +1,3 @@
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.ProcessLogs;
 using Strongroom.Deployment.Trail;
 using Strongroom.Trail;
@@ -49,6 +48,11 @@ internal static class TrailCommand
         foreach (var gap in gaps.Append(logs.FindDeleted(filter.Since, TimeProvider.System.GetUtcNow())).OfType<string>())
         {
             Screen.Warning(gap);
+        }
+
+        if (newest.Count == parsed.GetValue(Lines) && parsed.GetResult(Lines) is not { Implicit: false })
+        {
+            Screen.Warning($"Only the newest {newest.Count} matching calls are shown. For more, add --lines N.");
         }
 
         if (newest is [])

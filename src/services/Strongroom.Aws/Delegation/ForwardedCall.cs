@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Requests;
-using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.SigV4;
 
 namespace Strongroom.Aws.Delegation;

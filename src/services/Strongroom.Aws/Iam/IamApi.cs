@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Iam;
 

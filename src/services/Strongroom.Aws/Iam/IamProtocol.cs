@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Logging;
 using Strongroom.Aws.Requests;
-using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.SigV4;
 using Strongroom.Aws.Sts;

@@ -1,7 +1,7 @@
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
-using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Iam;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
-using Strongroom.Aws.Requests;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Requests;
 using Strongroom.Aws.SigV4;
 using Strongroom.Aws.Sts;
 

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Logging;
 using Strongroom.Aws.Requests;
-using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Serving;
 

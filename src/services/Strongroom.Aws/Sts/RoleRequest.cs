@@ -3,10 +3,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
 using Strongroom.Aws.Requests;
-using Strongroom.Aws.ApiModels;
 
 namespace Strongroom.Aws.Sts;
 

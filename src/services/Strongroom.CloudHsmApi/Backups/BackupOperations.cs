@@ -1,4 +1,3 @@
-using Strongroom.CloudHsmApi.Backups.Schedule;
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment.Backups.Creation;

@@ -1,5 +1,4 @@
 using Strongroom.Kms.Access;
-using Strongroom.Kms.Keys;
 
 namespace Strongroom.Kms.Aliases;
 

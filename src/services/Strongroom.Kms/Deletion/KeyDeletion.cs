@@ -2,7 +2,6 @@ using Strongroom.Files;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.HsmCalls;
-using Strongroom.Kms.Keys;
 
 namespace Strongroom.Kms.Deletion;
 

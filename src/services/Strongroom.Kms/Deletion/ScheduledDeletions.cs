@@ -1,6 +1,4 @@
 using Strongroom.Files;
-using Strongroom.Kms.BackgroundWork;
-using Strongroom.Kms.Deletion;
 using Strongroom.Kms.HsmCalls;
 
 namespace Strongroom.Kms.Deletion;

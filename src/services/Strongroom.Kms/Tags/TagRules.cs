@@ -1,5 +1,3 @@
-using Strongroom.Kms.Keys;
-
 namespace Strongroom.Kms.Tags;
 
 /// <summary>The rules for tags. A key has at most 50 tags, all with different names. No name begins with aws:.</summary>

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json;
-using Strongroom.Aws.Logging;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Logging;
 using KmipTable = Strongroom.Kmip.Operations;
 
 namespace Strongroom.Kms.Trail;

@@ -9,7 +9,6 @@ using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Init;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.ProcessLogs;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Files;

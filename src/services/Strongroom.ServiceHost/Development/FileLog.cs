@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.ProcessLogs;
 
 namespace Strongroom.ServiceHost.Development;

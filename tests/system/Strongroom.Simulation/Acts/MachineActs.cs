@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.HsmJoining;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.ServerChanges;
 using Strongroom.Deployment.Status;

@@ -42,6 +42,15 @@ shares | page a 'store move'
 eventually load once
 eventually sr a status
 
+step the move says how to take an endpoint off loopback
+rm a/strongroom/endpoint/endpoint.json
+sr a endpoint create
+shares | page a 'store move' >said 2>&1
+read -ra options <<<"$(sed -n 's/.* endpoint create //p' said)"
+rm a/strongroom/endpoint/endpoint.json
+sr a endpoint create "${options[@]}"
+eventually load once
+
 step wrong input leaves nothing behind
 sr a machine invite --valid-for 1s | keep_token
 sleep 2

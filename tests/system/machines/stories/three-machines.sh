@@ -22,8 +22,9 @@ boot b c
 approved page b join
 approved page c join
 eventually page b status
-sr b status --json | jq -e '.limits[] | select(.name == "machines-connections") | .max > 0' >/dev/null
 grep 'survives the loss of any one machine' attempt
+has_limit() { sr b status --json | jq -e '.limits[] | select(.name == "machines-connections") | .max > 0'; }
+eventually has_limit
 
 step connect
 page client connect
@@ -63,6 +64,7 @@ eventually shows d 'survives the loss of any one machine'
 [ "$(sr d iam account list | wc -l)" = 1 ]
 eventually vault_answers
 no_call_failed "a machine is replaced"
+sr d trail list 2>&1 >/dev/null | grep 'Only the newest 50'
 sr d trail list --operation CreateAlias | grep alias/web # this call went to the lost machine
 sr d trail verify
 

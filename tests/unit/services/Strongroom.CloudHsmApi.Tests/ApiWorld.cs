@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
-using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Sts;
 using Strongroom.Deployment;

@@ -6,9 +6,9 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
+using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Serving;
 using Strongroom.Vault;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Mechanisms.HashAndHmac;
 

@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Mechanisms;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Mechanisms.HashAndHmac;

@@ -1,5 +1,4 @@
 using Strongroom.Hsm.Keys;
-using Strongroom.Hsm.Mechanisms;
 
 namespace Strongroom.Hsm.Mechanisms.HashAndHmac;
 

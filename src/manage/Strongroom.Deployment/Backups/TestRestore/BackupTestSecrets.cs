@@ -1,6 +1,5 @@
 using System.Net.Security;
 using System.Security.Cryptography;
-using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups.TestRestore;

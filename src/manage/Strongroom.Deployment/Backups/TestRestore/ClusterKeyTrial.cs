@@ -1,5 +1,4 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;

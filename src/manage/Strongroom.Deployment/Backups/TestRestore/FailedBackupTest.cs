@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Deployment.Backups.Restore;
 
 namespace Strongroom.Deployment.Backups.TestRestore;
 

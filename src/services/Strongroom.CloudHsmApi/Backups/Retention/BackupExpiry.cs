@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.CloudHsmApi.Backups.Schedule;
-using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;

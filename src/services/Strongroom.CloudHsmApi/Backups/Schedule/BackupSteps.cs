@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Strongroom.CloudHsmApi.Backups.Retention;
 using Strongroom.CloudHsmApi.Clusters;
 using Strongroom.CloudHsmApi.Hsms;
-using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Files;
 using Strongroom.Wire;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;

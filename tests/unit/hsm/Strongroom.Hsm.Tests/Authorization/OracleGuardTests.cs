@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Strongroom.Hsm.Authorization;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;

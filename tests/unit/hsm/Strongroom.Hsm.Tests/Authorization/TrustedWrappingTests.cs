@@ -1,5 +1,4 @@
 using Strongroom.Hsm.Authorization;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Mechanisms;

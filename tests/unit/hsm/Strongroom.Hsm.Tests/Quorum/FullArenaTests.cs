@@ -1,5 +1,4 @@
 using Strongroom.Crypto;
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Settings;

@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Mechanisms;

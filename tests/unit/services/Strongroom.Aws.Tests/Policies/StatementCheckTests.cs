@@ -1,5 +1,5 @@
-using Strongroom.Aws.Policies;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Policies;
 
 namespace Strongroom.Aws.Tests.Policies;
 

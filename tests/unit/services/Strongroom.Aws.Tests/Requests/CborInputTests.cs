@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Strongroom.Aws.Requests;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Requests;
 
 namespace Strongroom.Aws.Tests.Requests;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Strongroom.Aws.Requests;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Requests;
 
 namespace Strongroom.Aws.Tests.Requests;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.ApiModels;
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 
 [assembly: AssemblyFixture(typeof(Strongroom.Aws.Tests.Serving.ServedApi))]

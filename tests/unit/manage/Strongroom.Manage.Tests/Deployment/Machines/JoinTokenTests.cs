@@ -1,7 +1,6 @@
 using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
 

@@ -1,7 +1,7 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Diagnosis;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.HsmJoining;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.Manage.Tests.Deployment.Status;

@@ -1,4 +1,3 @@
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;

@@ -1,4 +1,3 @@
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.ProcessLogs;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
