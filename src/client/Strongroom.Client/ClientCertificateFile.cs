@@ -32,6 +32,6 @@ public static class ClientCertificateFile
         var chain = new X509Certificate2Collection();
         chain.ImportFromPem(certificates);
         var own = OperatingSystem.IsWindows() ? SchannelCertificate.Import(certificates, key) : X509Certificate2.CreateFromPem(certificates, key);
-        return Files.MachineCas.ContextOf(own, chain);
+        return Files.CertificateContext.Create(own, chain);
     }
 }

@@ -93,7 +93,7 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
             CertificateChainPolicy = policy,
             ClientCertificateContext = policy.CustomTrustStore.Any(ca => ca.Subject == own.Issuer && ca.Issuer == ca.Subject)
                 ? SslStreamCertificateContext.Create(own, chain, offline: true)
-                : MachineCas.ContextOf(own, chain),
+                : CertificateContext.Create(own, chain),
             ApplicationProtocols = [SslApplicationProtocol.Http2],
         };
     }

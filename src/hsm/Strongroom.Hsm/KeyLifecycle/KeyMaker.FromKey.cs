@@ -1,6 +1,6 @@
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.KeyLifecycle;

@@ -1,5 +1,5 @@
-using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Authorization;
+using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Users;
 

@@ -1,6 +1,6 @@
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
-using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Users;
 

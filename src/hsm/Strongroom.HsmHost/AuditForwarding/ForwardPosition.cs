@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Strongroom.Forwarding;
+using Strongroom.AuditReceivers;
 
 namespace Strongroom.HsmHost.AuditForwarding;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit.Following;
+using Strongroom.AuditReceivers;
 using Strongroom.Files;
-using Strongroom.Forwarding;
 using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.AuditForwarding;

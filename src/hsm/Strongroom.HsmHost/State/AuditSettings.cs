@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Strongroom.Forwarding;
+using Strongroom.AuditReceivers;
 using Strongroom.Hsm.Audit;
 
 namespace Strongroom.HsmHost.State;

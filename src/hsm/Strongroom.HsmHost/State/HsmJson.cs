@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Strongroom.Forwarding;
+using Strongroom.AuditReceivers;
 using Strongroom.Hsm.Audit;
 using Strongroom.HsmHost.AuditForwarding;
 

@@ -179,7 +179,7 @@ public sealed class DeploymentPlan(
         {
             var atAddress = hsm.Address is null ? "" : $" at {hsm.Address}";
             var rootWarning =
-                hsm.RootOfTrust is { } chosen && chosen != own ? $", unsealed by a {chosen}, though the cluster's other HSMs are unsealed by a {own}" : "";
+                hsm.RootOfTrust is { } chosen && chosen != own ? $", with the root of trust {chosen}, though the cluster's other HSMs have {own}" : "";
             yield return new PlannedStep($"add an HSM in zone {hsm.Zone}{atAddress} to {cluster.Cluster}{rootWarning}", cancel =>
                 AddAsync(cluster, hsm, cancel)
             );

@@ -71,7 +71,7 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
 
             var chain = new X509Certificate2Collection();
             chain.ImportFromPem(pem);
-            return MachineCas.ContextOf(X509Certificate2.CreateFromPem(pem, pem), chain);
+            return CertificateContext.Create(X509Certificate2.CreateFromPem(pem, pem), chain);
         }
         catch (DeploymentException)
         {

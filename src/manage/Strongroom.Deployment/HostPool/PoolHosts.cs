@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.HsmJoining;
+using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.HostPool;
 

@@ -97,7 +97,7 @@ public sealed class RemoteJoining(Layout layout, TimeProvider time)
         if (application.UnchosenRootOfTrust is HsmStatus.KeyInFile and { } root && usual != root)
         {
             throw new DeploymentException(
-                $"{application.Hsm} has its root of trust in a {root}, and the HSMs of {application.Cluster} wait for a {usual}: anyone who copies its directory would have the cluster's keys. On its machine, delete it with `strongroom cluster delete --cluster {application.Cluster}` and repeat `strongroom host enroll` with --root-of-trust {usual}. To keep it as it is, repeat `strongroom host enroll` with --root-of-trust {root}."
+                $"{application.Hsm} has the root of trust {root}, and the HSMs of {application.Cluster} have {usual}: anyone who copies its directory would have the cluster's keys. On its machine, delete it with `strongroom cluster delete --cluster {application.Cluster}` and repeat `strongroom host enroll` with --root-of-trust {usual}. To keep it as it is, repeat `strongroom host enroll` with --root-of-trust {root}."
             );
         }
     }

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
 

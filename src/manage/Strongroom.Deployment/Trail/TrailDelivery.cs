@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.AuditReceivers;
 using Strongroom.Deployment.ControlPlane;
-using Strongroom.Forwarding;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Trail;

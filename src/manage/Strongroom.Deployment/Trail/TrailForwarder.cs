@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
-using Strongroom.Forwarding;
+using Strongroom.AuditReceivers;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Trail;

@@ -103,7 +103,7 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
         var options = new SslClientAuthenticationOptions
         {
             TargetHost = address.Name ?? server.IdnHost,
-            ClientCertificateContext = MachineCas.ContextOf(_certificate, chain),
+            ClientCertificateContext = CertificateContext.Create(_certificate, chain),
             CertificateChainPolicy = PrivateCa.Policy(SavedText.ReadPemFile(Path.Combine(address.Folder, "ca.crt")), offline: true),
         };
         return _tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(

@@ -94,7 +94,7 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
 
         var chain = new X509Certificate2Collection();
         chain.ImportFromPemFile(certificate);
-        var read = Files.MachineCas.ContextOf(own, chain);
+        var read = Files.CertificateContext.Create(own, chain);
 
         // libssl refuses more than .NET does, for example short keys.
         using var trial = new TlsContext(own, read.IntermediateCertificates, new());

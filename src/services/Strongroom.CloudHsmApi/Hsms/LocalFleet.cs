@@ -64,7 +64,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         if (hsms.FirstOrDefault(hsm => hsm.RootOfTrust != RootsOfTrust.InFile && !RootsOfTrust.IsExternal(hsm.RootOfTrust)) is { } other)
         {
             throw new DeploymentException(
-                $"{other.Hsm} is unsealed by a {other.RootOfTrust}, which the API can't ask for. Add HSMs to this cluster with the command: strongroom hsm add."
+                $"{other.Hsm} has the root of trust {other.RootOfTrust}, whose secrets the API can't ask for. Add HSMs to this cluster with the command: strongroom hsm add."
             );
         }
 

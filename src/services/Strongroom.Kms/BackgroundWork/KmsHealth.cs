@@ -1,7 +1,7 @@
 using Strongroom.Aws.Serving;
 using Strongroom.Files;
-using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.HsmCalls;
 using Strongroom.Trail;
 
 namespace Strongroom.Kms.BackgroundWork;

@@ -2,8 +2,8 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using Strongroom.Crypto;
 using Strongroom.Kms.Access;
-using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.BackgroundWork;
+using Strongroom.Kms.HsmCalls;
 
 namespace Strongroom.Kms.CryptoOperations;
 

@@ -1,7 +1,7 @@
 using Strongroom.Kms.Access;
-using Strongroom.Kms.HsmCalls;
-using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.BackgroundWork;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.HsmCalls;
 
 namespace Strongroom.Kms.CryptoOperations;
 

@@ -1,6 +1,6 @@
 using Strongroom.Kms.Access;
-using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.BackgroundWork;
+using Strongroom.Kms.HsmCalls;
 
 namespace Strongroom.Kms.CryptoOperations;
 

@@ -12,6 +12,6 @@ public static class ClientCertificateFiles
     {
         var chain = new X509Certificate2Collection();
         chain.ImportFromPemFile(certificate);
-        return Files.MachineCas.ContextOf(X509Certificate2.CreateFromPemFile(certificate, key), chain);
+        return Files.CertificateContext.Create(X509Certificate2.CreateFromPemFile(certificate, key), chain);
     }
 }

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Client;
-using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.CryptoOperations;
+using Strongroom.Kms.HsmCalls;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

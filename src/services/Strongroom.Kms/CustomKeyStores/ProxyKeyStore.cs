@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
-using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.CryptoOperations;
+using Strongroom.Kms.HsmCalls;
 
 namespace Strongroom.Kms.CustomKeyStores;
 

@@ -13,7 +13,7 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
 
     public Task<JsonObject> EnableAsync(AwsCall call, CancellationToken cancel)
     {
-        var days = call.Input.Number("RotationPeriodInDays");
+        var days = call.Input.Number("RotationPeriodInDays"); // AWS's model in Aws/ApiModels limits the range.
         return ChangeAsync(
             call,
             key =>

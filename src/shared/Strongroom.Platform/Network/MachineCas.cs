@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -27,6 +26,7 @@ public static partial class MachineCas
             NativeEnvironment.Set(FileVariable, "/dev/null");
             NativeEnvironment.Set(FolderVariable, "/dev/null");
             _isDeferred = true;
+            CertificateContext.HiddenCas = Policy;
         }
     }
 
@@ -38,18 +38,6 @@ public static partial class MachineCas
                 Environment.GetEnvironmentVariable(FolderVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_dir())!
             )
             : null;
-
-    /// <summary>Prepares a certificate for TLS. If its file has no chain, the machine's intermediate CAs complete it, as they do by default in .NET.</summary>
-    /// <param name="chain">All certificates of the file.</param>
-    public static SslStreamCertificateContext ContextOf(X509Certificate2 own, X509Certificate2Collection chain) => ContextOf(own, chain, Policy);
-
-    internal static SslStreamCertificateContext ContextOf(X509Certificate2 own, X509Certificate2Collection chain, Func<X509ChainPolicy?> machine)
-    {
-        // The CAs that Strongroom creates have no intermediates.
-        var mayLackIssuer =
-            chain.Count == 1 && own.GetNameInfo(X509NameType.SimpleName, forIssuer: true).Split(' ', '-')[0] is not ("Strongroom" or "Quickstart");
-        return SslStreamCertificateContext.Create(own, (mayLackIssuer ? machine()?.CustomTrustStore : null) ?? chain, offline: true);
-    }
 
     /// <param name="folders">Separated by colons.</param>
     internal static X509ChainPolicy Read(string bundle, string folders)

@@ -43,7 +43,7 @@ public sealed class MachineCasTests
         using var own = Issue("client", intermediate);
         File.WriteAllText(folder["bundle"], isInFile ? Create("other") : $"{intermediate.ExportCertificatePem()}\n{Create("other")}");
 
-        var context = MachineCas.ContextOf(own, isInFile ? [own, intermediate] : [own], () => MachineCas.Read(folder["bundle"], ""));
+        var context = CertificateContext.Create(own, isInFile ? [own, intermediate] : [own], () => MachineCas.Read(folder["bundle"], ""));
 
         Assert.Equal("CN=intermediate", Assert.Single(context.IntermediateCertificates).Subject);
     }

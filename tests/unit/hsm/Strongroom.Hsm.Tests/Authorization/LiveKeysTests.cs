@@ -1,8 +1,8 @@
 using Strongroom.Crypto;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Objects;
-using Strongroom.Hsm.Authorization;
 
 namespace Strongroom.Hsm.Tests.Authorization;
 

@@ -1,8 +1,8 @@
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Tests.Cluster;
 
 namespace Strongroom.Hsm.Tests.Authorization;

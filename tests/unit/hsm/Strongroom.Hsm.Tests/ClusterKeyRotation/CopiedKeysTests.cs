@@ -1,6 +1,6 @@
 using Strongroom.Crypto;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.ClusterKeyRotation;
+using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Tests.Authorization;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Store;

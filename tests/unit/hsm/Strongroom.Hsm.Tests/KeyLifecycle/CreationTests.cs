@@ -1,10 +1,10 @@
 using System.Text;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Time;
 

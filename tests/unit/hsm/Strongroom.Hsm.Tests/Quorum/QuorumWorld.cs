@@ -50,7 +50,7 @@ internal sealed class QuorumWorld : IAsyncDisposable
     {
         var world = new QuorumWorld(await TestHsm.StartAsync("alice", "bob", "carol", "dave", "erin"));
         TestHsm hsm = world.Hsm;
-        await hsm.Module.Membership.FoundAsync(KeyTokens.KmsHsm.Member(TestHsm.HsmName), KeyTokens.KmsHsm.Certificate);
+        await hsm.Module.Membership.FoundAsync(KmsKeys.KmsHsm.Member(TestHsm.HsmName), KmsKeys.KmsHsm.Certificate);
         world.Admin = await hsm.AdminAsync();
         foreach (string name in (string[])["admin2", "admin3"])
         {

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Numerics;
 using System.Text;
 using Strongroom.Crypto;
-using Strongroom.HsmHost.State;
 using Strongroom.HsmHost.RootsOfTrust.Shares;
+using Strongroom.HsmHost.State;
 using static Strongroom.HsmHost.RootsOfTrust.TrustedHsm;
 
 namespace Strongroom.HsmHost.RootsOfTrust;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Tests.CustomKeyStores;
 

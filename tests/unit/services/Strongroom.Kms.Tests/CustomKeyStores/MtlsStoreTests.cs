@@ -2,8 +2,8 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws;
 using Strongroom.Client;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.Kms.Tests.CustomKeyStores;

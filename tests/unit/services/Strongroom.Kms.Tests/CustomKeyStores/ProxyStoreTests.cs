@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Records;
 using Strongroom.Client;
 using Strongroom.Files;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.Records;
 using Strongroom.Wire;
 using Strongroom.Xks;
 

@@ -1,5 +1,5 @@
-using Strongroom.Kms.Records;
 using Strongroom.Kms.MultiRegion;
+using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Tests.MultiRegion;
 

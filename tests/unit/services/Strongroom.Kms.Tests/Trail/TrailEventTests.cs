@@ -2,8 +2,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.ApiModels;
-using Strongroom.Kms.Records;
 using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.Records;
 using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Tests.Trail;

@@ -1,4 +1,4 @@
-namespace Strongroom.Forwarding;
+namespace Strongroom.AuditReceivers;
 
 /// <summary>A server to which events are forwarded.</summary>
 public interface IReceiver : IAsyncDisposable

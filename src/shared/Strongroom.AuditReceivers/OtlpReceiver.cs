@@ -6,7 +6,7 @@ using System.Text.Json;
 using Strongroom.Audit;
 using Strongroom.Files;
 
-namespace Strongroom.Forwarding;
+namespace Strongroom.AuditReceivers;
 
 /// <summary>
 /// Sends events as OpenTelemetry log records over OTLP/HTTP with JSON (OpenTelemetry protocol 1.x). Each event is a record. Its body is the

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 
-namespace Strongroom.Forwarding;
+namespace Strongroom.AuditReceivers;
 
 /// <summary>The protocols for forwarding events to another machine.</summary>
 public enum ForwardKind

@@ -2,7 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using Strongroom.Files;
 
-namespace Strongroom.Forwarding;
+namespace Strongroom.AuditReceivers;
 
 /// <summary>
 /// TLS options for connections to a receiver. They require TLS 1.2 or later, and a certificate that contains the receiver's name and is

@@ -6,7 +6,7 @@ using System.Security.Authentication;
 using System.Text;
 using Strongroom.Files;
 
-namespace Strongroom.Forwarding;
+namespace Strongroom.AuditReceivers;
 
 /// <summary>
 /// Sends events as syslog messages (RFC 5424) over TLS (RFC 5425). The facility is 13 (log audit), the message's id is the operation, and

@@ -2,7 +2,7 @@ using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.Audit.Following;
 
-namespace Strongroom.Forwarding;
+namespace Strongroom.AuditReceivers;
 
 /// <summary>The severities of syslog (RFC 5424, 6.2.1) that forwarded messages have.</summary>
 public enum Severity
