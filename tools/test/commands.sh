@@ -65,7 +65,7 @@ check_format() {
 lint_scripts() {
     shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/system/{deployment,development,runner}.sh tests/system/{runbooks,machines}/{run,stories/*.sh} tests/system/machines/make-released tests/system/custody/persons.sh tests/system/fips/cluster.sh tests/system/Strongroom.Simulation/run \
         package packaging/{libraries,outdated,container,container-index,container-start,helm/strongroom/{ceremony,files/start}} tests/system/containers/{engine,image.sh} \
-        bench/machine-gaps packaging/windows* tests/system/windows/{wine,*.sh}
+        bench/machine-gaps tests/system/debian/release.sh packaging/windows* tests/system/windows/{wine,*.sh}
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.

@@ -10,6 +10,7 @@ public sealed partial class SecretBufferOwnershipTests
     [InlineData("shared")]
     [InlineData("services")]
     [InlineData("hsm/Strongroom.Hsm")]
+    [InlineData("hsm/Strongroom.HsmHost/Connections")]
     [InlineData("hsm/Strongroom.HsmHost/Protocol")]
     [InlineData("hsm/Strongroom.HsmHost/RootsOfTrust")]
     public void Every_new_buffer_is_declared_with_using(string folder) =>

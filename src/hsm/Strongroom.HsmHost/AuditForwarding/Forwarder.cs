@@ -82,6 +82,7 @@ internal sealed class Forwarder : IAsyncDisposable
                 var items = await _follower.NextAsync(Batch, _stop.Token);
                 if (items.Count == 0)
                 {
+                    _isFailing = false;
                     await Task.Delay(Pause, _stop.Token);
                     continue;
                 }
@@ -99,6 +100,7 @@ internal sealed class Forwarder : IAsyncDisposable
 #pragma warning disable CA1031 // Nothing awaits this loop before the HSM stops. If it ended, events would no longer be forwarded, and nobody would notice.
             catch (Exception e)
             {
+                _isFailing = true;
                 Log.ForwardingStopped(_logger, _name, e.Message);
                 await Task.Delay(MaxWait, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

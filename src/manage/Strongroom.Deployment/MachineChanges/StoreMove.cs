@@ -83,6 +83,10 @@ public sealed class StoreMove(Layout layout, IHsmCommands commands, IProgress<Pr
             progress.Warning($"A load balancer can't reach {endpoint.Url}. To move the endpoint with its users and keys, run this, and update the bundles:");
             progress.Command($"rm {ShellWord.Quote(Path.Combine(files.Folder, "endpoint.json"))}");
             progress.Command(OwnCommand.In(layout, "endpoint create", ["--address", address, .. options]));
+            if (File.Exists(files.InstalledAuthority))
+            {
+                progress.Warning("That replaces your own certificate. Install one for the new address with `strongroom endpoint install-certificate`.");
+            }
         }
     }
 

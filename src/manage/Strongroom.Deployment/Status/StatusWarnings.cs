@@ -15,7 +15,7 @@ public static class StatusWarnings
             .. status.Settings,
         ];
 
-    private static IEnumerable<DoctorFinding> OfAuditReceivers(DeploymentStatus status) =>
+    public static IEnumerable<DoctorFinding> OfAuditReceivers(DeploymentStatus status) =>
         from hsm in status.Hsms
         from receiver in HsmMetrics.FailingReceivers(hsm.Counters)
         select new DoctorFinding(

@@ -38,6 +38,9 @@ internal sealed record PrintedStatus(
     /// <summary>The HSMs and servers that run an older version than the installed programs or than other parts.</summary>
     public string[] VersionWarnings { get; init; } = [];
 
+    /// <summary>The receivers that don't get an HSM's audit log.</summary>
+    public string[] AuditWarnings { get; init; } = [];
+
     /// <summary>The settings that are invalid, not committed, in conflict, or not in effect.</summary>
     public string[] SettingWarnings { get; init; } = [];
 
@@ -69,6 +72,7 @@ internal sealed record PrintedStatus(
             Limits = [.. NearLimits.All(status)],
             LimitWarnings = [.. NearLimits.Find(status).Select(finding => finding.Text)],
             SettingWarnings = [.. status.Settings.Select(finding => finding.Text)],
+            AuditWarnings = [.. StatusWarnings.OfAuditReceivers(status).Select(finding => finding.Text)],
             VersionWarnings = [.. OlderPrograms.Find(status, InstalledPrograms.Version).Select(finding => finding.Text)],
         };
 }

@@ -9,8 +9,8 @@ using Strongroom.Wire;
 namespace Strongroom.Kms.BackgroundWork;
 
 /// <summary>
-/// After a KMS key was deleted, the HSMs begin a new epoch with a new domain key. Then this class has them seal all other keys again with the new epoch
-/// key, and reports that the KMS no longer needs the old epoch. Now the HSMs can destroy the old domain key, which could still open the deleted key.
+/// After a KMS key was deleted, the HSMs create a new domain key. Then this class has them seal all other keys again under it,
+/// and reports that the KMS no longer needs the old one. Now the HSMs can destroy the old domain key, which could still open the deleted key.
 /// The report always names the oldest epoch that the records contain. So it goes back if the records were replaced by an older copy.
 /// </summary>
 internal sealed class KeyTokenRenewal(

@@ -21,7 +21,7 @@ public sealed class OtherProgramFolderTests
 
         deployment.Strongroom("stop").MustSucceed();
         Directory.Delete(scratch["third"], recursive: true);
-        Assert.Contains("third/strongroom, which no longer exists", deployment.Strongroom("doctor").Output, StringComparison.Ordinal);
+        Assert.Contains("third/strongroom, which no longer exists", deployment.Strongroom("doctor").Errors, StringComparison.Ordinal);
 
         void RunFrom(string folder, params string[] command)
         {

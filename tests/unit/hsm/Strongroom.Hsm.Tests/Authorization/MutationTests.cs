@@ -16,14 +16,20 @@ public sealed class MutationTests
     // Fast test classes run first. The slower ones run only if no fast one has failed for the disabled check.
     private static readonly string[][] QuickJudges =
     [
-        ["Policy.UseTableTests", "Policy.ExportTableTests", "Policy.QuorumGateTests", "Policy.TrustedWrappingTests", "Quorum.QuorumTokensTests"],
-        ["Policy.ClosedWorldTests"],
+        [
+            "Authorization.UseTableTests",
+            "Authorization.ExportTableTests",
+            "Authorization.QuorumGateTests",
+            "Authorization.TrustedWrappingTests",
+            "Quorum.QuorumTokensTests",
+        ],
+        ["Authorization.ClosedWorldTests"],
     ];
     private static readonly string[][] AllJudges =
     [
         .. QuickJudges,
-        ["Policy.OracleGuardTests"],
-        ["Objects.SharingTests", "Quorum.QuorumTests"],
+        ["Authorization.OracleGuardTests"],
+        ["KeyLifecycle.SharingTests", "Quorum.QuorumTests"],
         ["Quorum.ApprovalRequestsTests", "Cluster.FormerPasswordTests"],
     ];
     private static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(5);
