@@ -12,11 +12,10 @@ hsms=(strongroom-hsm-{0,1,2}) members=(strongroom-etcd-{0,1,2})
 
 step() { say "$1 (after $SECONDS s)"; recipe operate/helm.md "$1"; }
 
-# Replaces `kubectl exec`, also for the ceremony, and types $TYPED and the admins' passwords.
-# The first command that matches $INTERRUPT fails after it has run.
+# Replaces `kubectl exec`, also for the ceremony, and types the admins' input. The first command that matches $INTERRUPT fails after it has run.
 kubectl() {
     case "$1 $2" in
-        "exec -it") podman exec -i "$3.strongroom" "${@:5}" < <(printf '%s' "${TYPED:-}" && printf 'the same password\n%.0s' {1..8}) ;;
+        "exec -it") podman exec -i "$3.strongroom" "${@:5}" < <(printf 'the same password\n%.0s' {1..8}) ;;
         "exec -i") podman exec -i "$3.strongroom" "${@:5}" ;;
         exec*) podman exec "$2.strongroom" "${@:4}" ;;
         *) command kubectl "$@" ;;

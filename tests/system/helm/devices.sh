@@ -65,6 +65,6 @@ in_pod "${hsms[2]}" strongroom backup --region xx-central-1
 kill_pods "${hsms[@]}" "${members[@]}"
 rm -r "$ENGINE"/claims/data-*
 start_pods "${members[@]}" "${hsms[@]}"
-TYPED=$(cat vault/shares/share-[12]-*.txt)$'\n' ceremony restore
+ceremony restore
 decrypts "${hsms[@]}"
 say "Done"
