@@ -12,21 +12,22 @@ internal sealed partial class CommandLog : IDisposable
     private const int MaxText = 8192;
 
     // These change nothing, or are processes that log what they do.
-    private static readonly string[] Unlogged = ["status", "ready", "doctor", "logs", "usage", "trail", "config", "supervise", "serve", "dev", "console run"];
-    private static readonly string[] Reading =
+    private static readonly string[] Unlogged =
     [
-        "list",
-        "describe",
-        "show",
-        "get",
-        "csr",
-        "certificates",
-        "domain-keys",
-        "servers",
-        "partners",
-        "snippet",
-        "access",
+        "status",
+        "ready",
+        "doctor",
+        "logs",
+        "usage",
+        "trail",
+        "config",
+        "supervise",
+        "serve",
+        "dev",
+        "console run",
+        "kms domain-keys",
     ];
+    private static readonly string[] Reading = ["list", "describe", "show", "get", "csr", "certificates", "servers", "partners", "snippet", "access"];
 
     // The only option whose value is a secret.
     private const string Token = "--token";

@@ -145,7 +145,11 @@ public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
         var first = (await vault.AskAsync("GET", "db/data/1")).Data["data"]!["data"]!.GetValue<string>();
         Assert.Equal(64, first.Length);
         Assert.Equal(first, (await vault.AskAsync("GET", "db/data/1")).Data["data"]!["data"]!.GetValue<string>());
-        Assert.DoesNotContain(first, vault.Records.Read().Find(Strongroom.Vault.VaultSecret.Kind, "db/1/here")!.Ciphertext!, StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain(
+            first,
+            vault.Records.Read().Find(Strongroom.Vault.VaultSecret.Kind, "db/1/here")!.Ciphertext!,
+            StringComparison.OrdinalIgnoreCase
+        );
         Assert.Equal("2", (await vault.AskAsync("GET", "sys/mounts/db/tune")).Data["options"]!["version"]!.GetValue<string>());
         Assert.Equal(404, (await vault.AskAsync("GET", "db/data/2")).Status);
     }
