@@ -30,11 +30,11 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         await forwarding.DigestAsync(20);
         Assert.True(await forwarding.LagAsync() >= 20);
         var failing = new Wire.WireCounter("strongroom_audit_forward_failing{receiver=\"there\"}", 1);
-        await hsm.Process.WaitForAsync("naming the receiver", described => described.Counters.Contains(failing));
+        await hsm.Process.WaitForAsync(hsm.State, described => described.Counters.Contains(failing));
 
         Start();
         await forwarding.CaughtUpAsync();
-        await hsm.Process.WaitForAsync("without the warning", described => !described.Counters.Contains(failing));
+        await hsm.Process.WaitForAsync(hsm.State, described => !described.Counters.Contains(failing));
 
         // Syslog has no acknowledgement: data that is sent but not read yet when the receiver ends would be lost.
         var last = SegmentEntries.Of(Path.Combine(hsm.State, "audit")).Last().Event.Sequence;
