@@ -38,8 +38,8 @@
 {{- $_ := set $answers "s3_ca" "/etc/backups/ca.crt" }}
 {{- $repository = concat $repository (list "--s3-ca" "/etc/backups/ca.crt") }}
 {{- end }}
-{{- else if or $s3.secret $s3.privateCa }}
-{{- fail "backups.s3.secret and privateCa need backups.s3.location." }}
+{{- else if $s3.privateCa }}
+{{- fail "backups.s3.privateCa needs backups.s3.location." }}
 {{- else if .Values.backups.claim }}
 {{- $_ := set $answers "backups" "/backups" }}
 {{- $repository = list "--from" "/backups" }}
