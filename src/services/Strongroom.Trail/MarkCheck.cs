@@ -38,11 +38,14 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
                 throw new InvalidDataException($"{part.Marks}, mark {number}: it is not the one that was signed");
             }
 
-            // The chain goes back only if admins have accepted an older copy of the cluster's store. No later signature covers the marks before that.
+            // The chain goes back only if admins have accepted an older copy of the cluster's store. It skips marks only if the disk went back, and
+            // another copy has them. No later signature covers the marks before that.
             if (before is not null && previous != before.Chain)
             {
                 RequireSignature(
-                    head.Sequence <= before.Sequence ? Newest! : throw new InvalidDataException($"{part.Marks}, mark {number}: marks before it were removed")
+                    head.Sequence <= before.Sequence || trust.EarlierEnds.Contains(previous)
+                        ? Newest!
+                        : throw new InvalidDataException($"{part.Marks}, mark {number}: marks before it were removed")
                 );
                 RequireSignature(signed);
             }
@@ -59,7 +62,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
 
     public void End()
     {
-        if (trust.Anchor is var (sequence, _) && !_hasAnchor)
+        if (trust.Anchor is var (sequence, chain) && !_hasAnchor && !trust.EarlierEnds.Contains(chain))
         {
             throw new InvalidDataException(
                 Newest?.Signature!.Head.Sequence >= sequence

@@ -7,6 +7,9 @@ namespace Strongroom.Trail;
 /// <param name="Certificates">The owner's roots, and certificates of HSMs that are known to belong to the cluster.</param>
 public sealed record TrailTrust(X509Certificate2Collection Certificates)
 {
+    /// <summary>The last signed values of the copies that this log had before its disk went back. The caller must verify these copies too.</summary>
+    public AuditDigest[] EarlierEnds { get; init; } = [];
+
     /// <summary>The newest value of the cluster's chain for the log. Without it, a log that has lost its end together with its marks looks whole.</summary>
     public (ulong Sequence, AuditDigest Chain)? Anchor { get; init; }
 

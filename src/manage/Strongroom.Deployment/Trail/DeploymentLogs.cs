@@ -81,7 +81,9 @@ public sealed class DeploymentLogs
         }
 
         var copies = new TrailFolders(layout).Copies;
-        string[] hsms = [.. (await store.ListSourcesAsync(cancel)).Where(source => !TrailLink.IsLogId(source)).Except(except)];
+        var sources = await store.ListSourcesAsync(cancel);
+        var logs = sources.Select(source => LogBranch.Parse(source).Log).Where(log => !TrailLink.IsLogId(log)).Except(except);
+        string[] hsms = [.. logs.Select(log => LogBranch.Newest(log, sources).Source)];
         foreach (var hsm in hsms)
         {
             await new LogFetcher(store, copies).FetchAsync(hsm, cancel);
@@ -99,7 +101,9 @@ public sealed class DeploymentLogs
         var commands = waiting
             .Where(one => takes(one.Line) && !found[0].Exists(line => line.Contains(one.Id, StringComparison.Ordinal)))
             .Select(one => one.Line);
-        return [.. found.SelectMany(lines => lines).Concat(commands).OrderBy(TimeOf, StringComparer.Ordinal).TakeLast(count)];
+
+        // The branches of a log begin with the same lines.
+        return [.. found.SelectMany(lines => lines).Distinct().Concat(commands).OrderBy(TimeOf, StringComparer.Ordinal).TakeLast(count)];
     }
 
     /// <summary>Verifies one of the <see cref="Folders"/>.</summary>
@@ -109,7 +113,8 @@ public sealed class DeploymentLogs
         var anchor = _anchors?.Where(one => one.Log == (folder == _folders.Own ? _own : newest?.Mark.Log)).Cast<WireTrailAnchor?>().FirstOrDefault();
 
         // A copy that is behind is a gap, and not a break.
-        var isDue = folder == _folders.Own || anchor?.Sequence <= newest?.Signature!.Head.Sequence;
+        var branches = BranchesOf(newest?.Mark.Log);
+        var isDue = folder == _folders.Own || (folder == branches.LastOrDefault() && anchor?.Sequence <= newest?.Signature!.Head.Sequence);
         var trust = new TrailTrust(_anchoring.ReadTrusted())
         {
             Anchor =
@@ -118,6 +123,7 @@ public sealed class DeploymentLogs
                     : null,
             ExpiredBefore = now - (retention ?? _folders.Retention) + TimeSpan.FromHours(1),
             Since = since,
+            EarlierEnds = [.. branches.TakeWhile(branch => branch != folder).Select(FindSigned).OfType<SignedMark>().Select(end => end.Signature!.Head.Chain)],
         };
         return TrailVerifier.Run(folder, trust);
     }
@@ -176,7 +182,18 @@ public sealed class DeploymentLogs
 
     private bool IsBehind(WireTrailAnchor anchor) => !(CopyOf(anchor)?.Sequence >= anchor.Sequence);
 
-    private AuditHead? CopyOf(WireTrailAnchor anchor) => FindSigned(Path.Combine(_folders.Copies, anchor.Log))?.Signature!.Head;
+    private AuditHead? CopyOf(WireTrailAnchor anchor) =>
+        BranchesOf(anchor.Log).Select(branch => FindSigned(branch)?.Signature!.Head).MaxBy(head => head?.Sequence);
+
+    // Returns the folders of a log, the oldest branch first.
+    private string[] BranchesOf(string? log) =>
+        [
+            .. from folder in Folders
+            let branch = folder == _folders.Own ? new LogBranch(_own ?? "", int.MaxValue) : LogBranch.Parse(Path.GetFileName(folder))
+            where branch.Log == log
+            orderby branch.Number
+            select folder,
+        ];
 
     private Gap GapOf(WireTrailAnchor anchor, string? cause)
     {
@@ -193,7 +210,7 @@ public sealed class DeploymentLogs
         };
     }
 
-    /// <summary>Fetches all logs of calls except this machine's. Returns why that has failed, or null.</summary>
+    /// <summary>Fetches all logs of calls except the branch that this machine writes. Returns why that has failed, or null.</summary>
     internal static async Task<string?> TryFetchAsync(Layout layout, string? own, CancellationToken cancel)
     {
         try
@@ -203,7 +220,9 @@ public sealed class DeploymentLogs
                 return "machines exchange their logs through the store for backups, and there is none. Choose one with `strongroom backup region store`";
             }
 
-            foreach (var source in (await store.ListSourcesAsync(cancel)).Where(source => TrailLink.IsLogId(source) && source != own))
+            var sources = await store.ListSourcesAsync(cancel);
+            var written = own is null ? null : LogBranch.Newest(own, sources).Source;
+            foreach (var source in sources.Where(source => TrailLink.IsLogId(LogBranch.Parse(source).Log) && source != written))
             {
                 await new LogFetcher(store, new TrailFolders(layout).Copies).FetchAsync(source, cancel);
             }

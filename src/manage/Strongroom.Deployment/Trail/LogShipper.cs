@@ -4,8 +4,11 @@ using Strongroom.Trail;
 namespace Strongroom.Deployment.Trail;
 
 /// <summary>Sends what is new in one log's files to the store for backups. After a failure, use a new object, which asks the store what it has.</summary>
-internal sealed class LogShipper(LogStore store, string source)
+internal sealed class LogShipper(LogStore store, string log)
 {
+    // The branch that this disk continues. The first run chooses it.
+    private string _source = "";
+
     // The pieces of each finished file.
     private Dictionary<string, List<LogPiece>>? _finished;
 
@@ -23,8 +26,9 @@ internal sealed class LogShipper(LogStore store, string source)
     {
         if (_finished is null)
         {
-            await store.AddFolderAsync([source], (await store.ListSourcesAsync(cancel)).Contains(source), cancel);
-            var (pieces, growing) = await store.ListFilesAsync(source, cancel);
+            _source = (await LogBranch.ChooseAsync(store, log, files.Select(file => file.Path), cancel)).Source;
+            await store.AddFolderAsync([_source], (await store.ListSourcesAsync(cancel)).Contains(_source), cancel);
+            var (pieces, growing) = await store.ListFilesAsync(_source, cancel);
             (_finished, _growing) = (
                 pieces.GroupBy(piece => piece.File).ToDictionary(same => same.Key, same => same.ToList()),
                 growing.ToDictionary(name => name, _ => (long?)null)
@@ -65,8 +69,8 @@ internal sealed class LogShipper(LogStore store, string source)
         var name = Path.GetFileName(path);
         if (final > 0 && _growing.GetValueOrDefault(name) is null)
         {
-            await store.AddFolderAsync([source, name], _growing.ContainsKey(name), cancel);
-            _growing[name] = LogPiece.EndOf(await store.ListPiecesAsync(source, name, cancel)) ?? 0;
+            await store.AddFolderAsync([_source, name], _growing.ContainsKey(name), cancel);
+            _growing[name] = LogPiece.EndOf(await store.ListPiecesAsync(_source, name, cancel)) ?? 0;
         }
 
         if (_growing.GetValueOrDefault(name) is { } sent && Math.Min(final, new FileInfo(path).Length) is var end && sent < end)
@@ -87,7 +91,7 @@ internal sealed class LogShipper(LogStore store, string source)
             );
             var content = new byte[pieces[^1].Length];
             await file.ReadExactlyAsync(content, cancel);
-            await store.PutAsync(source, pieces[^1], content, cancel);
+            await store.PutAsync(_source, pieces[^1], content, cancel);
         } while (file.Position < end);
         return pieces;
     }
@@ -104,7 +108,7 @@ internal sealed class LogShipper(LogStore store, string source)
         {
             foreach (var piece in pieces)
             {
-                await store.DeleteAsync(source, piece, cancel);
+                await store.DeleteAsync(_source, piece, cancel);
             }
 
             _finished!.Remove(name);
@@ -112,7 +116,7 @@ internal sealed class LogShipper(LogStore store, string source)
 
         foreach (var name in _growing.Keys.Where(name => IsReplaced(name) || present.GetValueOrDefault(name, 0) is null || IsExpired(name, null)).ToArray())
         {
-            await store.DeleteFolderAsync(source, name, cancel);
+            await store.DeleteFolderAsync(_source, name, cancel);
             _growing.Remove(name);
         }
     }

@@ -6,7 +6,10 @@ namespace Strongroom.Deployment.Trail;
 /// <summary>Sends this machine's log of calls and the audit logs of its HSMs to the store for backups. One loop uses this class.</summary>
 internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isExpired)
 {
-    private readonly Dictionary<string, LogShipper> _shippers = [];
+    // A snapshot can preserve this process with its memory. Its clock then jumps, and the shippers must ask the store again.
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, (LogShipper Shipper, DateTimeOffset Used)> _shippers = [];
 
     /// <summary>Sends the log up to its newest mark, so the store has only lines that are durable here.</summary>
     public async Task SendCallsAsync(CancellationToken cancel)
@@ -63,7 +66,9 @@ internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isEx
 
     private async Task SendAsync(LogStore store, string source, List<(string, long?)> files, CancellationToken cancel)
     {
-        var shipper = _shippers.Remove(source, out var known) && known.Store.Record == store.Record ? known : new LogShipper(store, source);
+        var isCurrent =
+            _shippers.Remove(source, out var known) && known.Shipper.Store.Record == store.Record && (DateTimeOffset.UtcNow - known.Used).Duration() < MaxPause;
+        var shipper = isCurrent ? known.Shipper : new LogShipper(store, source);
         try
         {
             await shipper.RunAsync(files, isExpired, cancel);
@@ -73,6 +78,6 @@ internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isEx
             // A file got its next form meanwhile. The next round sends that.
         }
 
-        _shippers[source] = shipper;
+        _shippers[source] = (shipper, DateTimeOffset.UtcNow);
     }
 }

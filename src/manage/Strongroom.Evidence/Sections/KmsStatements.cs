@@ -91,6 +91,7 @@ internal static class KmsStatements
         };
         var calls = logs.Where(log => log.Verdict.Break is null)
             .SelectMany(log => search.Read(log.Folder))
+            .Distinct() // The branches of a log begin with the same lines.
             .Select(Parse)
             .OfType<JsonObject>()
             .Where(call => TimeOf(call) is { } at && history.Period.Contains(at))

@@ -20,8 +20,7 @@ public sealed class LogExchangeTests : IDisposable
     public LogExchangeTests()
     {
         _log = new(_folder["own"], long.MaxValue, TimeProvider.System);
-        var signature = new MarkSignature(default, "hsm-a", new AuditHead("cluster", Source, 0, 1, default, DateTimeOffset.UnixEpoch, new byte[1]));
-        _marker = new(_log, (_, _) => Task.FromResult<MarkSignature?>(signature), TimeProvider.System) { Writer = () => ("a", "") };
+        _marker = MarkerOf(_log);
         _store = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
     }
 
@@ -85,13 +84,61 @@ public sealed class LogExchangeTests : IDisposable
         Assert.Contains("is damaged", (await Assert.ThrowsAsync<IOException>(FetchAsync)).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(5, false)]
+    [InlineData(0, true)]
+    [InlineData(5, true)]
+    public async Task Older_disk_neither_continues_nor_replaces_the_stored_log(int calls, bool isCompressed)
+    {
+        await CallAsync();
+        var snapshot = Directory.CreateDirectory(_folder["snapshot"]).FullName;
+        Array.ForEach(Directory.GetFiles(_log.Folder), file => File.Copy(file, Path.Combine(snapshot, Path.GetFileName(file))));
+        await CallAsync();
+        await ExchangeAsync();
+        var stored = Directory.GetFiles(Stored, "*", SearchOption.AllDirectories).ToDictionary(file => file, File.ReadAllBytes);
+
+        using var older = new TrailLog(snapshot, long.MaxValue, TimeProvider.System);
+        var marker = MarkerOf(older);
+        for (var call = 0; call < calls; call++)
+        {
+            await CallAsync(older, marker);
+        }
+
+        if (isCompressed)
+        {
+            older.BeginPart();
+            await CallAsync(older, marker);
+            new TrailKeeping(snapshot, _ => false, _ => { }).Run(long.MaxValue, CancellationToken.None);
+        }
+
+        for (var restart = 0; restart < 2; restart++)
+        {
+            await new LogShipper(_store, Source).RunAsync(LogShipping.FilesOf(snapshot), _ => false, CancellationToken.None);
+        }
+
+        Assert.Equal(stored, Directory.GetFiles(Stored, "*", SearchOption.AllDirectories).ToDictionary(file => file, File.ReadAllBytes));
+        Assert.Equal([Source, $"{Source}.2"], (await _store.ListSourcesAsync(CancellationToken.None)).Order(StringComparer.Ordinal));
+        await new LogFetcher(_store, _folder["copies"]).FetchAsync($"{Source}.2", CancellationToken.None);
+        Assert.Equal(TrailSearch.All.Read(snapshot), TrailSearch.All.Read($"{Copy}.2"));
+    }
+
+    private static TrailMarker MarkerOf(TrailLog log)
+    {
+        var signature = new MarkSignature(default, "hsm-a", new AuditHead("cluster", Source, 0, 1, default, DateTimeOffset.UnixEpoch, new byte[1]));
+        return new(log, (_, _) => Task.FromResult<MarkSignature?>(signature), TimeProvider.System) { Writer = () => ("a", "") };
+    }
+
     private static IEnumerable<string?> NamesIn(string folder) => Directory.GetFiles(folder).Select(Path.GetFileName).Order(StringComparer.Ordinal);
 
-    private Task CallAsync()
+    private Task CallAsync() => CallAsync(_log, _marker);
+
+    private Task CallAsync(TrailLog log, TrailMarker marker)
     {
         var line = Encoding.UTF8.GetBytes($$"""{"call":{{++_calls}},"readOnly":{{(_calls % 2 == 0 ? "true" : "false")}}}""");
-        _log.Append(line, [line.Length]);
-        return _marker.RunAsync(isLast: true, CancellationToken.None);
+        log.Append(line, [line.Length]);
+        return marker.RunAsync(isLast: true, CancellationToken.None);
     }
 
     // A new shipper each time stands for a restart.
