@@ -523,6 +523,12 @@ typedef struct sr_found_key {
     struct { const struct sr_attribute_result *items; size_t count; bool present; } attributes; /* in the order of the request */
 } sr_found_key;
 
+/* A backup in the repository, as its card describes it. */
+typedef struct sr_backup_proof {
+    sr_bytes backup; /* backup-…; only for messages */
+    sr_bytes proof; /* from ProveBackup */
+} sr_backup_proof;
+
 /* A file that is added to a backup. */
 typedef struct sr_backup_file {
     sr_bytes name; /* path in the backup, and below the folder into which it is restored; folders are separated by / */

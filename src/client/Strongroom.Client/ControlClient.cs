@@ -213,6 +213,18 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public async Task<ulong> CountNewKeysAsync(ulong sequence, CancellationToken cancel = default) =>
         (await CallAsync<CountNewKeysRequest, CountNewKeysReply>(new(sequence), cancel, DescribeWithin).ConfigureAwait(false)).Keys;
 
+    /// <summary>Returns the heads of a backup that this HSM has made, for <see cref="CompareBackupsAsync"/>.</summary>
+    public Task<ProveBackupReply> ProveBackupAsync(string path, CancellationToken cancel = default) =>
+        CallAsync<ProveBackupRequest, ProveBackupReply>(new(path), cancel, BackupWithin);
+
+    /// <summary>Reports the newest backups in the repository. The HSM stops if its store lacks the head of an authentic one.</summary>
+    public Task<CompareBackupsReply> CompareBackupsAsync(WireBackupProof[] backups, CancellationToken cancel = default) =>
+        CallAsync<CompareBackupsRequest, CompareBackupsReply>(new(backups), cancel, DescribeWithin);
+
+    /// <summary>Writes a backup of one side of a fork.</summary>
+    public Task<BackupCopyReply> BackupCopyAsync(BackupCopyRequest request, CancellationToken cancel = default) =>
+        CallAsync<BackupCopyRequest, BackupCopyReply>(request, cancel, BackupWithin);
+
     /// <summary>Makes the acceptance of a restored backup begin an epoch after this one.</summary>
     public Task SkipEpochsAsync(ulong last, CancellationToken cancel = default) => CallAsync<SkipEpochsRequest, SkipEpochsReply>(new(last), cancel);
 

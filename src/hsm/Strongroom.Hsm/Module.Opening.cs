@@ -6,6 +6,7 @@ using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.KmsKeys;
 using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 using Strongroom.Store;
@@ -78,6 +79,7 @@ public sealed partial class Module
         {
             string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];
             await EpochStart.CommitAsync(store.Committer, state.Membership, key, members, deleted, cancel);
+            await AcceptedRequests.EndAsync(store.Committer, state, cancel);
             await AcceptedKmsRecords.RestartPeriodsAsync(store.Committer, state, options.Clock.GetUtcNow(), cancel);
         }
 
@@ -146,6 +148,13 @@ public sealed partial class Module
                 : new Cause(Rv.FunctionRejected, $"the cluster's quorum requires approvals from {state.Quorum.Quorum} different admins");
         }
     }
+
+    /// <summary>Reads the cluster's mode from a store that no module uses.</summary>
+    /// <exception cref="StoreException">The store has no cluster that these keys open.</exception>
+    public static async Task<ClusterMode> PeekModeAsync(IStore store, ClusterKeys keys, CancellationToken cancel) =>
+        await SealedStore.PeekAsync(store, keys, CreationRecord.Path, cancel) is [{ Content: { } content }]
+            ? CreationRecord.Read(content).Mode
+            : throw new StoreException("the store has no cluster that this HSM's keys open");
 
     private static async Task<Module> ServeAsync(ModuleOptions options, SealedStore store, ClusterKeys keys, ClusterView state, LiveKeys live)
     {

@@ -228,8 +228,10 @@ public sealed partial class Module : IAsyncDisposable
     /// <summary>Position and hash of the newest commit that this HSM has applied.</summary>
     public (HeadPosition Position, HeadHash Hash) Newest => _store.Newest;
 
-    /// <summary>Returns the commit that this HSM has applied at a position, or null if there is none or the HSM no longer remembers it.</summary>
-    public HeadHash? HashAt(HeadPosition position) => _store.HashAt(position);
+    public HeadId NewestId => _store.NewestId;
+
+    /// <inheritdoc cref="SealedStore.Lacks"/>
+    public bool Lacks(Store.Anchors.WitnessedHead seen) => _store.Lacks(seen);
 
     /// <summary>Number of commits that this HSM has made.</summary>
     public ulong OwnCommits => _store.OwnCommits;

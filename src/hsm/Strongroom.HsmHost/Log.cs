@@ -49,7 +49,7 @@ internal static partial class Log
     [LoggerMessage(1007, LogLevel.Information, "stops: {Cause}")]
     public static partial void Stopping(ILogger logger, string cause);
 
-    [LoggerMessage(1010, LogLevel.Critical, "UNACCEPTED, serves nothing: {Cause} An admin may accept the store: strongroom store accept")]
+    [LoggerMessage(1010, LogLevel.Critical, "UNACCEPTED, serves nothing: {Cause} For the next step, run: strongroom status")]
     public static partial void Unaccepted(ILogger logger, string cause);
 
     [LoggerMessage(1011, LogLevel.Warning, "{Admin} accepted the store as it was at epoch {Epoch}, sequence {Sequence}; epoch {NewEpoch} has begun")]

@@ -60,6 +60,9 @@ internal static partial class Log
     [LoggerMessage(1040, LogLevel.Warning, "{Name} is not started again: it {Cause}")]
     public static partial void EndedForGood(this ILogger log, string name, string cause);
 
+    [LoggerMessage(1044, LogLevel.Warning, "{Job} has failed, and is tried again: {Cause}")]
+    public static partial void ForkStepFailed(this ILogger log, string job, string cause);
+
     [LoggerMessage(1041, LogLevel.Information, "{Step}")]
     public static partial void MachineStep(this ILogger log, string step);
 

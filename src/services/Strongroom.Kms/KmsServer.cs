@@ -306,9 +306,18 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
+        var forks = new ForkWatch(records, known.Machine);
         var sync = Records is null
             ? null
-            : new RecordSync(records, Records, new RightsApproval(fleet, records), known.Machine, time, log)
+            : new RecordSync(
+                records,
+                Records,
+                new RightsApproval(fleet, records),
+                new Withdrawals(Path.Combine(known.Folder, "records")),
+                known.Machine,
+                time,
+                log
+            )
             {
                 Events = Calls is null ? null : new OwnEvents(trail, time),
             };
@@ -316,7 +325,10 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         await using var running = new RunningKms(known, fleet, keys, records, Records, trail, time, log);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         _sync = sync;
-        var working = _loops.RunAsync(ending.Token, [.. running.Loops, ("checking the enrolment", enrolment.RunAsync), .. sync?.Loops ?? []]);
+        var working = _loops.RunAsync(
+            ending.Token,
+            [.. running.Loops, ("checking the enrolment", enrolment.RunAsync), ("looking for a fork", forks.RunAsync), .. sync?.Loops ?? []]
+        );
         Versions.Follow(records.State);
         log.Serves(known.Hsms.ClusterId!, records.State.Keys.Count());
         if (LoggedSecrets.Advise(records.State.Stores) is { } advice)
@@ -329,8 +341,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         try
         {
             if (
-                await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn, running.Rotation.Outdated, _setupChanged.Task).WaitAsync(stop)
-                == records.Stopped
+                await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn, running.Rotation.Outdated, forks.Found, _setupChanged.Task)
+                    .WaitAsync(stop) == records.Stopped
             )
             {
                 var cause = await records.Stopped;
@@ -372,7 +384,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                 anchorKey,
                 known.AnchorCopy,
                 time,
-                stop
+                stop,
+                known.Machine is null ? [] : await known.Machine.ListHeadsAsync(stop)
             );
         }
         catch (StoreException unread) when (unread.Fatal)

@@ -37,8 +37,13 @@ public sealed class SealedStore : IAsyncDisposable
     /// <summary>Position and hash of the newest applied head.</summary>
     public (HeadPosition Position, HeadHash Hash) Newest => _state.Current is var head ? (head.Position, head.Hash) : default;
 
-    /// <summary>Returns the head at a position, or null if this HSM has not seen it or no longer remembers it.</summary>
-    public HeadHash? HashAt(HeadPosition position) => _state.Recent.Find(position);
+    public HeadId NewestId => _state.Current.Id;
+
+    /// <summary>The anchor's head at the start, if admins have given it up.</summary>
+    public HeadId? Abandoned => _state.Abandoned;
+
+    /// <summary>Whether another's head shows a fork. Call <see cref="LookAsync"/> after the head has arrived, because lagging is not a fork.</summary>
+    public bool Lacks(WitnessedHead seen) => _state.Current.Lacks(seen, _state.Recent.Find(seen.Head.Position));
 
     /// <inheritdoc cref="IStore.Members"/>
     public IReadOnlyList<StoreMember> Members => _store.Members;
@@ -82,22 +87,24 @@ public sealed class SealedStore : IAsyncDisposable
     /// </summary>
     /// <param name="accepted">The admins' decision to accept a store that does not match the anchor. The next commit updates the anchor. It
     /// must be in a new epoch, or follow <see cref="SkipPast"/>.</param>
+    /// <param name="others">Heads that other processes or backups had before this call.</param>
     /// <exception cref="StoreDamagedException">The head, the sum or a record was changed.</exception>
-    /// <exception cref="RollbackException">The anchor is newer than the store.</exception>
+    /// <exception cref="RollbackException">The store lacks the anchor's head, or one of the others.</exception>
     public static async Task<SealedStore> OpenAsync(
         IStore store,
         ClusterKeys keys,
         Anchor anchor,
         IRecordConsumer consumer,
         CancellationToken cancel,
-        Acceptance? accepted = null
+        Acceptance? accepted = null,
+        IEnumerable<WitnessedHead>? others = null
     )
     {
         var vault = new RecordVault(keys);
         var state = new VerifiedStore(store, vault, anchor, consumer);
         try
         {
-            await state.OpenAsync(accepted, cancel);
+            await state.OpenAsync(accepted, others ?? [], cancel);
         }
         catch
         {
@@ -116,7 +123,11 @@ public sealed class SealedStore : IAsyncDisposable
     /// sequence of this head is far after the anchor. So all readers whose anchors are in the lost part of the history accept it, and
     /// refuse that part from then on. Call this before any change is made.
     /// </summary>
-    public void SkipPast(HeadPosition anchor) => _state.MinSequence = Math.Max(anchor.Sequence, Position.Sequence) + SkippedSequences;
+    public void SkipPast(HeadPosition anchor)
+    {
+        _state.MinSequence = Math.Max(anchor.Sequence, Position.Sequence) + SkippedSequences;
+        _state.IsAccepting = true;
+    }
 
     /// <summary>Applies all commits that any HSM made before this call. This is a linearizable read.</summary>
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
@@ -167,6 +178,30 @@ public sealed class SealedStore : IAsyncDisposable
             }
             after = page.Next;
         }
+    }
+
+    /// <summary>Reads a store's head without a key. The result is not authenticated, and has no term. Returns the default value if there is no head.</summary>
+    public static async Task<HeadId> PeekHeadAsync(IStore store, CancellationToken cancel)
+    {
+        var page = await store.ReadAsync(new(Head.Path, Limit: 1), cancel);
+        try
+        {
+            return page.Records is [{ Path: Head.Path, Value: var head }]
+                ? new(new(Sealer.EpochOf(head), Sealer.VersionOf(head)), HeadHash.Of(head.Span))
+                : default;
+        }
+        catch (FormatException)
+        {
+            return default; // Opening the store names the damage.
+        }
+    }
+
+    /// <summary>Opens the head of a copy of the store.</summary>
+    /// <exception cref="StoreDamagedException">The head was changed, or belongs to another store.</exception>
+    public static HeadId OpenHead(ClusterKeys keys, ReadOnlyMemory<byte> sealedHead)
+    {
+        using var vault = new RecordVault(keys);
+        return vault.OpenHead(sealedHead, Revision.None).Id;
     }
 
     /// <summary>Opens one record of a copy of the store. The record is authentic, but may be older than the one in the store.</summary>

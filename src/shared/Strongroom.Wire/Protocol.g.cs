@@ -318,6 +318,9 @@ public enum Function : ulong
     AnchorTrail = 240,
     ListTrails = 241,
     AcceptStoreAndWaive = 242,
+    ProveBackup = 243,
+    CompareBackups = 244,
+    BackupCopy = 245,
     ChangeKmsServer = 239,
 }
 
@@ -877,6 +880,31 @@ public readonly record struct WireFoundKey(ulong Handle, WireAttributeResult[] A
         writer.WriteStartArray(FieldCount);
         Fields.Write(writer, Handle);
         Fields.WriteList(writer, Attributes, static (w, item) => item.Write(w));
+        writer.WriteEndArray();
+    }
+}
+
+/// <summary>A backup in the repository, as its card describes it.</summary>
+/// <param name="Backup">backup-…; only for messages</param>
+/// <param name="Proof">from ProveBackup</param>
+public readonly record struct WireBackupProof(string Backup, ReadOnlyMemory<byte> Proof)
+{
+    public const int FieldCount = 2;
+
+    public static WireBackupProof Read(CborReader reader)
+    {
+        Fields.Start(reader, FieldCount, "WireBackupProof");
+        var @backup = Fields.Text(reader, 64, "WireBackupProof.Backup");
+        var @proof = Fields.Bytes(reader, 512, "WireBackupProof.Proof");
+        reader.ReadEndArray();
+        return new WireBackupProof(@backup, @proof);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        writer.WriteStartArray(FieldCount);
+        Fields.Write(writer, Backup);
+        Fields.Write(writer, Proof);
         writer.WriteEndArray();
     }
 }
@@ -9660,6 +9688,144 @@ public readonly record struct AcceptStoreAndWaiveReply(ulong Epoch, ulong Sequen
         Fields.Write(writer, Epoch);
         Fields.Write(writer, Sequence);
         Fields.Write(writer, NewEpoch);
+    }
+}
+
+/// <summary>Returns the heads of a backup that this HSM has made, in a form that every HSM of the cluster can authenticate.</summary>
+/// <param name="Path">absolute</param>
+public readonly record struct ProveBackupRequest(string Path) : IWireRequest<ProveBackupRequest, ProveBackupReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ProveBackupRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ProveBackupRequest, ProveBackupReply>.Function => Function.ProveBackup;
+
+    public static ProveBackupRequest Read(CborReader reader)
+    {
+        var @path = Fields.Text(reader, 4096, "ProveBackupRequest.Path");
+        return new ProveBackupRequest(@path);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Path);
+    }
+}
+
+/// <summary>Answers ProveBackup.</summary>
+/// <param name="Proof">for CompareBackups</param>
+public readonly record struct ProveBackupReply(ReadOnlyMemory<byte> Proof) : IWireFields<ProveBackupReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ProveBackupReply>.Count => FieldCount;
+
+    public static ProveBackupReply Read(CborReader reader)
+    {
+        var @proof = Fields.Bytes(reader, 512, "ProveBackupReply.Proof");
+        return new ProveBackupReply(@proof);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Proof);
+    }
+}
+
+/// <summary>Reports the newest backups in the repository, also to a sealed HSM. The HSM does not serve a store that lacks the head of an authentic backup of the present epoch. It ignores all others.</summary>
+/// <param name="Backups">replaces the last report</param>
+public readonly record struct CompareBackupsRequest(WireBackupProof[] Backups) : IWireRequest<CompareBackupsRequest, CompareBackupsReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<CompareBackupsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<CompareBackupsRequest, CompareBackupsReply>.Function => Function.CompareBackups;
+
+    public static CompareBackupsRequest Read(CborReader reader)
+    {
+        var @backups = Fields.List(reader, 32, WireBackupProof.Read, "CompareBackupsRequest.Backups");
+        return new CompareBackupsRequest(@backups);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.WriteList(writer, Backups, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Answers CompareBackups.</summary>
+/// <param name="Epoch">epoch of the store's head; 0 if the HSM can't compare yet</param>
+/// <param name="Sequence">sequence of that head</param>
+/// <param name="KmsHeads">the KMS's heads in the backups that count, one in each line</param>
+public readonly record struct CompareBackupsReply(ulong Epoch, ulong Sequence, string KmsHeads) : IWireFields<CompareBackupsReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<CompareBackupsReply>.Count => FieldCount;
+
+    public static CompareBackupsReply Read(CborReader reader)
+    {
+        var @epoch = Fields.UInt(reader);
+        var @sequence = Fields.UInt(reader);
+        var @kmsHeads = Fields.Text(reader, 8192, "CompareBackupsReply.KmsHeads");
+        return new CompareBackupsReply(@epoch, @sequence, @kmsHeads);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Epoch);
+        Fields.Write(writer, Sequence);
+        Fields.Write(writer, KmsHeads);
+    }
+}
+
+/// <summary>Like BackupWithKms, but saves one side of a fork instead of the store that the HSM serves. Also works while the HSM is unaccepted.</summary>
+/// <param name="Path">absolute; nothing is overwritten</param>
+/// <param name="Store">location of the cluster's records, in the form in which hsm.json names a store</param>
+/// <param name="KmsStore">as for BackupWithKms; empty if there is no KMS</param>
+/// <param name="Files">as for BackupWithKms</param>
+public readonly record struct BackupCopyRequest(string Path, string Store, string KmsStore, WireBackupFile[] Files) : IWireRequest<BackupCopyRequest, BackupCopyReply>
+{
+    public const int FieldCount = 4;
+
+    static int IWireFields<BackupCopyRequest>.Count => FieldCount;
+
+    static Function IWireRequest<BackupCopyRequest, BackupCopyReply>.Function => Function.BackupCopy;
+
+    public static BackupCopyRequest Read(CborReader reader)
+    {
+        var @path = Fields.Text(reader, 4096, "BackupCopyRequest.Path");
+        var @store = Fields.Text(reader, 4096, "BackupCopyRequest.Store");
+        var @kmsStore = Fields.Text(reader, 4096, "BackupCopyRequest.KmsStore");
+        var @files = Fields.List(reader, 64, WireBackupFile.Read, "BackupCopyRequest.Files");
+        return new BackupCopyRequest(@path, @store, @kmsStore, @files);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Path);
+        Fields.Write(writer, Store);
+        Fields.Write(writer, KmsStore);
+        Fields.WriteList(writer, Files, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Answers BackupCopy.</summary>
+public readonly record struct BackupCopyReply() : IWireFields<BackupCopyReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<BackupCopyReply>.Count => FieldCount;
+
+    public static BackupCopyReply Read(CborReader reader)
+    {
+        return new BackupCopyReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
     }
 }
 

@@ -20,6 +20,8 @@ public sealed partial class FileWriterTests
         // Copies of records, and anchors.
         "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles RegionStoreChange SettingFile",
         "MachineList SettingMerge WholeFileSetting",
+        // This machine's copies of the store, and what it knows of a fork.
+        "ForkReport ForkSides MemberData RepositoryCheck Withdrawals",
         // Backups, and the steps of a restore.
         "BackupPosition BegunRestore ExpiryRequest FailedBackupTest FolderRegionStore FormerStores KmsInBackups LocalBackupFiles ManualBackups",
         "MachineRecovery NewestBackup RootKeyCopies SettingsInBackups StoreRestore StoreRound StoresInBackups Transfers TrialHsm",

@@ -73,6 +73,7 @@ public sealed partial class FolderOrderTests
             "Backups/Creation",
             "SystemdDropIns",
             "Machines",
+            "Forks",
             "LoadBalancer",
             "Status",
             "ServerChanges",

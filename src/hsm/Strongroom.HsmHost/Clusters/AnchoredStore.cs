@@ -65,19 +65,20 @@ internal static class AnchoredStore
     }
 
     /// <summary>Opens and verifies the cluster's store.</summary>
-    /// <param name="prepare">Called with the store and this HSM's anchor before the store is read.</param>
+    /// <param name="prepare">Called with the store and this HSM's anchor before the store is read. Returns other heads that the store must contain.</param>
     public static async Task<SealedStore> OpenAsync(
         StateDirectory state,
         RootKey root,
         ClusterIdentity identity,
         IRecordConsumer consumer,
         Acceptance? accepted,
-        Func<IStore, Anchor, Task> prepare,
+        Func<IStore, Anchor, Task<WitnessedHead[]>> prepare,
         CancellationToken cancel
     )
     {
         var anchor = OpenAnchor(state, root, identity.Cluster);
         IStore store;
+        WitnessedHead[] others;
         try
         {
             store = await new StoreLocation(state).OpenAsync(cancel);
@@ -103,7 +104,7 @@ internal static class AnchoredStore
                 state.Remove(Files.HsmPlace.RecoveryFileName);
             }
 
-            await prepare(store, anchor);
+            others = await prepare(store, anchor);
         }
         catch
         {
@@ -112,7 +113,7 @@ internal static class AnchoredStore
             throw;
         }
 
-        return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel, accepted);
+        return await SealedStore.OpenAsync(store, identity.Keys, anchor, consumer, cancel, accepted, others);
     }
 
     // Nothing was written yet, so the HSM only refuses the request, which can be repeated.

@@ -4,11 +4,13 @@ using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Membership;
 using Strongroom.HsmHost.AuditForwarding;
+using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.Membership;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;
+using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.HsmHost.Clusters;
@@ -49,7 +51,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
 
     /// <summary>Opens an existing cluster. All records are read and verified against the head and the anchor.</summary>
     /// <exception cref="StoreException">The store is not what this HSM remembers, or it can't be read.</exception>
-    public async Task<OpenCluster> OpenAsync(CancellationToken cancel)
+    public async Task<OpenCluster> OpenAsync(ReportedBackups backups, CancellationToken cancel)
     {
         var acceptance = new StoreAcceptance(state, root);
         for (var attempt = 1; ; attempt++)
@@ -58,7 +60,7 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             var identity = ClusterIdentity.Open(state, root);
             try
             {
-                return await TryOpenAsync(identity, decision, cancel);
+                return await TryOpenAsync(identity, decision, backups, cancel);
             }
             catch (UnacceptedStoreException) when (decision is not null)
             {
@@ -84,14 +86,22 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
         }
     }
 
-    private async Task<OpenCluster> TryOpenAsync(ClusterIdentity identity, StoreAcceptance.Decision? decision, CancellationToken cancel)
+    private async Task<OpenCluster> TryOpenAsync(
+        ClusterIdentity identity,
+        StoreAcceptance.Decision? decision,
+        ReportedBackups backups,
+        CancellationToken cancel
+    )
     {
         SealedStore? opened = null;
         Module? module = null;
         SecretBuffer? epochKey = null;
+        var forkFiles = new ForkFiles(state.Path);
+        var witnesses = new Witnesses(state, root, hardware, identity);
         try
         {
             module = await Module.OpenAsync(Options(identity), OpenKnownAsync, identity.Keys, cancel, BeginEpoch);
+            forkFiles.NoteOpened(opened!);
             if (module.Mode != ClusterMode.Fips && state.Hsm.Fips is not null)
             {
                 throw new StateException($"{OnlyForFipsMode}. Remove \"fips\" from {state.File(StateDirectory.HsmFileName)}");
@@ -154,8 +164,14 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             }
 
             epochKey = SecretBuffer.Random(ClusterKeys.KeyLength);
-            var epoch =
-                new[] { identity.Keys.CurrentEpoch, StoreAcceptance.LastEpochBefore(accepted), new StoreAcceptance(state, root).LastSkippedEpoch }.Max() + 1;
+            ulong[] used =
+            [
+                identity.Keys.CurrentEpoch,
+                StoreAcceptance.LastEpochBefore(accepted),
+                new StoreAcceptance(state, root).LastSkippedEpoch,
+                .. witnesses.Remembered.Select(seen => Math.Min(seen.Head.Position.Epoch, StoreAcceptance.MaxSkippedEpoch)),
+            ];
+            var epoch = used.Max() + 1;
             identity.Keys.Add(epoch, SecretBuffer.CopyOf(epochKey.Span));
 
             // A backup contains the HSMs that were members at that time, but none of them has the restored store. So this HSM is the only
@@ -170,44 +186,32 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             return (new EpochKeys(state, root, hardware, identity).Write(epoch, epochKey.Span, members, endsTickets: removesHsms), members);
         }
 
-        async Task<SealedStore> OpenKnownAsync(IRecordConsumer consumer, CancellationToken token) =>
-            opened = await AnchoredStore.OpenAsync(
-                state,
-                root,
-                identity,
-                consumer,
-                decision?.Accepted,
-                async (store, anchor) =>
-                {
-                    await new EpochKeys(state, root, hardware, identity).CatchUpAsync(store, token);
-
-                    // If admins have accepted the store, their decision applies, even if other HSMs have seen newer records.
-                    if (decision is null)
-                    {
-                        await LearnFromOthersAsync(identity, store, anchor, token);
-                    }
-                },
-                token
-            );
-    }
-
-    // Asks the other HSMs for the newest head that they have seen, because they may have served while this HSM was down. If the store does
-    // not contain this head, it is an older copy or another store.
-    private async Task LearnFromOthersAsync(ClusterIdentity identity, IStore store, Anchor anchor, CancellationToken cancel)
-    {
-        var stored = await StoredMembership.ReadAsync(store, identity.Keys, cancel);
-        if (stored.Certificate is not { Certificate.Length: > 0 } certificate)
+        async Task<SealedStore> OpenKnownAsync(IRecordConsumer consumer, CancellationToken token)
         {
-            return;
-        }
+            HeadId own = default;
+            try
+            {
+                return opened = await AnchoredStore.OpenAsync(state, root, identity, consumer, decision?.Accepted, PrepareAsync, token);
+            }
+            catch (RollbackException fork)
+            {
+                forkFiles.NoteMissing(fork.Missing);
+                throw;
+            }
+            catch (StoreDamagedException) when (own.IsOfCommit && decision is null)
+            {
+                await witnesses.ReportAsync(own, token);
+                throw;
+            }
 
-        var question = new HeadQuestion(state.Hsm.Hsm, hardware, identity);
-        var others = new KnownMembers(state, root)
-            .Trusted(identity.Cluster.Value, hardware.PublicKey, stored.Members)
-            .Values.Where(member => member.Hsm != state.Hsm.Hsm);
-        foreach (var seen in (await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, default, default, cancel)))).OfType<SeenHead>())
-        {
-            anchor.Learn(seen.Position, seen.Hash, seen.From);
+            async Task<WitnessedHead[]> PrepareAsync(IStore store, Anchor anchor)
+            {
+                own = anchor.Newest;
+                await new EpochKeys(state, root, hardware, identity).CatchUpAsync(store, token);
+
+                // If admins have accepted the store, their decision applies, even if other HSMs have seen newer records since.
+                return decision is null ? await witnesses.CollectAsync(store, own, backups, token) : witnesses.Remembered;
+            }
         }
     }
 

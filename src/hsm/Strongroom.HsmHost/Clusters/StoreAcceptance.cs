@@ -44,7 +44,16 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
     {
         using var identity = ClusterIdentity.Open(state, root);
         return await Module.ProveAdminsAsync(
-            (consumer, token) => AnchoredStore.OpenAsync(state, root, identity, consumer, asked, (_, _) => Task.CompletedTask, token),
+            (consumer, token) =>
+                AnchoredStore.OpenAsync(
+                    state,
+                    root,
+                    identity,
+                    consumer,
+                    asked,
+                    (_, _) => Task.FromResult(Array.FindAll(new ForkFiles(state.Path).Missing, seen => !seen.IsOwn)),
+                    token
+                ),
             credentials,
             asked.Statement(identity.Cluster) + (waivesFipsProvider ? ", and waive the FIPS provider" : ""),
             clock,

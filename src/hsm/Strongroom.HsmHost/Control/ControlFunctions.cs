@@ -161,6 +161,9 @@ internal static class ControlFunctions
         Of<CountNewKeysRequest, CountNewKeysReply>(
             (hsm, request, _) => Task.FromResult<Outcome<CountNewKeysReply>>(new CountNewKeysReply(hsm.Backups.CountNewKeys(request.Sequence)))
         ),
+        Of<ProveBackupRequest, ProveBackupReply>(async (hsm, request, cancel) => new ProveBackupReply(await hsm.Forks.ProveAsync(request.Path, cancel))),
+        Of<CompareBackupsRequest, CompareBackupsReply>(async (hsm, request, cancel) => await hsm.Forks.CompareAsync(request.Backups, cancel)),
+        Of<BackupCopyRequest, BackupCopyReply>(async (hsm, request, cancel) => await hsm.Forks.BackUpCopyAsync(request, cancel)),
         Of<SkipEpochsRequest, SkipEpochsReply>(
             async (hsm, request, cancel) =>
             {

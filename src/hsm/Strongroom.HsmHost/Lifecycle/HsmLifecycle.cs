@@ -61,6 +61,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         Acceptance = new AcceptanceSteps(state, _running, guesses, _steps, clock, _logger);
         SharedRecords = new SharedRecordFunctions(_running);
         Trails = new TrailFunctions(_running);
+        Forks = new ForkSteps(state, _running, _trust, _steps, clock);
     }
 
     public UnsealingSteps Unsealing { get; }
@@ -74,6 +75,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     public SharedRecordFunctions SharedRecords { get; }
 
     public TrailFunctions Trails { get; }
+
+    public ForkSteps Forks { get; }
 
     /// <summary>Completes with the reason when the HSM has failed permanently.</summary>
     public Task<string> Failed => _steps.Failed;
@@ -195,7 +198,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     {
         var vouching = new Vouching(_running.Identity!, cluster.Identity, cluster.Module, _clock, _running.Service!.PresentCertificate);
         var lost = new KnownMembers(_state, root).ReadLost();
-        var recovery = new RecoveryNotice(cluster.Identity.Cluster.Value, cluster.Module, cluster.Anchor, _steps.Fail);
+        var guard = new ForkGuard(_state, cluster.Module, _steps.Fail);
+        var recovery = new RecoveryNotice(cluster.Identity.Cluster.Value, cluster.Module, cluster.Anchor, guard);
         var heads = new HeadComparison(
             _state.Hsm.Hsm,
             _running.Identity!,
@@ -205,7 +209,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             cancel => lost.Count > 0 ? recovery.PublishAsync(_state.Hsm.Hsm, _running.Identity!, cancel) : Task.CompletedTask,
             new StoreLocation(_state).Folder is null,
             _clock,
-            _steps.Fail,
+            guard,
             _logger
         );
         return new ServingHsm(

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
+using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Protocol;
 using Strongroom.Store.Anchors;
@@ -35,6 +36,8 @@ internal sealed class RunningHsm(
     private volatile OpenCluster? _cluster;
     private volatile Acceptance? _unaccepted;
     private volatile ClusterService? _service;
+
+    public ReportedBackups Backups { get; } = new(state, clock);
 
     public RootKey? Root => _root;
     public HardwareIdentity? Identity => _identity;
@@ -128,7 +131,7 @@ internal sealed class RunningHsm(
         OpenCluster cluster;
         try
         {
-            cluster = await new ClusterOpener(state, root, _identity!, clock, logger).OpenAsync(cancel);
+            cluster = await new ClusterOpener(state, root, _identity!, clock, logger).OpenAsync(Backups, cancel);
         }
         catch (UnacceptedStoreException e) when (e.Acceptable is { } acceptable)
         {
@@ -206,9 +209,13 @@ internal sealed class RunningHsm(
 
     public void WaitForAcceptance(Acceptance acceptable, string cause, RootKey root)
     {
+        if (_unaccepted?.Anchor != acceptable.Anchor || _unaccepted.Damaged != acceptable.Damaged)
+        {
+            Log.Unaccepted(logger, cause);
+        }
+
         WaitsFor = StepRunner.Shorten(cause);
         _unaccepted = acceptable;
-        Log.Unaccepted(logger, cause);
         _ = FollowAcceptanceAsync(acceptable, root);
     }
 
@@ -225,6 +232,16 @@ internal sealed class RunningHsm(
         return true;
     }
 
+    // In a fork between machines, the store is checked again. That tells members that have started since, and keeps the admins' question current.
+    private async Task LookAgainAsync(Acceptance asked, RootKey root)
+    {
+        var isFork = asked is { Damaged: "", IsOfDisk: false } && new StoreLocation(state).Folder is null && new ForkFiles(state.Path).Missing is not [];
+        if (!await TryFollowAsync(root, CancellationToken.None) && isFork)
+        {
+            await OpenClusterAsync(root, CancellationToken.None);
+        }
+    }
+
     // The admins decide only once, on any HSM of the cluster. This begins a new epoch. The other HSMs detect it in the store and continue.
     private async Task FollowAcceptanceAsync(Acceptance asked, RootKey root)
     {
@@ -234,7 +251,7 @@ internal sealed class RunningHsm(
             try
             {
                 await steps.RunAsync(
-                    async () => _ = ReferenceEquals(_unaccepted, asked) && !steps.AreOver && await TryFollowAsync(root, CancellationToken.None),
+                    () => ReferenceEquals(_unaccepted, asked) && !steps.AreOver ? LookAgainAsync(asked, root) : Task.CompletedTask,
                     CancellationToken.None
                 );
             }

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm;
 using Strongroom.Hsm.Membership;
-using Strongroom.Store;
+using Strongroom.Store.Anchors;
 
 namespace Strongroom.HsmHost.Membership;
 
@@ -9,7 +9,7 @@ namespace Strongroom.HsmHost.Membership;
 /// Checks whether all HSMs of the cluster use the same store. If there are two copies of a store, each is consistent in itself. So HSMs can
 /// detect this only by comparing what they have read.
 /// An HSM that has written to the store asks the other HSMs soon afterwards, but at most every ten seconds. With etcd, it also asks
-/// every 30 seconds, because the others may have recovered the cluster without it. If HSMs detect that the store is forked, they stop.
+/// every 30 seconds, because the others may have recovered the cluster without it. An HSM whose store lacks a commit stops.
 /// </summary>
 internal sealed class HeadComparison : IAsyncDisposable
 {
@@ -26,7 +26,7 @@ internal sealed class HeadComparison : IAsyncDisposable
     private readonly Module _module;
     private readonly TimeProvider _clock;
     private readonly IReadOnlyDictionary<string, byte[]> _lost;
-    private readonly Action<Exception> _fail;
+    private readonly ForkGuard _guard;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task _comparing;
 
@@ -36,7 +36,6 @@ internal sealed class HeadComparison : IAsyncDisposable
     /// <param name="announce">Tells the clients of a recovery. It runs before each comparison.</param>
     /// <param name="isShared">Whether HSMs of other machines can use the store.</param>
     /// <param name="clock">The clock for the pauses.</param>
-    /// <param name="fail">Stops this HSM. The argument is the reason.</param>
     /// <param name="logger">The log for comparisons that failed.</param>
     public HeadComparison(
         string hsm,
@@ -47,11 +46,11 @@ internal sealed class HeadComparison : IAsyncDisposable
         Func<CancellationToken, Task> announce,
         bool isShared,
         TimeProvider clock,
-        Action<Exception> fail,
+        ForkGuard guard,
         ILogger logger
     )
     {
-        (_hsm, _identity, _cluster, _module, _clock, _fail, _lost) = (hsm, identity, cluster, module, clock, fail, lost);
+        (_hsm, _identity, _cluster, _module, _clock, _guard, _lost) = (hsm, identity, cluster, module, clock, guard, lost);
         var began = clock.GetTimestamp();
         _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits + Periods(), AnnounceAndCompareAsync, logger, clock, _stopping.Token));
 
@@ -79,12 +78,11 @@ internal sealed class HeadComparison : IAsyncDisposable
             throw new IdentityException("the store can't be read now");
         }
 
-        var fork = FindFork(asked);
-        var (position, hash) = _module.Newest;
-        var answer = new SeenHead(_cluster.Cluster.Value, _hsm, asked.From, asked.Nonce, position, hash, LacksOther: fork is not null).Write(_identity);
-        if (fork is not null && KeyOf(asked.From) is not null)
+        var seen = new WitnessedHead(asked.From, asked.Head);
+        var answer = new SeenHead(_cluster.Cluster.Value, _hsm, asked.From, asked.Nonce, _module.NewestId, _module.Lacks(seen)).Write(_identity);
+        if (KeyOf(asked.From) is not null)
         {
-            _fail(fork);
+            _guard.Check(seen);
         }
 
         return answer;
@@ -140,10 +138,9 @@ internal sealed class HeadComparison : IAsyncDisposable
     // Returns whether the other HSM answered.
     private async Task<bool> CompareAsync(Member peer)
     {
-        var (position, hash) = _module.Newest;
         if (
             _module.Membership.Certificate is not { } certificate
-            || await new HeadQuestion(_hsm, _identity, _cluster).AskAsync(peer, certificate, position, hash, _stopping.Token) is not { } answer
+            || await new HeadQuestion(_hsm, _identity, _cluster).AskAsync(peer, certificate, _module.NewestId, _stopping.Token) is not { } answer
         )
         {
             return false;
@@ -151,30 +148,13 @@ internal sealed class HeadComparison : IAsyncDisposable
 
         // This HSM may just be behind, so it must read the store before it decides.
         var isRead = await _module.FindStoreTroubleAsync(_stopping.Token) is null;
-        if (
-            (
-                answer.LacksOther ? Fork(peer.Hsm, $"it does not find there what {_hsm} has seen at {position}")
-                : isRead ? FindFork(answer)
-                : null
-            ) is
-            { } fork
-        )
+        if (isRead && KeyOf(peer.Hsm) is not null)
         {
-            _fail(fork);
+            _guard.Check(new(peer.Hsm, answer.Head));
         }
 
         return isRead;
     }
-
-    private StoreException? FindFork(SeenHead seen) =>
-        _module.Newest.Position < seen.Position ? Fork(seen.From, $"it has seen {seen.Position}, and the store of {_hsm} ends at {_module.Newest.Position}")
-        : _module.HashAt(seen.Position) is { } own && own != seen.Hash ? Fork(seen.From, $"at {seen.Position} it has seen another commit than {_hsm}")
-        : null;
-
-    private static StoreException Fork(string peer, string difference) =>
-        new(
-            $"The cluster's store is forked: {peer} uses another copy of it ({difference}). Stop all HSMs, point them to the copy that you want to keep, and start them again"
-        );
 
     private ReadOnlyMemory<byte>? KeyOf(string hsm) =>
         _module.Membership.Members.Where(member => member.Hsm == hsm).Select(member => (ReadOnlyMemory<byte>?)member.IdentityKey).FirstOrDefault();

@@ -18,14 +18,13 @@ internal sealed class HeadQuestion(string hsm, HardwareIdentity identity, Cluste
 
     /// <summary>Asks the other HSM once.</summary>
     /// <param name="certificate">The cluster's certificate, by which this HSM recognises the other one.</param>
-    /// <param name="position">The position of the newest head that this HSM has seen. The default value if it has not read the store
-    /// yet.</param>
+    /// <param name="head">The newest head that this HSM has seen. The other HSM stops if its store lacks it.</param>
     /// <returns>The answer. Null if the HSM does not answer, or if another program answers at its address.</returns>
-    public async Task<SeenHead?> AskAsync(Member peer, ClusterCertificate certificate, HeadPosition position, HeadHash hash, CancellationToken cancel)
+    public async Task<SeenHead?> AskAsync(Member peer, ClusterCertificate certificate, HeadId head, CancellationToken cancel)
     {
         var nonce = new byte[SeenHead.NonceLength];
         RandomSource.Fill(nonce);
-        var question = new SeenHead(cluster.Cluster.Value, hsm, peer.Hsm, nonce, position, hash, LacksOther: false).Write(identity);
+        var question = new SeenHead(cluster.Cluster.Value, hsm, peer.Hsm, nonce, head, LacksOther: false).Write(identity);
         try
         {
             using var known = Pem.OneCertificate(certificate.Certificate, "the cluster's certificate");

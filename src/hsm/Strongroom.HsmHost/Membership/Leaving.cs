@@ -33,9 +33,8 @@ internal sealed class Leaving(string hsm, HardwareIdentity identity, ClusterIden
             return false;
         }
 
-        var (position, hash) = module.Newest;
         var question = new HeadQuestion(hsm, identity, cluster);
-        var answers = await Task.WhenAll(staying.Select(member => question.AskAsync(member, certificate, position, hash, cancel)));
+        var answers = await Task.WhenAll(staying.Select(member => question.AskAsync(member, certificate, module.NewestId, cancel)));
         return answers.Any(answer => answer is { LacksOther: false });
     }
 }

@@ -10,7 +10,7 @@ namespace Strongroom.HsmHost.Membership;
 /// Stops lost HSMs that return but can't reach the recovered cluster. The recovered HSM signs <c>[cluster, its id, epoch]</c>, and all HSMs put that
 /// notice in front of their tickets: <c>0xFE, its length, the notice, the sealed ticket</c>. Clients of every release show their ticket to each HSM.
 /// </summary>
-internal sealed class RecoveryNotice(string cluster, Module module, Anchor anchor, Action<Exception> fail)
+internal sealed class RecoveryNotice(string cluster, Module module, Anchor anchor, ForkGuard guard)
 {
     private const string Record = "recovery-notice";
     private const string Kind = "recovery";
@@ -71,7 +71,10 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
             }
             finally
             {
-                fail(new StoreException($"{survivor} has recovered {cluster} without this HSM, as a client's ticket proves. Erase this machine"));
+                guard.Stop(
+                    new(survivor, new(new(epoch, 0), default)),
+                    $"{survivor} has recovered {cluster} without this HSM, as a client's ticket proves. Erase this machine"
+                );
             }
         }
     }

@@ -5,15 +5,15 @@ namespace Strongroom.HsmHost.Membership;
 
 /// <summary>
 /// The newest head of the store that an HSM has seen, in a message to another HSM: <c>[1, cluster, from, to, nonce, epoch, sequence, head's
-/// hash, whether it lacks the asking HSM's head]</c>, signed with its hardware identity.
+/// hash, whether it lacks the asking HSM's head]</c>, and then the head's term. It is signed with the HSM's hardware identity.
 /// </summary>
 /// <param name="Cluster">The cluster's id, cluster-….</param>
 /// <param name="From">The id of the HSM that sends the message.</param>
 /// <param name="To">The id of the HSM that receives the message.</param>
 /// <param name="Nonce">A random value from the question, which the answer repeats.</param>
-/// <param name="Position">The position of the head. Epoch 0 and sequence 0 if the HSM has not read the store yet.</param>
+/// <param name="Head">The default value if the HSM has not seen a commit yet.</param>
 /// <param name="LacksOther">Only in an answer: whether the answering HSM's store does not contain the head in the question.</param>
-internal sealed record SeenHead(string Cluster, string From, string To, ReadOnlyMemory<byte> Nonce, HeadPosition Position, HeadHash Hash, bool LacksOther)
+internal sealed record SeenHead(string Cluster, string From, string To, ReadOnlyMemory<byte> Nonce, HeadId Head, bool LacksOther)
 {
     public const int NonceLength = 16;
 
@@ -24,7 +24,7 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
     public byte[] Write(HardwareIdentity identity)
     {
         var hash = new byte[HeadHash.Length];
-        Hash.Write(hash);
+        Head.Hash.Write(hash);
         var writer = new CborWriter(CborConformanceMode.Canonical);
         writer.WriteStartArray(Fields);
         writer.WriteInt32(Format);
@@ -32,12 +32,12 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
         writer.WriteTextString(From);
         writer.WriteTextString(To);
         writer.WriteByteString(Nonce.Span);
-        writer.WriteUInt64(Position.Epoch);
-        writer.WriteUInt64(Position.Sequence);
+        writer.WriteUInt64(Head.Position.Epoch);
+        writer.WriteUInt64(Head.Position.Sequence);
         writer.WriteByteString(hash);
         writer.WriteBoolean(LacksOther);
         writer.WriteEndArray();
-        return SignedStatement.Write(identity, Kind, writer.Encode());
+        return SignedStatement.Write(identity, Kind, Head.AppendTermTo(writer.Encode()));
     }
 
     /// <summary>Reads a message, and checks that a member sent it to this HSM.</summary>
@@ -62,10 +62,10 @@ internal sealed record SeenHead(string Cluster, string From, string To, ReadOnly
                 reader.ReadTextString(),
                 reader.ReadTextString(),
                 reader.ReadByteString(),
-                new HeadPosition(reader.ReadUInt64(), reader.ReadUInt64()),
-                ReadHash(reader.ReadByteString()),
+                new HeadId(new(reader.ReadUInt64(), reader.ReadUInt64()), ReadHash(reader.ReadByteString())),
                 reader.ReadBoolean()
             );
+            head = head with { Head = head.Head with { Term = HeadId.ReadTerm(content.AsSpan(^reader.BytesRemaining)) } };
             SignedStatement.Require(
                 (keyOf(head.From) ?? throw new IdentityException($"{head.From} is not an HSM of {cluster}")).Span,
                 Kind,

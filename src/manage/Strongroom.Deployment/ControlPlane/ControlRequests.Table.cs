@@ -36,12 +36,15 @@ public static class ControlRequests
     /// <summary>Takes a cluster's id. Returns the zones of the HSMs that serve, and whether the cluster is active. Returns null if there is no such cluster.</summary>
     public static ControlRequest<string, ClusterZones?> DescribeCluster { get; } = new(nameof(DescribeCluster));
 
-    /// <summary>The KMS server sends this at each start, before the next four.</summary>
+    /// <summary>The KMS server sends this at each start, before the next five.</summary>
     public static ControlRequest<string, KmsPlace> PlaceKms { get; } = new(nameof(PlaceKms));
 
     public static ControlRequest<string, bool> HasOtherMachines { get; } = new(nameof(HasOtherMachines));
 
     public static ControlRequest<string, string[]?> ListKmsServers { get; } = new(nameof(ListKmsServers));
+
+    /// <summary>Returns the heads that the KMS's records must contain.</summary>
+    public static ControlRequest<string, string[]> ListKmsHeads { get; } = new(nameof(ListKmsHeads));
 
     public static ControlRequest<string, string?> BackUpBeforeImport { get; } = new(nameof(BackUpBeforeImport));
 

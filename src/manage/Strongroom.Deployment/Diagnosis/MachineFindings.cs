@@ -17,6 +17,11 @@ public static class MachineFindings
             };
         }
 
+        foreach (var fork in status.Forks)
+        {
+            yield return new(fork.Text, string.Join('\n', fork.Steps), IsFault: true) { Summary = "The store lacks acknowledged changes." };
+        }
+
         if (status.IsEtcdAtRisk)
         {
             yield return new("one more failure of a member stops etcd", "Run three members: docs/operate/etcd.md")
@@ -25,7 +30,8 @@ public static class MachineFindings
             };
         }
 
-        if (status.Machines is not { } all)
+        // During a fork, the usual advice could remove the only machine that has all keys.
+        if (status.Machines is not { } all || status.Forks is not [])
         {
             yield break;
         }

@@ -22,7 +22,13 @@ public static class MemberProgram
     internal static IEnumerable<ChildProgram> Wanted(Layout layout, DeploymentRecord deployment) =>
         from cluster in deployment.Clusters
         where cluster.Member is { Peers: not null, Transfer: null }
-        select Of(new MemberFiles(layout, cluster.Id), cluster.Member!, isNew: false);
+        let files = new MemberFiles(layout, cluster.Id)
+        let data = new MemberData(files, cluster.Member!.Store)
+        where !data.IsSuspended
+        select Of(files, cluster.Member!, isNew: false) with
+        {
+            Prepare = data.CopyAtStartAsync,
+        };
 
     /// <summary>Programs that only serve to find and end the members whose data is in DIR.</summary>
     internal static IEnumerable<ChildProgram> In(Layout layout) =>
@@ -34,13 +40,10 @@ public static class MemberProgram
     internal static ChildProgram Of(MemberFiles files, ManagedMember member, bool isNew)
     {
         var (client, peer, data) = ($"https://{ClientAddress(member.Address)}", PeerUrl(member.Address), files.DataOf(member.Store));
-        string[] tls = ["client-cert-auth", $"trusted-ca-file={files.Trusted}", $"cert-file={files.Certificate}", $"key-file={files.Key}"];
+
         string[] options =
         [
             $"name={member.Name}",
-            "logger=zap",
-            "log-outputs=stderr",
-            "log-level=warn",
             $"listen-client-urls={client}",
             $"advertise-client-urls={client}",
             $"listen-peer-urls={peer}",
@@ -51,15 +54,40 @@ public static class MemberProgram
             "pre-vote",
             string.Create(CultureInfo.InvariantCulture, $"heartbeat-interval={member.ElectionTimeoutMs / 10}"),
             string.Create(CultureInfo.InvariantCulture, $"election-timeout={member.ElectionTimeoutMs}"),
-            string.Create(CultureInfo.InvariantCulture, $"quota-backend-bytes={QuotaBytes}"),
-            .. tls,
-            .. tls.Select(option => $"peer-{option}"),
+            .. CommonOptions(files, files.Trusted),
         ];
         return Of(files, data, ["--data-dir", data, .. options.Select(option => $"--{option}")]) with
         {
             FindObstacle = () =>
                 isNew || files.CanStart(member.Store) ? null : $"has lost its data in {data}, and must not vote before it has copied the store again",
         };
+    }
+
+    /// <summary>A sole member that only lets this machine read a restored snapshot. It runs beside the real member, on other ports.</summary>
+    internal static ChildProgram Reader(MemberFiles files, string data, IPEndPoint clients, IPEndPoint peers)
+    {
+        string[] options =
+        [
+            $"listen-client-urls=https://{clients}",
+            $"advertise-client-urls=https://{clients}",
+            $"listen-peer-urls=https://{peers}",
+            .. CommonOptions(files, files.Certificate),
+        ];
+        return Of(files, data, ["--data-dir", data, .. options.Select(option => $"--{option}")]) with { LogFile = Path.Combine(files.Folder, "reader.log") };
+    }
+
+    private static string[] CommonOptions(MemberFiles files, string trusted)
+    {
+        string[] tls = ["client-cert-auth", $"trusted-ca-file={trusted}", $"cert-file={files.Certificate}", $"key-file={files.Key}"];
+        return
+        [
+            "logger=zap",
+            "log-outputs=stderr",
+            "log-level=warn",
+            string.Create(CultureInfo.InvariantCulture, $"quota-backend-bytes={QuotaBytes}"),
+            .. tls,
+            .. tls.Select(option => $"peer-{option}"),
+        ];
     }
 
     // After SIGTERM, etcd would wait several seconds for its clients. It has written everything that it acknowledged, and the servers hand its leadership over.

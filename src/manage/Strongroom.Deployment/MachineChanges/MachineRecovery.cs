@@ -1,14 +1,13 @@
-using System.Diagnostics;
 using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Wire;
@@ -48,7 +47,7 @@ public sealed class MachineRecovery(
         if (!list.Member.IsRecovering)
         {
             await CheckAsync(list, lost, cancel);
-            await new RecoveryLoss(layout, list, progress).CheckAsync(IgnoresNewerBackup, cancel);
+            await new RecoveryLoss(layout, list, progress).CheckAsync(await ReadPositionAsync(list, cancel), IgnoresNewerBackup, cancel);
             askAdmins(); // Only an HSM with a store can check them, but a missing password must stop the command now.
         }
 
@@ -67,6 +66,7 @@ public sealed class MachineRecovery(
         list = new(layout, cluster);
         await new KmsKeyChange(layout, cluster, progress, time).RunAsync(list.ReadFormer(), askAdmins(), cancel);
         new OwnMember(layout, list, time).DeleteData(except: list.Member.Store);
+        new ForkSides(layout, list, time).Forget();
         DeploymentFile.Change(layout, cluster, known => known with { Member = known.Member! with { IsRecovering = false } });
         await new ManualBackups(layout).TryStoreAsync(cluster, progress, time, cancel);
         progress.Done($"{cluster.Cluster} serves on {list.Member.Name}, which is its only machine now");
@@ -77,16 +77,11 @@ public sealed class MachineRecovery(
         progress.Command(OwnCommand.In(layout, "machine invite"));
     }
 
-    private static string RestoreProgram() =>
-        EtcdVersion.FindProgram("etcdutl")
-        ?? EtcdVersion.FindProgram("etcdctl")
-        ?? throw new RefusalException("The recovery needs etcdutl or etcdctl.", "As root: apt-get install etcd-client");
-
-    private static string DatabaseOf(MachineList list) => Path.Combine(list.Files.DataOf(list.Member.Store), "member", "snap", "db");
+    private static string ExportFolder(MachineList list) => Path.Combine(list.Files.Folder, "recovered");
 
     private static async Task CheckAsync(MachineList list, IReadOnlyCollection<string> lost, CancellationToken cancel)
     {
-        RestoreProgram();
+        MemberExport.RequireProgram();
         if (HsmAddress.TryBind(IPAddress.Parse(list.Member.Address), 0) is not null)
         {
             throw new RefusalException(
@@ -114,9 +109,9 @@ public sealed class MachineRecovery(
             }
         }
 
-        if (!File.Exists(DatabaseOf(list)))
+        if (!File.Exists(list.Data.Database))
         {
-            throw new RefusalException($"This machine has no copy of the store: {DatabaseOf(list)} is missing.", "Use another machine, or restore a backup.");
+            throw new RefusalException($"This machine has no copy of the store: {list.Data.Database} is missing.", "Use another machine, or restore a backup.");
         }
 
         var names = others.Select(other => other.Name).ToArray();
@@ -129,71 +124,40 @@ public sealed class MachineRecovery(
         }
     }
 
-    // Without a majority, a member that has restarted serves no reads. So its database is opened as a snapshot.
-    private async Task<DeployedCluster> RebuildAsync(DeployedCluster cluster, CancellationToken cancel)
+    // In a fork, the other side may have overwritten the member's database since this machine has saved its own.
+    private async Task<StorePair> ExportAsync(MachineList list, CancellationToken cancel)
     {
-        var (list, store) = (new MachineList(layout, cluster), new ClusterStore(layout, cluster));
-        var (own, reader, folder) = (
-            new OwnMember(layout, list, time),
-            list.Member with
-            {
-                Store = ResourceName.Draw(),
-            },
-            Path.Combine(list.Files.Folder, "recovered")
-        );
-        var (records, ofKms) = (Path.Combine(folder, "store.db"), Path.Combine(folder, "kms.db"));
-        own.DeleteData(except: list.Member.Store);
-        Directory.CreateDirectory(folder).Delete(recursive: true);
-        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
-        list.Files.CreateIdentity(reader.Name, IPAddress.Parse(reader.Address));
-        await RestoreSnapshotAsync(list, reader, cancel);
-        await own.RunAloneAsync(reader, () => CopyAsync(list.LocationWith([]), records, store.OfKms(list.LocationWith([])), ofKms), cancel);
-        if (!File.Exists(records))
+        var copy = ForkReport.FindOpen(list) is { HasHistory: true }
+            ? new ForkSides(layout, list, time).Own
+            : await new MemberExport(layout, list, time).RunAsync(list.Data.Database, ExportFolder(list), cancel);
+        return File.Exists(copy.Cluster)
+            ? copy
+            : throw new RefusalException($"This machine's copy of the store has no records of {list.Cluster.Cluster}.", "Restore a backup into another --dir.");
+    }
+
+    private async Task<BackupPosition> ReadPositionAsync(MachineList list, CancellationToken cancel)
+    {
+        try
         {
-            throw new RefusalException($"This machine's copy of the store has no records of {cluster.Cluster}.", "Restore a backup into another --dir.");
+            return await (await ExportAsync(list, cancel)).ReadPositionAsync(cancel);
         }
-
-        MarkHsm(cluster);
-        cluster = await _etcd.FillAsync(cluster, location => CopyAsync(records, location, ofKms, store.OfKms(location)), cancel);
-        Directory.Delete(folder, recursive: true);
-        return cluster;
-
-        async Task CopyAsync(string from, string to, string kmsFrom, string kmsTo)
+        finally
         {
-            await NewEtcd.CopyAsync(from, to, cancel);
-            await NewEtcd.CopyAsync(kmsFrom, kmsTo, cancel);
+            MemberExport.Delete(ExportFolder(list));
         }
     }
 
-    private static async Task RestoreSnapshotAsync(MachineList list, ManagedMember reader, CancellationToken cancel)
+    private async Task<DeployedCluster> RebuildAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var start = new ProcessStartInfo(
-            RestoreProgram(),
-            [
-                "snapshot",
-                "restore",
-                DatabaseOf(list),
-                "--skip-hash-check",
-                $"--data-dir={list.Files.DataOf(reader.Store)}",
-                $"--name={reader.Name}",
-                $"--initial-cluster={OwnMember.PeersOf(reader)}",
-                $"--initial-cluster-token={reader.Store}",
-                $"--initial-advertise-peer-urls={MemberProgram.PeerUrl(reader.Address)}",
-            ]
-        )
-        {
-            RedirectStandardError = true,
-        };
-        start.Environment.Clear();
-        using var process = Process.Start(start)!;
-        var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
-        if (process.ExitCode != 0)
-        {
-            throw new RefusalException(
-                $"{DatabaseOf(list)} can't be read: {errors.Trim().Split('\n')[^1]}",
-                "Correct that, and repeat the command. Or restore a backup into another --dir."
-            );
-        }
+        var list = new MachineList(layout, cluster);
+
+        // An interrupted attempt may have left half an identity.
+        list.Files.CreateIdentity(list.Member.Name, IPAddress.Parse(list.Member.Address));
+        var copy = await ExportAsync(list, cancel);
+        MarkHsm(cluster);
+        var rebuilt = await _etcd.FillAsync(cluster, location => copy.CopyToAsync(StorePair.InEtcd(layout, cluster, location), cancel), cancel);
+        MemberExport.Delete(ExportFolder(list));
+        return rebuilt;
     }
 
     // As after a restore, only one HSM continues.

@@ -93,6 +93,8 @@ public sealed class MachineServer(
                         {
                             Trust = list.Files.LoadedTrust,
                             IsBusy = keeper.IsBusy,
+                            IsMemberSuspended = list.Data.IsSuspended,
+                            Fork = ForkReport.FindOpen(list),
                             IsDiskFull = DiskRoom.IsFull(layout.Root),
                             Trusts =
                             [

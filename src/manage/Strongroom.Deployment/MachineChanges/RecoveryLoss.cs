@@ -1,4 +1,6 @@
+using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Reporting;
 
@@ -9,26 +11,66 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
 {
     private readonly LastContact _contact = new(layout, list);
 
+    /// <param name="copy">The end of the records from which the recovery continues. The HSM may have seen more, through other members of etcd.</param>
     /// <param name="ignoresBackups">Whether a newer backup, or a store that can't be read, only causes a warning.</param>
-    public async Task CheckAsync(bool ignoresBackups, CancellationToken cancel)
+    public async Task CheckAsync(BackupPosition copy, bool ignoresBackups, CancellationToken cancel)
     {
-        if (await FindObstacleAsync(cancel) is var (text, remedy))
+        var fork = ForkReport.FindOpen(list);
+        var obstacle = await FindObstacleOfForkAsync(fork, cancel);
+
+        // In a fork, the other side's backups may have higher sequences.
+        if (obstacle is null && fork is not { HasHistory: true })
+        {
+            obstacle = await FindBackupAsync(copy, cancel);
+        }
+
+        if (obstacle is var (text, remedy))
         {
             progress.Warning(
                 ignoresBackups ? text : throw new RefusalException($"{text} Nothing was changed.", $"{remedy} To continue anyway, add --ignore-newer-backup.")
             );
         }
 
+        if (fork is { HasHistory: true })
+        {
+            progress.Warning(
+                fork.StoreBackup is { } kept
+                    ? $"The other side of the fork is given up. Its keys are in {Path.Combine(layout.Backups, kept)}."
+                    : "The other side of the fork is given up, and this machine has no backup of it. Keep the other machines' folders."
+            );
+            return;
+        }
+
+        var seen = _contact.Position;
+        if (LastContact.IsNewer(seen, copy))
+        {
+            progress.Warning(
+                $"The member of etcd on {list.Member.Name} lagged, so earlier writes are lost too. Its copy ends at sequence {copy.Sequence} of the cluster and {copy.KmsSequence} of the KMS. This machine had seen {seen.Sequence} and {seen.KmsSequence ?? 0}."
+            );
+        }
+
         progress.Warning(
             $"All writes since {list.Member.Name} last reached the other machines are lost{(_contact.Time is { } time ? $"; by its clock, that was at {time:u}" : "")}. "
-                + "Check the keys that were created since then. Repeat deletions of users and access keys, and rejections of requests."
+                + "Check the keys that were created since then. Repeat deletions of users and access keys. Open requests end."
         );
     }
 
-    private async Task<(string Text, string Remedy)?> FindObstacleAsync(CancellationToken cancel)
+    private async Task<(string Text, string Remedy)?> FindObstacleOfForkAsync(ForkReport? fork, CancellationToken cancel)
+    {
+        var facts = await ForkFacts.ReadAsync(layout, list.Cluster, cancel);
+        var remedy = $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`.";
+        if (fork is { HasHistory: true })
+        {
+            return fork.NewerBackup is { } backup ? ($"{backup} is newer than both sides of the fork.", remedy) : null;
+        }
+
+        return facts.Missing is [] ? null : ($"The store is forked, and {list.Member.Name} does not have the newer side.", remedy);
+    }
+
+    private async Task<(string Text, string Remedy)?> FindBackupAsync(BackupPosition copy, CancellationToken cancel)
     {
         const string Repair = "Repair the store for backups, and repeat the command.";
-        var (regions, seen) = (new RegionFiles(layout), _contact.Position);
+        var regions = new RegionFiles(layout);
         try
         {
             if (regions.ReadTarget(regions.RegionOf(list.Cluster)) is not { } store)
@@ -38,12 +80,12 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
 
             var listed = await ListedBackup.ListAsync(store, cancel);
             var newer = Array.Find(listed, backup =>
-                backup is { Fault: null, Entry: { Position: { } at } entry } && entry.Content == list.Cluster.Cluster && LastContact.IsNewer(at, seen)
+                backup is { Fault: null, Entry: { Position: { } at } entry } && entry.Content == list.Cluster.Cluster && LastContact.IsNewer(at, copy)
             );
             return newer is not null
                     ? (
-                        $"{newer.Id} from {newer.Entry!.Created:u} has commits that this machine's HSM has not seen, and may have keys that {list.Member.Name} lacks.",
-                        $"If {list.Member.Name} was off or cut off, restore that backup on a new machine, with `strongroom restore --from {ShellWord.Quote(store.Store)}`. If it was only sealed, its member of etcd has kept copying, and can be newer than the backup."
+                        $"{newer.Id} from {newer.Entry!.Created:u} has commits that are not in this machine's copy, and may have keys that {list.Member.Name} lacks.",
+                        $"Restore that backup on a new machine, with `strongroom restore --from {ShellWord.Quote(store.Store)}`."
                     )
                 : Array.Find(listed, backup => backup.IsUnread) is { } unread
                     ? ($"{unread.Id} may be newer than this machine's copy, but {unread.Fault}", Repair)

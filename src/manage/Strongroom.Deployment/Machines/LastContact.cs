@@ -6,7 +6,7 @@ using Strongroom.Kms.Maintenance;
 namespace Strongroom.Deployment.Machines;
 
 /// <summary>
-/// The newest commits that this machine saw while its member of etcd had a leader. A recovery compares them with the backups. The file's date is
+/// The newest commits that this machine saw while its member of etcd had a leader. A recovery compares them with its copy of the store. The file's date is
 /// the time of that contact.
 /// </summary>
 internal sealed class LastContact(Layout layout, MachineList list)

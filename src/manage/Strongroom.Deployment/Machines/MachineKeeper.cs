@@ -178,6 +178,11 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
         /// <returns>Whether nothing was left to do.</returns>
         public async Task<bool> RunAsync(CancellationToken cancel)
         {
+            if (list.Data.IsSuspended)
+            {
+                return false;
+            }
+
             var isStartable = list.Member.Peers is not null && list.Files.CanStart(list.Member.Store);
             if (!list.Files.IsTrustLoaded && isStartable)
             {
@@ -191,7 +196,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
             if (view.Find(own) is not { } listed || !isStartable || (!mustVote && !listed.IsLearner && view.Voters == 2))
             {
                 keeper.Begin("this machine's member of etcd starts again as a learner");
-                await keeper.MemberOf(list).JoinAsync(etcd, own, machines, cancel);
+                await keeper.MemberOf(list).JoinAsync(etcd, own, machines, cancel, keepsData: status is null);
                 return false;
             }
 

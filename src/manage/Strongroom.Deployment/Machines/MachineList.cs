@@ -35,6 +35,8 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
         }
     }
 
+    internal MemberData Data => new(Files, Member.Store);
+
     private string CopyFile => Path.Combine(Files.Folder, "machines.json");
 
     /// <returns>Null if Strongroom runs no such etcd for this deployment.</returns>

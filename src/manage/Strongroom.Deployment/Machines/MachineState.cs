@@ -19,6 +19,12 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
 
     public bool IsDiskFull { get; init; }
 
+    /// <summary>Whether its member of etcd is stopped, because its database is old or damaged.</summary>
+    public bool IsMemberSuspended { get; init; }
+
+    /// <summary>Null unless it has seen commits that the cluster's store lacks.</summary>
+    public ForkReport? Fork { get; init; }
+
     /// <summary>Whether its HSMs are unsealed, so that it notices changes of the list of machines.</summary>
     internal bool FollowsRecords => Hsm is Active or WithoutStore;
 }

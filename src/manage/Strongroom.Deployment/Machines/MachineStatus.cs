@@ -8,6 +8,9 @@ public sealed record MachineStatus(string Name, string Zone, string Address, str
     public const string Silent = "-",
         Learner = "learner";
 
+    /// <inheritdoc cref="MachineState.Fork"/>
+    public ForkReport? Fork { get; init; }
+
     /// <summary>The next step for the operator.</summary>
     public string? Remedy { get; init; }
 }

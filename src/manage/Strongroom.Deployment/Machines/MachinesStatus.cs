@@ -117,9 +117,13 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             _ when clock is not null => (clock, "Correct the wrong clock, for example with NTP."),
             (_, { Hsm: "sealed" }, _) => ("its HSM is sealed", $"On {machine.Name}, run: strongroom unseal"),
             (_, _, "no majority") => ("its member of etcd does not reach a majority", "Start the other machines, or repair the network."),
+            (_, { IsMemberSuspended: true }, _) => (
+                "its member of etcd has an old or damaged database",
+                $"The member moves it aside and copies the store again when the HSM and the KMS of {machine.Name} serve. {look}"
+            ),
             (_, _, MachineStatus.Silent) => (
                 "its member of etcd does not answer",
-                $"On {machine.Name}, run `strongroom logs --hsm etcd`. A member that has lost its data copies it again when most other members work."
+                $"On {machine.Name}, run `strongroom logs --hsm etcd`. A member with lost, old or damaged data copies the store again within a minute, if most other members work."
             ),
             (_, { Hsm: not MachineState.Active and var hsm }, _) => ($"its HSM does not serve ({hsm})", look),
             (_, { Apis: MachineState.Failing }, _) => ("one of its servers does not work", look),
@@ -138,6 +142,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         )
         {
             Remedy = remedy,
+            Fork = state?.Fork,
         };
     }
 }

@@ -115,7 +115,7 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
                 failed
             );
         }
-
-        static IStoreKind KindOf(string location) => new EtcdStoreKind() is var etcd && etcd.Takes(location) ? etcd : new SqliteStoreKind();
     }
+
+    internal static IStoreKind KindOf(string location) => new EtcdStoreKind().Takes(location) ? new EtcdStoreKind() : new SqliteStoreKind();
 }

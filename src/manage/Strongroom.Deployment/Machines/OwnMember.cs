@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.ProcessLogs;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Store;
@@ -17,15 +18,24 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     public static string PeersOf(ManagedMember member) => $"{member.Name}={MemberProgram.PeerUrl(member.Address)}";
 
     /// <summary>Runs a sole member without the supervisor while <paramref name="use"/> runs. The member creates a new etcd if it has no data.</summary>
-    public async Task RunAloneAsync(ManagedMember member, Func<Task> use, CancellationToken cancel)
+    public Task RunAloneAsync(ManagedMember member, Func<Task> use, CancellationToken cancel) =>
+        RunAloneAsync(
+            MemberProgram.Of(list.Files, member with { Peers = PeersOf(member) }, isNew: true),
+            MemberProgram.ClientAddress(member.Address),
+            use,
+            cancel
+        );
+
+    /// <param name="address">HOST:PORT at which the program serves.</param>
+    public async Task RunAloneAsync(ChildProgram program, string address, Func<Task> use, CancellationToken cancel)
     {
         using var stop = new CancellationTokenSource();
-        var process = new SupervisedProcess(MemberProgram.Of(list.Files, member with { Peers = PeersOf(member) }, isNew: true), time, NullLogger.Instance);
+        var process = new SupervisedProcess(program, time, NullLogger.Instance);
         var running = process.RunAsync(stop.Token);
         try
         {
             using var etcd = MemberView.Connect(list.Files);
-            await AwaitLeaderAsync(etcd, () => process.Report.Starts > 3, cancel);
+            await AwaitLeaderAsync(etcd, address, program.LogFile, () => process.Report.Starts > 3, cancel);
             await use();
         }
         finally
@@ -36,11 +46,19 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     }
 
     /// <summary>Makes this machine's member an empty learner, whatever it was before. The other members must trust this machine.</summary>
+    /// <param name="keepsData">Whether its data may differ from the majority's, and is therefore moved aside instead of deleted.</param>
     /// <exception cref="StoreAwayException">etcd refuses that now, for example because it has another learner.</exception>
-    public async Task JoinAsync(EtcdAdministrator etcd, Machine own, Machine[] machines, CancellationToken cancel)
+    public async Task JoinAsync(EtcdAdministrator etcd, Machine own, Machine[] machines, CancellationToken cancel, bool keepsData = false)
     {
         await (await MemberView.ReadAsync(etcd, machines, cancel)).RemoveAsync(etcd, own, machines, cancel);
-        await EraseAsync(cancel);
+        SetPeers(null);
+        await _supervisor.DropAsync([MemberProgram.Name], cancel);
+        if (keepsData)
+        {
+            list.Data.SetAside(time.GetUtcNow());
+        }
+
+        DeleteData(except: null);
         await etcd.AddLearnerAsync((await MemberView.ReadAsync(etcd, machines, cancel)).RequireVoter(), own.PeerUrl, cancel);
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         view.RequireVoter();
@@ -48,14 +66,6 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         list.Files.NoteLearner(true);
         SetPeers(string.Join(',', view.Listed.Select(member => $"{(member.PeerUrl == own.PeerUrl ? own.Name : member.Name)}={member.PeerUrl}")));
         await _supervisor.ReloadAsync(cancel);
-    }
-
-    /// <summary>Stops the member, and deletes its data. etcd must not count on its vote.</summary>
-    public async Task EraseAsync(CancellationToken cancel)
-    {
-        SetPeers(null);
-        await _supervisor.DropAsync([MemberProgram.Name], cancel);
-        DeleteData(except: null);
     }
 
     /// <param name="except">The etcd whose data stays. Null: none.</param>
@@ -80,22 +90,19 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
 
         // The next start reads the file, whenever that is.
         list.Files.NoteLoaded(trusted);
-        await AwaitLeaderAsync(etcd, () => false, cancel);
+        await AwaitLeaderAsync(etcd, MemberProgram.ClientAddress(list.Member.Address), list.Files.Log, () => false, cancel);
     }
 
     private void SetPeers(string? peers) =>
         DeploymentFile.Change(layout, list.Cluster, cluster => cluster with { Member = cluster.Member! with { Peers = peers } });
 
-    private async Task AwaitLeaderAsync(EtcdAdministrator etcd, Func<bool> isHopeless, CancellationToken cancel)
+    private async Task AwaitLeaderAsync(EtcdAdministrator etcd, string address, string log, Func<bool> isHopeless, CancellationToken cancel)
     {
-        var address = MemberProgram.ClientAddress(list.Member.Address);
         for (var poll = new PollTimer(StartWithin, time); await etcd.FindStatusAsync(address, cancel) is not { Leader: not 0 }; await poll.PauseAsync(cancel))
         {
             if (poll.IsOver || isHopeless())
             {
-                throw new DeploymentException(
-                    $"This machine's member of etcd does not start. The end of {list.Files.Log}:\n{string.Join('\n', LogTail.Read(list.Files.Log, 3))}"
-                );
+                throw new DeploymentException($"This machine's member of etcd does not start. The end of {log}:\n{string.Join('\n', LogTail.Read(log, 3))}");
             }
         }
     }

@@ -16,6 +16,9 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
     /// <summary>Called before each start. Returns why the program must not start now; null if it can.</summary>
     public Func<string?> FindObstacle { get; init; } = () => null;
 
+    /// <summary>Runs before each start that has no obstacle. It must not throw.</summary>
+    public Func<CancellationToken, Task> Prepare { get; init; } = _ => Task.CompletedTask;
+
     /// <summary>Whether its standard input is a pipe from the supervisor, whose end it watches. Ctrl-C in the supervisor's terminal does not reach it.</summary>
     public bool EndsWithParent { get; init; }
 

@@ -2,6 +2,7 @@ using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Reporting;
@@ -47,6 +48,9 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
     public MachinesStatus? Machines { get; init; }
 
+    /// <summary>The clusters whose stores lack acknowledged commits.</summary>
+    public ForkStatus[] Forks { get; init; } = [];
+
     /// <summary>The command that must be repeated before the deployment serves again; null if there is none.</summary>
     public string? Unfinished { get; init; }
 
@@ -89,6 +93,7 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
         && ServersServe
         && SupervisorPid != 0
         && Unfinished is null
+        && Forks is []
         && Machines?.IsHealthy != false
         && !OtherHsms.Any(hsm => hsm.Cause is not ("" or HsmDescription.Sealed))
         && !certificates.Any(one => one.IsInvalid(now))

@@ -1,7 +1,9 @@
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
+using Strongroom.Store.Anchors;
 
 namespace Strongroom.Deployment.Status;
 
@@ -19,6 +21,7 @@ public static class NextCommand
             HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. Ceremony(hsm)]),
             HsmRunState.Uninitialized => In(directory, "cluster csr", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
             HsmRunState.Initialized => In(directory, "cluster activate", "--cluster", hsm.Cluster),
+            HsmRunState.Unaccepted when MayHaveNewerCopy(new Layout(directory), hsm) => In(directory, "status"),
             HsmRunState.Unaccepted => In(directory, "store accept", "--cluster", hsm.Cluster),
             HsmRunState.Down when !hsm.IsSupervised => OwnService.StartCommand(directory),
             HsmRunState.Down or HsmRunState.Failed => In(directory, "logs", "--hsm", hsm.Hsm),
@@ -32,6 +35,10 @@ public static class NextCommand
             "hsm set-root-of-trust",
             ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>()]
         );
+
+    // Only the status of all machines shows whether an acceptance would give up keys that still exist.
+    private static bool MayHaveNewerCopy(Layout layout, HsmStatus hsm) =>
+        new ForkFiles(layout.Hsm(hsm.Id)).Missing.Any(seen => !seen.IsOwn || MachineList.Find(layout)?.Cluster.Cluster == hsm.Cluster);
 
     private static string[] Ceremony(HsmStatus hsm) => hsm.Ceremony is { } roots ? ["--ceremony", roots] : [];
 

@@ -4,6 +4,7 @@ using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
@@ -34,6 +35,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var (hsms, servers, elsewhere) = (ReadHsmsAsync(cancel), ServersAsync(cancel), ReadElsewhereAsync(cancel));
         var list = MachineList.Find(layout);
         var machines = list is { Member: { Transfer: null, Peers: not null } } ? MachinesStatus.ReadAsync(list, cancel) : null;
+        var forks = ForkStatus.ReadAsync(layout, machines, cancel);
         var here = await AddEtcdAsync(AddServers(await hsms, await servers), cancel);
         var backups = here.Backups.Select(async one =>
             one.Position is not null && here.Hsms.Any(hsm => hsm.Cluster == one.Cluster && hsm.State == HsmRunState.Active)
@@ -48,6 +50,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Backups = await Task.WhenAll(backups),
             Elsewhere = await elsewhere,
             Machines = machines is null ? null : await machines,
+            Forks = await forks,
             Unfinished = list?.Member.IsRecovering == true ? ManagedMember.Recovery : list?.Member.Transfer,
         };
     }

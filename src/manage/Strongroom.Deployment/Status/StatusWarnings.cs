@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 
@@ -11,6 +12,7 @@ public static class StatusWarnings
             .. OlderPrograms.Find(status, InstalledPrograms.Version),
             .. LaggingKmsServers.Find(status),
             .. NearLimits.Find(status),
+            .. RepositoryCheck.FindWarnings(new Layout(status.Directory), status.Hsms.Where(hsm => hsm.IsServing).Select(hsm => hsm.Id)),
             .. OfAuditReceivers(status),
             .. status.Settings,
         ];

@@ -119,6 +119,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             return obstacle;
         }
 
+        await program.Prepare(stop);
         _log.Begin();
         using var process = new Process { StartInfo = StartInfo() };
         try

@@ -18,12 +18,16 @@ internal static class MachineTable
                     ? $"The newest off-site backup is {StatusCommand.Duration((DateTimeOffset.UtcNow - made).Duration())} old."
                     : "No machine knows of an off-site backup."
             );
-            Screen.Line(all.Summary);
+            if (status.Forks is [])
+            {
+                Screen.Line(all.Summary);
+            }
         }
 
         foreach (var finding in MachineFindings.Of(status).Where(finding => finding.Remedy is not null && finding.Remedy != status.Machines?.Summary))
         {
-            Screen.Warning($"{char.ToUpperInvariant(finding.Text[0])}{finding.Text[1..]}. {finding.Remedy}");
+            var separator = finding.Remedy!.Contains('\n', StringComparison.Ordinal) ? '\n' : ' ';
+            Screen.Warning($"{char.ToUpperInvariant(finding.Text[0])}{finding.Text[1..]}.{separator}{finding.Remedy}");
         }
     }
 

@@ -49,6 +49,9 @@ internal sealed record PrintedStatus(
 
     public LimitStatus[] Limits { get; init; } = [];
 
+    /// <inheritdoc cref="DeploymentStatus.Forks"/>
+    public Deployment.Forks.ForkStatus[] Forks { get; init; } = [];
+
     /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
     public Deployment.Machines.MachinesStatus? Machines { get; init; }
 
@@ -69,6 +72,7 @@ internal sealed record PrintedStatus(
         {
             ServersVersion = status.ServersVersion,
             Machines = status.Machines,
+            Forks = status.Forks,
             Limits = [.. NearLimits.All(status)],
             LimitWarnings = [.. NearLimits.Find(status).Select(finding => finding.Text)],
             SettingWarnings = [.. status.Settings.Select(finding => finding.Text)],

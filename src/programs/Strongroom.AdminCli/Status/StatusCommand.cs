@@ -111,7 +111,8 @@ internal static class StatusCommand
         foreach (var hsm in status.Hsms.Where(hsm => !hsm.IsServing))
         {
             Screen.Line(Describe(hsm, status.BehindOf(hsm) ?? 0));
-            if (NextCommand.For(status.Directory, hsm) is { Length: > 0 } next)
+            var isAdvised = hsm.State != HsmRunState.Sealed && status.Forks.Any(fork => fork.Cluster == hsm.Cluster);
+            if (!isAdvised && NextCommand.For(status.Directory, hsm) is { Length: > 0 } next)
             {
                 Screen.Command(next);
             }

@@ -1,4 +1,5 @@
 using Strongroom.Aws.Records;
+using Strongroom.Store.Anchors;
 
 namespace Strongroom.Kms.Machines;
 
@@ -13,6 +14,9 @@ public interface IMachine
 
     /// <summary>Returns the names of all enrolled KMS servers. Returns null if no HSM of this machine serves.</summary>
     Task<string[]?> ListServersAsync(CancellationToken cancel);
+
+    /// <summary>Returns the heads that the records must contain: those of the newest backups, and those that other servers miss.</summary>
+    Task<WitnessedHead[]> ListHeadsAsync(CancellationToken cancel);
 
     /// <summary>Makes a backup that release 0.1 can restore, and retires that release's files. Does nothing if there are none.</summary>
     /// <returns>Null if the import can begin; otherwise why there is no backup.</returns>

@@ -11,7 +11,15 @@ namespace Strongroom.Kms.Machines;
 /// in three cases: the machine's first import, changes that were queued, and a store that went back.
 /// </summary>
 #pragma warning disable CA1001 // Disposing the semaphore would leave its waiters waiting forever, and it holds no handle.
-internal sealed class RecordSync(RecordStore store, DeploymentRecords records, RightsApproval rights, IMachine? machine, TimeProvider time, ILogger log)
+internal sealed class RecordSync(
+    RecordStore store,
+    DeploymentRecords records,
+    RightsApproval rights,
+    Withdrawals withdrawals,
+    IMachine? machine,
+    TimeProvider time,
+    ILogger log
+)
 #pragma warning restore CA1001
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200),
@@ -228,12 +236,23 @@ internal sealed class RecordSync(RecordStore store, DeploymentRecords records, R
             return null;
         }
 
+        if (withdrawals.ArePending && withdrawals.Repeat(stored.Records) is [_, ..] deletions)
+        {
+            if (await WithLimitAsync(limit => _writer.WriteAsync(stored, deletions, DeploymentStage.Complete, 0, limit), cancel))
+            {
+                log.BroughtForward(deletions.Length);
+            }
+
+            return null;
+        }
+
         if (Array.Find(local.Queue, change => stored.Records.Find(Receipt.QueuedChanges, change.Id) is null) is { } queued)
         {
             await WithLimitAsync(limit => ApplyAsync(stored, queued, limit), cancel);
             return null;
         }
 
+        withdrawals.Note(local.Committed, stored.Records);
         var copied = records.Update(now => now.Version == local.Version ? CopyOf(stored, now, home) : now);
         return copied.Queue is [] && copied.Revision == stored.Head!.Revision && copied.Committed.WritesTo(stored.Records) is [] ? copied : null;
     }

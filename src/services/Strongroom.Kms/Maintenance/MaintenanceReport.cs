@@ -14,6 +14,12 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
     /// <summary>The sequence of the KMS's newest commit. Null while the KMS does not serve.</summary>
     public ulong? Sequence { get; init; }
 
+    /// <summary>The lines of <see cref="Store.Anchors.ForkFiles.Missing"/>.</summary>
+    public string[]? MissingHeads { get; init; }
+
+    /// <inheritdoc cref="Store.Anchors.ForkFiles.Abandoned"/>
+    public string? AbandonedHead { get; init; }
+
     /// <summary>Describes the first statements of key policies that can never apply. Null if the server did not look for them.</summary>
     public string[]? IdleStatements { get; init; }
 

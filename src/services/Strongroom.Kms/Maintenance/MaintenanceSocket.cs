@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Kms.Access;
+using Strongroom.Store.Anchors;
 
 namespace Strongroom.Kms.Maintenance;
 
@@ -27,6 +28,7 @@ public static class MaintenanceSocket
     {
         var (older, damaged, check) = (new OlderRecords(folder), new DamagedRecords(folder), new KeyCheck(folder));
         var setAside = new SetAsideRecords(folder, kms.Records);
+        var fork = new ForkFiles(Path.Combine(folder, "records"));
         try
         {
             if (request.Check)
@@ -61,6 +63,8 @@ public static class MaintenanceSocket
             {
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
                 Sequence = kms.Sequence,
+                MissingHeads = Array.ConvertAll(fork.Missing, head => head.ToString()),
+                AbandonedHead = fork.Abandoned?.ToString(),
                 SeededKeys = request.ChecksPolicies
                     ? kms.State?.Keys.Where(key => key.Record.IsSeeded).Select(key => key.Arn).Order(StringComparer.Ordinal).Take(100).ToArray()
                     : null,

@@ -29,8 +29,13 @@ internal sealed class RecordOpening(
     private readonly DamagedRecords _damaged = new(Path.GetDirectoryName(folder)!);
     private readonly OlderRecords _older = new(Path.GetDirectoryName(folder)!);
 
+    private readonly ForkFiles _fork = new(folder);
+
     // If this file exists and the records do not, the records were lost. KmsSource in the HSM checks for the same file name.
     private readonly string _hadRecords = Path.Combine(Path.GetDirectoryName(folder)!, "had-records.json");
+
+    /// <summary>The heads of other servers and of backups, which the records must contain.</summary>
+    public WitnessedHead[] Witnessed { get; init; } = [];
 
     /// <exception cref="StoreException">The records are damaged, belong to another cluster, or were replaced by an older copy.</exception>
     public async Task<SealedStore> OpenAsync(KmsState state, CancellationToken cancel)
@@ -61,6 +66,7 @@ internal sealed class RecordOpening(
             }
 
             _damaged.End([.. opened.Damaged.Where(path => !DeploymentHead.Covers(path))]);
+            _fork.NoteOpened(opened);
             _older.End();
             NoteRecords();
             return opened;
@@ -180,7 +186,7 @@ internal sealed class RecordOpening(
             // This server may have been down during a rotation. A withdrawn server can forge records under the key from before it.
             if (anchor.Position.Epoch < reachedEpoch && anchor.Position != older?.Head)
             {
-                anchor.Remember(new(reachedEpoch, anchor.Position.Sequence), default);
+                anchor.RequireEpoch(reachedEpoch);
             }
 
             store = shared is null
@@ -196,7 +202,7 @@ internal sealed class RecordOpening(
         try
         {
             var accepted = older is null ? damage : older with { Damaged = damage?.Damaged ?? "" };
-            return await SealedStore.OpenAsync(store, keys, anchor, state, cancel, accepted);
+            return await SealedStore.OpenAsync(store, keys, anchor, state, cancel, accepted, older is null ? Witnessed : []);
         }
         catch (DamagedRecordsException found)
         {
@@ -205,9 +211,23 @@ internal sealed class RecordOpening(
         }
         catch (RollbackException found) when (found.Acceptable is { } asked)
         {
+            _fork.NoteMissing(found.Missing);
             _older.Note(asked);
-            throw new StoreException($"{OlderRecords.Describe(asked)}. Put the newest records back, or run: strongroom store accept", found);
+            throw new StoreException(Explain(found.Missing, asked), found);
         }
+    }
+
+    // An acceptance is not advised while a machine or a backup may have the newer records.
+    private string Explain(IReadOnlyList<WitnessedHead> missing, Acceptance asked)
+    {
+        const string SeeStatus = "For the next step, run: strongroom status";
+        if (!missing[0].IsOwn)
+        {
+            return $"its records lack the commit at sequence {asked.Anchor.Sequence}, which {missing[0].Witness} has. {SeeStatus}";
+        }
+
+        var mayBeElsewhere = missing.Count > 1 || (shared is not null && missing[0].Head.IsOfCommit);
+        return $"{OlderRecords.Describe(asked)}. {(mayBeElsewhere ? SeeStatus : "Put the newest records back, or run: strongroom store accept")}";
     }
 
     // Without a usable anchor, the records need an acceptance, like a restored cluster. The old file stays until then.

@@ -1,5 +1,6 @@
 using Strongroom.Crypto;
 using Strongroom.Store;
+using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Sealing;
 
@@ -82,11 +83,15 @@ internal sealed class RecordStore : IAsyncDisposable
         SecretBuffer anchorKey,
         string? anchorCopy,
         TimeProvider time,
-        CancellationToken cancel
+        CancellationToken cancel,
+        WitnessedHead[]? witnessed = null
     )
     {
         var state = new KmsState(time);
-        var opened = await new RecordOpening(folder, shared, keys, reachedEpoch, anchorKey, anchorCopy, time).OpenAsync(state, cancel);
+        var opened = await new RecordOpening(folder, shared, keys, reachedEpoch, anchorKey, anchorCopy, time) { Witnessed = witnessed ?? [] }.OpenAsync(
+            state,
+            cancel
+        );
         return new RecordStore(keys, opened, state, isShared: shared is not null);
     }
 
@@ -110,6 +115,9 @@ internal sealed class RecordStore : IAsyncDisposable
             ? left
             : throw new StoreException($"{left} records were not re-encrypted. If this lasts, restart the KMS to check them for damage");
     }
+
+    /// <inheritdoc cref="SealedStore.Lacks"/>
+    public bool Lacks(WitnessedHead seen) => _store.Lacks(seen);
 
     /// <summary>Whether admins of the cluster have approved a repair; see <see cref="RepairApproval"/>.</summary>
     public bool IsApproved(string statement, ReadOnlySpan<byte> approval) => RepairApproval.IsRight(_keys, statement, approval);

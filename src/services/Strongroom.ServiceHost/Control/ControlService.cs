@@ -6,6 +6,7 @@ using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
@@ -44,6 +45,8 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
     {
         using var member = new MachineKeeper(layout, loggers.CreateLogger("machines"));
         var machines = new MachineServer(layout, member, ReportAsync, loggers, time);
+        using var forks = new ForkService(layout, loggers.CreateLogger("forks"));
+        answers.Add(ControlRequests.ListKmsHeads, (_, cancel) => forks.ListKmsHeadsAsync(cancel));
         AddAnswers(machines);
         using var ended = new CancellationTokenSource();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, ended.Token);
@@ -54,6 +57,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
             ending.Token,
             [
                 .. _trail.Loops,
+                .. forks.Loops,
                 ("the CloudHSM API", _api.RunAsync),
                 ("sharing files", cancel => Background.RepeatAfterPauseAsync(Interval, TimeProvider.System, step => Task.Run(ShareFiles, step), cancel)),
                 ("taking back files", cancel =>

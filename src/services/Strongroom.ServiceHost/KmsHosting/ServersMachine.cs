@@ -3,6 +3,7 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Kms.Machines;
+using Strongroom.Store.Anchors;
 using Strongroom.Vault;
 
 namespace Strongroom.ServiceHost.KmsHosting;
@@ -18,6 +19,18 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
     public bool HasOtherMachines => control.Ask(ControlRequests.HasOtherMachines);
 
     public Task<string[]?> ListServersAsync(CancellationToken cancel) => control.AskAsync(ControlRequests.ListKmsServers, cancel);
+
+    public async Task<WitnessedHead[]> ListHeadsAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return WitnessedHead.Parse(await control.AskAsync(ControlRequests.ListKmsHeads, cancel));
+        }
+        catch (Deployment.DeploymentException)
+        {
+            return []; // The KMS serves without the control plane, and soon asks again.
+        }
+    }
 
     public Task<string?> BackUpAsync(CancellationToken cancel) => control.AskAsync(ControlRequests.BackUpBeforeImport, cancel);
 

@@ -27,7 +27,10 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
         try
         {
             var status = await CallAsync(member, (one, options) => one.Maintenance.StatusAsync(new(), options), AnswerWithin, cancel);
-            return new(status.Header.MemberId, status.Leader, status.IsLearner, status.RaftAppliedIndex, status.DbSize, status.DbSizeInUse);
+            return new(status.Header.MemberId, status.Leader, status.IsLearner, status.RaftAppliedIndex, status.DbSize, status.DbSizeInUse)
+            {
+                Revision = status.Header.Revision,
+            };
         }
         catch (StoreAwayException)
         {

@@ -7,5 +7,8 @@ namespace Strongroom.Store.Etcd.Administration;
 /// <param name="UsedBytes">The size after a defragmentation.</param>
 public sealed record MemberStatus(ulong Id, ulong Leader, bool IsLearner, ulong Applied, long Bytes, long UsedBytes)
 {
+    /// <summary>The revision of its database. It is the same at all members that have applied the same entries.</summary>
+    public long Revision { get; init; }
+
     public bool IsLeader => Leader == Id;
 }

@@ -42,6 +42,9 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
     /// <summary>The part of the decision that concerns only the store's age.</summary>
     internal Acceptance OfAge => this with { Damaged = "" };
 
+    /// <summary>The decision to serve a store with this head, although it lacks another one.</summary>
+    internal static Acceptance Of(HeadId missing, HeadId store) => new(missing.Position, missing.Hash, store.Position, store.Hash);
+
     /// <summary>The decision to continue without the damaged records of a store that was not rolled back.</summary>
     public static Acceptance OfDamage(string damaged) => new(default, default, default, default) { Damaged = damaged };
 

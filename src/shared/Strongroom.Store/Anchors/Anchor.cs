@@ -11,7 +11,7 @@ namespace Strongroom.Store.Anchors;
 /// notices when the store is rolled back.
 /// The file has two slots, which are written in turn; the newer one is valid. A slot is durable after the commit and before the commit is
 /// acknowledged. Both slots exist from the beginning, so that a full disk does not prevent writing.
-/// If somebody rolls back the store and this file together, only an HSM with a TPM can notice it.
+/// If somebody rolls back the store and this file together, only a TPM, another HSM or a backup can show it.
 /// </summary>
 public sealed class Anchor : IDisposable
 {
@@ -28,9 +28,6 @@ public sealed class Anchor : IDisposable
     private Sealer _sealer;
     private AnchorSlot _newest;
     private Anchor? _copy;
-
-    // The HSM that reported the remembered head; null if this HSM has seen it itself. Guarded by _lock.
-    private string? _witness;
 
     private Anchor(string path, SafeFileHandle file, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm)
     {
@@ -50,8 +47,8 @@ public sealed class Anchor : IDisposable
         try
         {
             LinuxFile.MakePrivate(anchor._file, path);
-            anchor._newest = new(1, default, default);
-            foreach (var slot in (ReadOnlySpan<AnchorSlot>)[new(0, default, default), anchor._newest])
+            anchor._newest = new(1, default);
+            foreach (var slot in (ReadOnlySpan<AnchorSlot>)[new(0, default), anchor._newest])
             {
                 anchor.WriteSlot(slot);
             }
@@ -74,7 +71,7 @@ public sealed class Anchor : IDisposable
     public static Anchor CreateForBackup(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm, ulong epoch)
     {
         var anchor = Create(path, key, cluster, hsm);
-        anchor.Advance(new(epoch, ulong.MaxValue), default);
+        anchor.Remember(new(epoch, ulong.MaxValue), default);
         return anchor;
     }
 
@@ -83,7 +80,7 @@ public sealed class Anchor : IDisposable
     public static Anchor CreateAt(string path, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm, HeadPosition position, HeadHash hash)
     {
         var anchor = Create(path, key, cluster, hsm);
-        anchor.Advance(position, hash);
+        anchor.Remember(position, hash);
         return anchor;
     }
 
@@ -108,59 +105,25 @@ public sealed class Anchor : IDisposable
     }
 
     /// <summary>The newest head that this HSM has seen.</summary>
-    public HeadPosition Position
+    public HeadId Newest
     {
         get
         {
             lock (_lock)
             {
-                return _newest.Position;
+                return _newest.Head;
             }
         }
     }
 
-    /// <summary>Refuses a head that is older than the remembered one, or different from it at the same position.</summary>
-    /// <param name="accepted">The admins' decision, if there is one. It allows exactly one change of the head, and no other.</param>
-    /// <exception cref="RollbackException">The head is refused.</exception>
-    internal void Check(HeadPosition position, HeadHash hash, Acceptance? accepted = null)
-    {
-        var asked = Ask(position, hash);
-        if (accepted?.Answers(asked) == true)
-        {
-            return;
-        }
-        if (asked.Anchor > position)
-        {
-            throw new RollbackException(
-                asked,
-                Witness is { } other
-                    ? $"{other} has seen a newer state. Check whether {other} uses another copy of the store. If that copy is the right one, let this HSM use it too"
-                    : "the store is older than this HSM's memory of it"
-            );
-        }
-        if (asked.Anchor == position && asked.AnchorHash != hash)
-        {
-            throw new RollbackException(asked, "its head is different from the one that this HSM remembers at this position");
-        }
-    }
-
-    /// <summary>Remembers the head that another HSM has seen, if it is newer.</summary>
-    /// <exception cref="StoreException">The file could not be written durably.</exception>
-    public void Learn(HeadPosition position, HeadHash hash, string from)
-    {
-        lock (_lock)
-        {
-            if (position >= _newest.Position)
-            {
-                Advance(position, hash);
-                _witness = from;
-            }
-        }
-    }
+    public HeadPosition Position => Newest.Position;
 
     /// <summary>Remembers a head that this HSM has recorded in another place, if it is newer.</summary>
     /// <exception cref="StoreException">The file could not be written durably.</exception>
-    public void Remember(HeadPosition position, HeadHash hash) => Advance(position, hash);
+    public void Remember(HeadPosition position, HeadHash hash) => Advance(new(position, hash));
+
+    /// <summary>Refuses heads of earlier epochs from now on. The remembered commit must still be in the store's history.</summary>
+    public void RequireEpoch(ulong epoch) => Advance(Newest with { Position = new(epoch, Position.Sequence) });
 
     /// <summary>Takes ownership of a second anchor. Both then remember the newer of their two heads, and every later head.</summary>
     /// <exception cref="StoreException">A file could not be written durably.</exception>
@@ -169,8 +132,8 @@ public sealed class Anchor : IDisposable
         lock (_lock)
         {
             _copy = copy;
-            copy.Advance(_newest.Position, _newest.Head);
-            Advance(copy._newest.Position, copy._newest.Head);
+            copy.Advance(_newest.Head);
+            Advance(copy._newest.Head);
         }
     }
 
@@ -182,7 +145,7 @@ public sealed class Anchor : IDisposable
         lock (_lock)
         {
             using var other = Create(draft, key, _keys.Cluster, _hsm);
-            other.Advance(_newest.Position, _newest.Head);
+            other.Advance(_newest.Head);
             install();
             (_identity, _newest) = (other._identity, other._newest);
             (_file, other._file) = (other._file, _file);
@@ -191,31 +154,13 @@ public sealed class Anchor : IDisposable
         }
     }
 
-    /// <summary>Returns the decision that admins would have to make, so that this head can replace the remembered one.</summary>
-    internal Acceptance Ask(HeadPosition position, HeadHash hash)
-    {
-        lock (_lock)
-        {
-            return new(_newest.Position, _newest.Head, position, hash);
-        }
-    }
-
-    /// <summary>Returns the hash of the remembered head, if it has this position.</summary>
-    internal HeadHash? HashAt(HeadPosition position)
-    {
-        lock (_lock)
-        {
-            return _newest.Position == position ? _newest.Head : null;
-        }
-    }
-
     /// <summary>Remembers a newer head. It is durable when the method returns. If the head is not newer, nothing changes.</summary>
     /// <exception cref="StoreException">The file could not be written durably.</exception>
-    internal void Advance(HeadPosition position, HeadHash hash)
+    internal void Advance(HeadId head)
     {
         lock (_lock)
         {
-            if (position <= _newest.Position)
+            if (head.Position <= _newest.Position)
             {
                 return;
             }
@@ -223,22 +168,10 @@ public sealed class Anchor : IDisposable
             {
                 throw new StoreDamagedException(_path, "the anchor was moved away or replaced while this HSM was running");
             }
-            _copy?.Advance(position, hash);
-            var next = new AnchorSlot(_newest.Count + 1, position, hash);
+            _copy?.Advance(head);
+            var next = new AnchorSlot(_newest.Count + 1, head);
             WriteSlot(next);
             _newest = next;
-            _witness = null;
-        }
-    }
-
-    private string? Witness
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _witness;
-            }
         }
     }
 

@@ -6,17 +6,19 @@ namespace Strongroom.Store.Anchors;
 
 /// <summary>
 /// One of the two slots of an anchor file: length (2 bytes, big-endian), the encrypted CBOR array [format version = 1, HSM, count of
-/// writes, epoch, sequence, head's hash (32 bytes)], zeros.
+/// writes, epoch, sequence, head's hash (32 bytes)] with the head's term after it, zeros.
 /// The encrypted part fits into one sector of 512 bytes, which disks write completely or not at all. So a power loss can't leave half a
 /// slot: if a slot can't be read, it was damaged.
 /// </summary>
-internal readonly record struct AnchorSlot(ulong Count, HeadPosition Position, HeadHash Head)
+internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
 {
     /// <summary>Length in bytes. It is a memory page, so that the two slots are never on the same page.</summary>
     public const int Length = 4096;
 
     private const int SectorLength = 512;
     private const ulong Format = 1;
+
+    public HeadPosition Position => Head.Position;
 
     /// <exception cref="FormatException">The slot was changed.</exception>
     public static AnchorSlot Read(ReadOnlySpan<byte> bytes, int index, Sealer sealer, StoreHsmId hsm)
@@ -38,7 +40,9 @@ internal readonly record struct AnchorSlot(ulong Count, HeadPosition Position, H
             {
                 throw new FormatException($"the anchor of another HSM, {owner}");
             }
-            return new(reader.ReadUInt64(), new(reader.ReadUInt64(), reader.ReadUInt64()), HeadHash.Read(reader.ReadByteString()));
+            var count = reader.ReadUInt64();
+            var head = new HeadId(new(reader.ReadUInt64(), reader.ReadUInt64()), HeadHash.Read(reader.ReadByteString()));
+            return new(count, head with { Term = HeadId.ReadTerm(opened.Content.AsSpan(^reader.BytesRemaining)) });
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
         {
@@ -49,7 +53,7 @@ internal readonly record struct AnchorSlot(ulong Count, HeadPosition Position, H
     public byte[] Write(int index, Sealer sealer, StoreHsmId hsm)
     {
         Span<byte> hash = stackalloc byte[HeadHash.Length];
-        Head.Write(hash);
+        Head.Hash.Write(hash);
         var cbor = new CborWriter(CborConformanceMode.Canonical);
         cbor.WriteStartArray(6);
         cbor.WriteUInt64(Format);
@@ -59,7 +63,7 @@ internal readonly record struct AnchorSlot(ulong Count, HeadPosition Position, H
         cbor.WriteUInt64(Position.Sequence);
         cbor.WriteByteString(hash);
         cbor.WriteEndArray();
-        var sealedSlot = sealer.Seal(Name(index), Count, cbor.Encode());
+        var sealedSlot = sealer.Seal(Name(index), Count, Head.AppendTermTo(cbor.Encode()));
         if (sealedSlot.Length > SectorLength - 2)
         {
             throw new ArgumentException($"The HSM's id '{hsm}' is too long for an anchor.", nameof(hsm));

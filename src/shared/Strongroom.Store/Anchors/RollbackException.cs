@@ -7,19 +7,47 @@ public sealed class RollbackException : UnacceptedStoreException
         : base($"The store was rolled back: this HSM's anchor is at {anchor}, the store is at {store}; {found}.", null) => (Anchor, Store) = (anchor, store);
 
     /// <summary>For a store that is consistent, so that admins may accept it.</summary>
-    public RollbackException(Acceptance acceptable, string found)
-        : base(
-            acceptable.IsOfBackup
-                    ? $"The store was restored from a backup that ends at {acceptable.Head}. Later changes are not in it. It is served once an admin has accepted it."
-                : acceptable.IsOfDisk
-                    ? $"The TPM shows that this HSM's disk was rolled back, so deleted keys and old passwords may be back. The store is at {acceptable.Head}. It is served once an admin has accepted it."
-                : $"The store was rolled back: this HSM's anchor is at {acceptable.Anchor}, the store is at {acceptable.Head}; {found}.",
-            acceptable
-        ) => (Anchor, Store) = (acceptable.Anchor, acceptable.Head);
+    public RollbackException(IReadOnlyList<WitnessedHead> missing, HeadId store)
+        : base(Describe(missing[0], store), Acceptance.Of(missing[0].Head, store)) =>
+        (Anchor, Store, Missing) = (missing[0].Head.Position, store.Position, missing);
+
+    /// <summary>The heads that the store lacks. If the anchor's head is among them, it is the first.</summary>
+    public IReadOnlyList<WitnessedHead> Missing { get; } = [];
 
     /// <summary>The position that this HSM remembers.</summary>
     public HeadPosition Anchor { get; }
 
     /// <summary>The position of the store's head.</summary>
     public HeadPosition Store { get; }
+
+    private static string Describe(WitnessedHead missing, HeadId store)
+    {
+        var asked = Acceptance.Of(missing.Head, store);
+        if (asked.IsOfBackup)
+        {
+            return $"The store was restored from a backup that ends at {asked.Head}. Later changes are not in it. It is served once an admin has accepted it.";
+        }
+
+        if (asked.IsOfDisk)
+        {
+            return $"The TPM shows that this HSM's disk was rolled back, so deleted keys and old passwords may be back. The store is at {asked.Head}. It is served once an admin has accepted it.";
+        }
+
+        if (!missing.IsOwn)
+        {
+            var has = missing.IsOfBackup ? "contains" : "has seen";
+            return $"The store was rolled back: {missing.Witness} {has} a newer state, at {asked.Anchor}. The store is at {asked.Head}, and lacks that commit.";
+        }
+
+        if (asked.Anchor.Sequence == 0)
+        {
+            return $"The store was rolled back: another HSM has seen a newer state, and continues the cluster in epoch {asked.Anchor.Epoch}. The store is at {asked.Head}.";
+        }
+
+        var found =
+            asked.Anchor > asked.Head
+                ? "the store is older than this HSM's memory of it"
+                : "the head at the anchor's position is different from the one that this HSM remembers";
+        return $"The store was rolled back: this HSM's anchor is at {asked.Anchor}, the store is at {asked.Head}; {found}.";
+    }
 }

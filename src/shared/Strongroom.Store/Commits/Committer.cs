@@ -149,7 +149,7 @@ public sealed class Committer : IAsyncDisposable
         try
         {
             Wait(_state.CatchUpAsync(_stop.Token));
-            _anchor.Advance(_state.Current.Position, _state.Current.Hash);
+            _state.AdvanceAnchor();
             look.SetResult();
         }
         catch (StoreException passing) when (!passing.Fatal)
@@ -231,7 +231,7 @@ public sealed class Committer : IAsyncDisposable
             {
                 case CommitStatus.Committed:
                     Fault.Point("committer.before-anchor");
-                    _anchor.Advance(batch.Head.Position, batch.HeadHash);
+                    _anchor.Advance(new(batch.Head.Position, batch.HeadHash, batch.Head.Lineage.Term));
                     Fault.Point("committer.after-anchor");
                     _state.ApplyOwn(batch, outcome.Revision);
                     builder.Members.ForEach(member => member.Answer(ChangeStatus.Committed, batch.Head.Position));
@@ -268,7 +268,8 @@ public sealed class Committer : IAsyncDisposable
     {
         if (_unanswered.Contains(id))
         {
-            _anchor.Advance(position, _state.Current.Hash);
+            _state.IsAccepting = false;
+            _state.AdvanceAnchor();
             _unanswered.Answer(id, position);
         }
     }

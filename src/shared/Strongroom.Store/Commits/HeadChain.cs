@@ -1,21 +1,25 @@
-using Strongroom.Store.Anchors;
-
 namespace Strongroom.Store.Commits;
 
 /// <summary>
-/// Checks that the store's head is a successor of the anchor's head. The store's history contains the recent heads. Each must follow the
-/// previous one, and the head at the anchor's position must be the anchor's.
-/// If the history does not go back to the anchor, a newer head is accepted, because only owners of the cluster key can create one.
+/// Reads the heads of the commits that the store still keeps. Each must follow the previous one. They show forks that a <see cref="Lineage"/> misses:
+/// those of earlier releases, and those of processes that a snapshot has preserved with their memory.
 /// </summary>
 internal static class HeadChain
 {
-    /// <exception cref="RollbackException">The store has a different history from the one that this HSM remembers.</exception>
+    /// <summary>Returns the hashes at the wanted positions, as far as these commits are kept.</summary>
     /// <exception cref="StoreDamagedException">A head in the history does not follow the previous one.</exception>
-    public static async Task CheckAsync(IStore store, RecordVault vault, Anchor anchor, FullScan.Result scan, CancellationToken cancel)
+    public static async Task<Dictionary<HeadPosition, HeadHash>> ReadAsync(
+        IStore store,
+        RecordVault vault,
+        HashSet<HeadPosition> wanted,
+        FullScan.Result scan,
+        CancellationToken cancel
+    )
     {
-        if (anchor.Position == default || anchor.Position == scan.Head.Position)
+        Dictionary<HeadPosition, HeadHash> found = [];
+        if (wanted.Count == 0)
         {
-            return;
+            return found;
         }
         await using var watch = store.Watch(Head.Path, await FindStartAsync(store, scan, cancel));
         VerifiedHead? last = null;
@@ -39,12 +43,9 @@ internal static class HeadChain
                 {
                     throw new StoreDamagedException("the head", $"in the history, the one at {head.Position} does not follow the one at {last.Position}");
                 }
-                if (anchor.HashAt(head.Position) is { } remembered && remembered != head.Hash)
+                if (wanted.Contains(head.Position))
                 {
-                    throw new RollbackException(
-                        anchor.Ask(scan.Head.Position, scan.Head.Hash),
-                        "in the history, the head at the anchor's position is different from the one that this HSM remembers"
-                    );
+                    found[head.Position] = head.Hash;
                 }
                 last = head;
             }
@@ -53,6 +54,7 @@ internal static class HeadChain
         {
             throw new StoreDamagedException("the head", $"the history ends with the head at {last.Position}, but the store's head is at {scan.Head.Position}");
         }
+        return found;
     }
 
     // A restore into etcd deletes the records that are in its way, so the history before that belongs to another store. It counts as compacted. This gives an

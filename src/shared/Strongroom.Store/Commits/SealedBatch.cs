@@ -6,7 +6,7 @@ namespace Strongroom.Store.Commits;
 internal sealed record SealedBatch(IReadOnlyList<SealedChange> Records, Head Head, HeadHash HeadHash, StoreTransaction Transaction)
 {
     /// <summary>Bytes of a transaction that are reserved for the head and its path.</summary>
-    public const int HeadBytes = 512;
+    public const int HeadBytes = 512 + Lineage.MaxLength;
 
     /// <summary>Maximum number of bytes that a change needs in a transaction.</summary>
     public static int Size(Change change) => change.Path.Length + (change.Content is { } content ? content.Length + SealedRecord.Overhead : 0);
@@ -42,7 +42,7 @@ internal sealed record SealedBatch(IReadOnlyList<SealedChange> Records, Head Hea
                 records.Add(new(new(change.Path, 0, null, null), default));
             }
         }
-        var head = new Head(position, current.Hash, id, sum, count);
+        var head = new Head(position, current.Hash, id, sum, count) { Lineage = state.NextLineage(position, id) };
         var sealedHead = vault.SealHead(head);
         operations.Add(StoreOperation.Put(Head.Path, sealedHead));
         return new(records, head, HeadHash.Of(sealedHead), new(compares, operations));

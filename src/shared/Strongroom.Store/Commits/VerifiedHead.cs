@@ -1,7 +1,46 @@
+using Strongroom.Store.Anchors;
+
 namespace Strongroom.Store.Commits;
 
 /// <summary>The newest verified and applied head. It is immutable, so that every thread can read the current one.</summary>
 internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
 {
     public HeadPosition Position => Head.Position;
+
+    public HeadId Id => new(Position, Hash, Head.Lineage.Term);
+
+    /// <summary>Whether this head proves that another one is not in its history. False if the terms don't reach back far enough to tell.</summary>
+    public bool Excludes(HeadId other)
+    {
+        if (other.Position >= Position)
+        {
+            return (other.Position, other.Hash) != (Position, Hash);
+        }
+
+        var term = Head.Lineage.TermAt(other.Position.Sequence);
+        if (term == 0 || other.Term == 0)
+        {
+            return false;
+        }
+
+        return term != other.Term || other.Position.Sequence > Position.Sequence;
+    }
+
+    /// <summary>Whether this history lacks a head, and admins have not given that head up. This is the only definition of a fork.</summary>
+    /// <param name="known">The hash that this history has at the head's position; null if that commit is no longer kept.</param>
+    public bool Lacks(WitnessedHead seen, HeadHash? known)
+    {
+        // An anchor only moves forward, so it could never follow this store.
+        if (seen.IsOwn && seen.Head.Position > Position)
+        {
+            return true;
+        }
+
+        if (Head.Lineage.Overrules(seen.Head.Position))
+        {
+            return false;
+        }
+
+        return known is { } hash ? hash != seen.Head.Hash : Excludes(seen.Head);
+    }
 }

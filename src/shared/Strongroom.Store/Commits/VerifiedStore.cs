@@ -42,6 +42,12 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     /// <summary>The lowest sequence of the next commit; see <see cref="SealedStore.SkipPast"/>. Set before the first change, or on the committer's thread.</summary>
     public ulong MinSequence { get; set; }
 
+    /// <summary>Whether the next commit of this process completes an acceptance.</summary>
+    public bool IsAccepting { get; set; }
+
+    /// <summary>The anchor's head at the start, if admins have given it up.</summary>
+    public HeadId? Abandoned { get; private set; }
+
     public RecordIndex Index => _index;
 
     public IStoreWatch Watch => _watch ?? throw new InvalidOperationException("The store has not been scanned yet.");
@@ -60,26 +66,51 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
 
     /// <summary>Scans the store for the first time.</summary>
     /// <param name="accepted">The admins' decision to accept a head that does not match the anchor, or null.</param>
-    public async Task OpenAsync(Acceptance? accepted, CancellationToken cancel)
+    /// <param name="others">Heads that others had seen before this call.</param>
+    public async Task OpenAsync(Acceptance? accepted, IEnumerable<WitnessedHead> others, CancellationToken cancel)
     {
-        var (early, _) = await FullScan.ReadHeadAsync(store, vault, cancel);
-        anchor.Check(early.Position, early.Hash, accepted);
+        var own = anchor.Newest;
+        var check = new HistoryCheck(own, others, accepted);
+        check.Require((await FullScan.ReadHeadAsync(store, vault, cancel)).Head);
         var scan = await new FullScan(store, vault, consumer).PassingDamage().RunAsync(_index, consumer.Apply, cancel);
-        anchor.Check(scan.Head.Position, scan.Head.Hash, accepted);
-        var asked = anchor.Ask(scan.Head.Position, scan.Head.Hash);
-        if (accepted?.Answers(asked) != true)
+        if (check.IsAccepted(scan.Head))
         {
-            await HeadChain.CheckAsync(store, vault, anchor, scan, cancel);
+            IsAccepting = true;
         }
+        else
+        {
+            check.Require(scan.Head, await HeadChain.ReadAsync(store, vault, check.PositionsBefore(scan.Head), scan, cancel));
+        }
+        var asked = IsAccepting ? accepted! : Acceptance.Of(own, scan.Head.Id);
         if (scan.Damaged.Length > 0 && scan.Damaged != accepted?.Damaged)
         {
             throw new DamagedRecordsException(asked with { Damaged = scan.Damaged });
         }
         Damaged = [.. Acceptance.OfDamage(scan.Damaged).DamagedPaths];
-        anchor.Advance(scan.Head.Position, scan.Head.Hash);
+        Abandoned = scan.Head.Excludes(own) ? own : null;
         _index = scan.Index;
-        _watch = store.Watch("", scan.At);
         Reach(scan.Head);
+        AdvanceAnchor();
+        _watch = store.Watch("", scan.At);
+    }
+
+    /// <summary>
+    /// Records the current head in the anchor. During an acceptance the anchor stays, because the store is also opened to check the admins' passwords.
+    /// </summary>
+    public void AdvanceAnchor()
+    {
+        if (!IsAccepting)
+        {
+            anchor.Advance(Current.Id);
+        }
+    }
+
+    /// <summary>Returns the lineage of this process's next commit.</summary>
+    public Lineage NextLineage(HeadPosition position, CommitId commit)
+    {
+        var lineage = Current.Head.Lineage;
+        var beginsTerm = OwnCommits == 0 || IsAccepting || lineage == Lineage.Empty;
+        return beginsTerm ? lineage.BeginTerm(Current.Position, commit, IsAccepting ? position : null) : lineage;
     }
 
     /// <summary>Applies all commits that exist now.</summary>
@@ -130,6 +161,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         Show([.. batch.Records.Select(record => record.Change)], batch.Head.Position);
         Reach(new(batch.Head, batch.HeadHash, revision));
         OwnCommits++;
+        IsAccepting = false;
     }
 
     // A commit of another HSM is verified like everything in the store. Each record must be authentic, the head must follow the current
@@ -197,7 +229,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     {
         var scan = await FindDifferencesAsync(cancel);
         var current = Current;
-        if (scan.Head.Position < current.Position || (scan.Head.Position == current.Position && scan.Head.Hash != current.Hash))
+        if (scan.Head.Excludes(current.Id))
         {
             throw new RollbackException(current.Position, scan.Head.Position, "the store is older than what this HSM has already seen of it");
         }

@@ -5,7 +5,7 @@ namespace Strongroom.Store.Heads;
 /// <summary>
 /// The summary of the store's whole content. It is an encrypted record that every commit replaces.
 /// CBOR array: [format version = 1, epoch, sequence, previous head's hash (32 bytes), last commit's id (16 bytes), sum of the records' tags
-/// (32 bytes, little-endian), number of records].
+/// (32 bytes, little-endian), number of records]. The <see cref="Lineage"/> follows the array, where releases before 0.10.0 ignore it.
 /// </summary>
 /// <param name="Sum">Sum of the tags of all existing records except the head.</param>
 public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Commit, ContentSum Sum, ulong Records)
@@ -14,6 +14,8 @@ public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Com
     public const string Path = "head";
 
     private const ulong Format = 1;
+
+    public Lineage Lineage { get; init; } = Lineage.Empty;
 
     /// <exception cref="FormatException">The content has an unknown format.</exception>
     public static Head Parse(ReadOnlyMemory<byte> content)
@@ -31,7 +33,10 @@ public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Com
             var sum = Exactly(reader, ContentSum.Length);
             var records = reader.ReadUInt64();
             reader.ReadEndArray();
-            return new(position, HeadHash.Read(previous.Span), CommitId.Read(commit.Span), ContentSum.Read(sum.Span), records);
+            return new(position, HeadHash.Read(previous.Span), CommitId.Read(commit.Span), ContentSum.Read(sum.Span), records)
+            {
+                Lineage = Lineage.Parse(content.Span[^reader.BytesRemaining..]),
+            };
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
         {
@@ -55,7 +60,7 @@ public sealed record Head(HeadPosition Position, HeadHash Previous, CommitId Com
         cbor.WriteByteString(bytes);
         cbor.WriteUInt64(Records);
         cbor.WriteEndArray();
-        return cbor.Encode();
+        return [.. cbor.Encode(), .. Lineage.Bytes];
     }
 
     private static ReadOnlyMemory<byte> Exactly(CborReader reader, int length)

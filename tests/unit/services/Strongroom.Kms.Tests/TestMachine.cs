@@ -1,5 +1,6 @@
 using Strongroom.Aws.Records;
 using Strongroom.Kms.Machines;
+using Strongroom.Store.Anchors;
 
 namespace Strongroom.Kms.Tests;
 
@@ -15,6 +16,10 @@ internal sealed class TestMachine(string server) : IMachine
     public string? BackupFault { get; set; }
 
     public Task<string[]?> ListServersAsync(CancellationToken cancel) => Task.FromResult<string[]?>(Servers);
+
+    public WitnessedHead[] Heads { get; set; } = [];
+
+    public Task<WitnessedHead[]> ListHeadsAsync(CancellationToken cancel) => Task.FromResult(Heads);
 
     public Task<string?> BackUpAsync(CancellationToken cancel) => Task.FromResult(BackupFault);
 

@@ -33,7 +33,10 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
             }
         }
 
-        return await backup;
+        return await backup with
+        {
+            Proof = await FindProofAsync(control, file, cancel),
+        };
     }
 
     private Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel) =>
@@ -58,6 +61,18 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
 
         var made = await control.BackupAsync(file, cancel);
         return new BackupDescription(cluster.Cluster, file, made.Bytes, made.Records, made.Epoch, made.Sequence);
+    }
+
+    private static async Task<string?> FindProofAsync(ControlClient control, string file, CancellationToken cancel)
+    {
+        try
+        {
+            return Convert.ToBase64String((await control.ProveBackupAsync(file, cancel)).Proof.Span);
+        }
+        catch (HsmRefusedException)
+        {
+            return null; // The HSM runs an earlier release. The backup can be restored, but can't stop an old disk.
+        }
     }
 
     private static async Task<ulong?> FindKmsSequenceAsync(ControlClient control, string file, CancellationToken cancel)

@@ -13,7 +13,10 @@ public sealed record BackupDescription(string Cluster, string File, ulong Bytes,
     /// <summary>The sequence number of the newest commit of the KMS in the backup. Null without the KMS, and for HSMs of release 0.1.</summary>
     public ulong? KmsSequence { get; init; }
 
-    public BackupPosition ToPosition() => new(Epoch, Sequence, KmsSequence);
+    /// <inheritdoc cref="BackupPosition.Proof"/>
+    internal string? Proof { get; init; }
+
+    public BackupPosition ToPosition() => new(Epoch, Sequence, KmsSequence) { Proof = Proof };
 
     public string Describe()
     {

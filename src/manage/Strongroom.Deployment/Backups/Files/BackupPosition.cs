@@ -12,8 +12,16 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     /// <summary>Orders the states of one cluster from the oldest to the newest.</summary>
     public static (ulong, ulong, ulong) Order(BackupPosition? position) => (position?.Epoch ?? 0, position?.Sequence ?? 0, position?.KmsSequence ?? 0);
 
+    /// <summary>The same heads in a form that the cluster's HSMs can authenticate, in Base64. Null for backups of releases before 0.10.0.</summary>
+    public string? Proof { get; init; }
+
     /// <returns>Null if no command of this deployment has made the backup.</returns>
-    public static BackupPosition? Find(Layout layout, string backup) => Read(FileFor(layout, backup));
+    public static BackupPosition? Find(Layout layout, string backup)
+    {
+        var file = FileFor(layout, backup);
+        var position = Read(file);
+        return position is not null && File.Exists(file + ".proof") ? position with { Proof = File.ReadAllText(file + ".proof") } : position;
+    }
 
     /// <returns>Null if the file is missing or damaged.</returns>
     internal static BackupPosition? Read(string file) =>
@@ -28,6 +36,11 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     {
         var file = FileFor(layout, backup);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
+        if (Proof is not null)
+        {
+            PrivateFile.Write(file + ".proof", Proof);
+        }
+
         Write(file);
     }
 

@@ -8,6 +8,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.ServerChanges;
 using Strongroom.Deployment.Status;
@@ -27,6 +28,7 @@ public sealed partial class StoreAcceptance(
 )
 {
     private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan SavedWithin = TimeSpan.FromMinutes(2);
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Whether the admins also turn the setting require-fips-provider off.</summary>
@@ -35,6 +37,7 @@ public sealed partial class StoreAcceptance(
     /// <summary>Succeeds only if the HSMs and the KMS serve afterwards.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
+        await AwaitLostSidesAsync(cancel);
         var isDecided = await AcceptAtHsmsAsync(cancel);
         if (new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
         {
@@ -79,6 +82,30 @@ public sealed partial class StoreAcceptance(
         if (failed is [var first, ..])
         {
             throw new RefusalException($"{first.Hsm} does not serve.", NextCommand.For(layout.Root, first) is { Length: > 0 } next ? next : null);
+        }
+    }
+
+    // Admins can always overrule a stop, so a missing backup only causes a warning. The machine keeps its database, and tries again.
+    private async Task AwaitLostSidesAsync(CancellationToken cancel)
+    {
+        var machines = cluster.Member is { IsRecovering: false } ? new MachineList(layout, cluster).Known : [];
+        foreach (var machine in machines)
+        {
+            var fork = (await MachinePort.FindStateAsync(machine, cancel))?.Fork;
+            for (
+                var poll = new PollTimer(SavedWithin, time);
+                fork is { OwnBackup: null, HasHistory: not false, HasFailed: false } && !poll.IsOver;
+                await poll.PauseAsync(cancel)
+            )
+            {
+                fork = (await MachinePort.FindStateAsync(machine, cancel))?.Fork;
+            }
+
+            if (fork is { HasHistory: not false })
+            {
+                var kept = fork.OwnBackup is { } file ? $"Its keys stay in DIR/backups/{file} there" : "It has no backup of them yet, so keep its disk";
+                progress.Warning($"An acceptance gives up the commits that only the machine {machine.Name} has. {kept}.");
+            }
         }
     }
 

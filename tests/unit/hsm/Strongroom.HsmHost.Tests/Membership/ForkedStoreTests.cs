@@ -17,7 +17,7 @@ public sealed class ForkedStoreTests
         await using var cluster = await TestCluster.StartAsync(2);
         var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);
         await CopyStoreAsync("older");
-        await WriteAsync("not_in_the_copy");
+        await WriteAsync(first, "not_in_the_copy");
         Assert.Contains($"{first.Hsm} has seen a newer state", await cluster.StartAsync(second, HsmState.Unaccepted), StringComparison.Ordinal);
 
         // HSMs can connect to each other even if clients must present a certificate.
@@ -35,15 +35,29 @@ public sealed class ForkedStoreTests
 
         // The second one starts on another copy while it can't ask the first.
         await CopyStoreAsync("newer");
+        await WriteAsync(first, "in_the_first_copy");
         await cluster.SuspendAsync(first);
         await cluster.StartAsync(second);
+        await WriteAsync(second, "in_the_second_copy");
         first.Process!.Signal("CONT");
 
         // Not awaited: the HSMs may have found out already, if they wrote something when they started.
-        _ = WriteAsync("in_one_copy").ContinueWith(_ => { }, TaskScheduler.Default);
+        _ = WriteAsync(first, "in_one_copy").ContinueWith(_ => { }, TaskScheduler.Default);
 
         // An HSM that has failed ends after a few seconds, so both are asked at the same time.
         await Task.WhenAll(StopsAsync(first, second), StopsAsync(second, first));
+
+        // The stop lasts while the witness is away. Admins can overrule it, and the history that they gave up then stops only its own HSM.
+        await cluster.StopAsync(first);
+        await cluster.StopAsync(second);
+        await cluster.StartAsync(first, HsmState.Unaccepted);
+        await using (var control = first.Control())
+        {
+            await control.AcceptStoreAsync([new("admin", TestCluster.AdminPassword, null)], Cancel);
+        }
+
+        await cluster.StartAsync(second, HsmState.Unaccepted);
+        await WriteAsync(first, "after_the_decision");
 
         async Task StopsAsync(TestCluster.Node node, TestCluster.Node other)
         {
@@ -70,9 +84,9 @@ public sealed class ForkedStoreTests
             await cluster.StartAsync(first);
         }
 
-        async Task WriteAsync(string user)
+        async Task WriteAsync(TestCluster.Node node, string user)
         {
-            await using var admin = await cluster.AdminAsync(first);
+            await using var admin = await cluster.AdminAsync(node);
             await admin.CreateUserAsync(user, Role.CryptoUser, TestCluster.UserPassword, Cancel);
         }
     }

@@ -144,6 +144,54 @@ public sealed class OlderRecordsTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task Other_servers_head_stops_the_KMS_and_its_deletions_return_however_late_it_starts()
+    {
+        var (shared, machine) = (Directory.CreateDirectory(_folder.File("shared")).FullName, new TestMachine("first"));
+        await using var first = await SharedServer.StartAsync(_world, "first", new SqliteStoreKind(), Path.Combine(shared, "kms.db"), server =>
+            server.Machine = machine
+        );
+        await Waiting.UntilAsync(() => first.IsImported);
+        await using var second = await SharedServer.StartAsync(_world, "second", new SqliteStoreKind(), Path.Combine(shared, "kms.db"));
+        await Waiting.UntilAsync(() => second.IsImported && second.Kms.Status.IsServing);
+        var (ofLeaver, stolen) = (second.AddUser("leaver"), second.AddUser("robbed"));
+        await Task.WhenAll(first.StopAsync(), second.StopAsync());
+        CopyDatabase(shared, _folder.File("older"));
+
+        second.Start();
+        await Waiting.UntilAsync(() => second.Kms.Status.IsServing);
+        second.Identities.Change(record => record with { Users = [.. record.Users.Where(user => user.Name != "leaver")] });
+        ChangeRobbed(second, user => user with { Keys = [] });
+        await second.StopAsync();
+        CopyDatabase(_folder.File("older"), shared);
+
+        // The first server makes its side the longer one.
+        first.Start();
+        await Waiting.UntilAsync(() => first.Kms.Status.IsServing);
+        Array.ForEach(["x", "y", "z"], name => first.AddUser(name));
+        second.Start();
+        var fork = new Store.Anchors.ForkFiles(Path.Combine(second.Folder, "records"));
+        await Waiting.UntilAsync(() => fork.Missing is [{ IsOwn: true }]);
+        await second.StopAsync();
+        machine.Heads = [fork.Missing[0] with { Witness = "kms-second" }];
+        await Waiting.UntilAsync(() => first.Kms.Status.Text.Contains("which kms-second has", StringComparison.Ordinal));
+
+        var older = new OlderRecords(first.Folder);
+        older.Approve((await ApproveAsync(OlderRecords.StatementOf(older.Found!))).Span);
+        await Waiting.UntilAsync(() => first.Kms.Status.IsServing);
+        var replaced = Aws.Identities.UniqueId.AccessKey(DateTimeOffset.UtcNow);
+        ChangeRobbed(first, user => user with { Keys = [.. user.Keys, replaced] });
+        second.Start();
+        await Waiting.UntilAsync(() => second.Kms.Status.IsServing);
+
+        Assert.Equal("OK", (await second.CallAsync(replaced, "ListKeys", [])).Result);
+        Assert.Equal("UnrecognizedClientException", (await second.CallAsync(ofLeaver, "ListKeys", [])).Result);
+        Assert.Equal("UnrecognizedClientException", (await second.CallAsync(stolen, "ListKeys", [])).Result);
+
+        static void ChangeRobbed(SharedServer server, Func<Aws.Identities.User, Aws.Identities.User> change) =>
+            server.Identities.Change(record => record with { Users = [.. record.Users.Select(user => user.Name == "robbed" ? change(user) : user)] });
+    }
+
     internal static void CopyDatabase(string from, string to)
     {
         Array.ForEach(Directory.CreateDirectory(to).GetFiles("kms.db*"), file => file.Delete());

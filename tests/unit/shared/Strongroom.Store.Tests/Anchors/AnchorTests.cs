@@ -22,7 +22,7 @@ public sealed class AnchorTests : IDisposable
         for (ulong sequence = 1; sequence < 10; sequence++)
         {
             using var anchor = _cluster.OpenAnchor();
-            anchor.Advance(new(1, sequence), Hash);
+            anchor.Remember(new(1, sequence), Hash);
             Assert.Equal(new HeadPosition(1, sequence), anchor.Position);
             using var again = _cluster.OpenAnchor();
             Assert.Equal(new HeadPosition(1, sequence), again.Position);
@@ -33,9 +33,9 @@ public sealed class AnchorTests : IDisposable
     public void Anchor_never_moves_back()
     {
         using var anchor = _cluster.OpenAnchor();
-        anchor.Advance(new(2, 5), Hash);
-        anchor.Advance(new(2, 4), Hash);
-        anchor.Advance(new(1, 9), Hash);
+        anchor.Remember(new(2, 5), Hash);
+        anchor.Remember(new(2, 4), Hash);
+        anchor.Remember(new(1, 9), Hash);
         Assert.Equal(new HeadPosition(2, 5), anchor.Position);
     }
 
@@ -43,15 +43,18 @@ public sealed class AnchorTests : IDisposable
     public void Only_an_older_or_different_head_is_a_rollback()
     {
         using var anchor = _cluster.OpenAnchor();
-        anchor.Advance(new(1, 5), Hash);
-        anchor.Check(new(1, 5), Hash);
-        anchor.Check(new(1, 6), default);
-        anchor.Check(new(2, 1), default);
-        var older = Assert.Throws<RollbackException>(() => anchor.Check(new(1, 4), Hash));
+        anchor.Remember(new(1, 5), Hash);
+        Check(new(1, 5), Hash);
+        Check(new(1, 6), default);
+        Check(new(2, 1), default);
+        var older = Assert.Throws<RollbackException>(() => Check(new(1, 4), Hash));
         Assert.Equal((new HeadPosition(1, 5), new HeadPosition(1, 4)), (older.Anchor, older.Store));
         Assert.Contains("epoch 1, sequence 5", older.Message, StringComparison.Ordinal);
         Assert.Contains("epoch 1, sequence 4", older.Message, StringComparison.Ordinal);
-        Assert.Throws<RollbackException>(() => anchor.Check(new(1, 5), default));
+        Assert.Throws<RollbackException>(() => Check(new(1, 5), default));
+
+        void Check(HeadPosition position, HeadHash hash) =>
+            new Store.Commits.HistoryCheck(anchor.Newest, [], null).Require(new(new(position, default, default, default, 0), hash, Revision.None));
     }
 
     [Fact]
@@ -59,7 +62,7 @@ public sealed class AnchorTests : IDisposable
     {
         using (var anchor = _cluster.OpenAnchor())
         {
-            anchor.Advance(new(1, 5), Hash);
+            anchor.Remember(new(1, 5), Hash);
         }
         var path = _cluster.AnchorPath("hsm-a");
         var whole = File.ReadAllBytes(path);
@@ -80,7 +83,7 @@ public sealed class AnchorTests : IDisposable
     {
         using (var anchor = _cluster.OpenAnchor())
         {
-            anchor.Advance(new(1, 5), Hash);
+            anchor.Remember(new(1, 5), Hash);
         }
         var path = _cluster.AnchorPath("hsm-a");
         var whole = File.ReadAllBytes(path);
@@ -110,12 +113,12 @@ public sealed class AnchorTests : IDisposable
     public void Open_refuses_a_file_with_one_restored_slot()
     {
         using var anchor = _cluster.OpenAnchor();
-        anchor.Advance(new(1, 5), Hash);
+        anchor.Remember(new(1, 5), Hash);
         var path = _cluster.AnchorPath("hsm-a");
         var old = File.ReadAllBytes(path);
-        anchor.Advance(new(1, 6), Hash);
-        anchor.Advance(new(1, 7), Hash);
-        anchor.Advance(new(1, 8), Hash);
+        anchor.Remember(new(1, 6), Hash);
+        anchor.Remember(new(1, 7), Hash);
+        anchor.Remember(new(1, 8), Hash);
         var now = File.ReadAllBytes(path);
         File.WriteAllBytes(path, [.. old[..4096], .. now[4096..]]);
         Assert.Throws<StoreDamagedException>(() => _cluster.OpenAnchor());
@@ -127,11 +130,11 @@ public sealed class AnchorTests : IDisposable
     public void Next_write_fails_when_the_file_was_moved_away()
     {
         using var anchor = _cluster.OpenAnchor();
-        anchor.Advance(new(1, 5), Hash);
+        anchor.Remember(new(1, 5), Hash);
         var path = _cluster.AnchorPath("hsm-a");
         File.Copy(path, path + ".copy");
         File.Move(path + ".copy", path, overwrite: true);
-        Assert.Throws<StoreDamagedException>(() => anchor.Advance(new(1, 6), Hash));
+        Assert.Throws<StoreDamagedException>(() => anchor.Remember(new(1, 6), Hash));
     }
 
     [Fact]

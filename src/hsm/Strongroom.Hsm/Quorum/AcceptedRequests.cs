@@ -1,0 +1,18 @@
+using Strongroom.Hsm.Cluster;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Quorum;
+
+/// <summary>An accepted store may lack the rejection or the use of a request. So its requests end, and admins must approve their acts again.</summary>
+internal static class AcceptedRequests
+{
+    /// <summary>The records stay, so that their numbers are not used twice.</summary>
+    public static Task EndAsync(Committer committer, ClusterView state, CancellationToken cancel) =>
+        Task.WhenAll(
+            from record in state.ModuleRecords.Values
+            where record.Path.StartsWith(RequestRecord.Prefix, StringComparison.Ordinal)
+            let request = RequestRecord.Read(record)
+            where request is { Expires: > 0 }
+            select committer.CommitAsync(_ => Proposal.Write(true, (request with { Expires = 0 }).Put()), cancel).AsTask()
+        );
+}

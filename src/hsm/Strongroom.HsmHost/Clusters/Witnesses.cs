@@ -1,0 +1,69 @@
+using Strongroom.Hsm.Membership;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Membership;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Heads;
+
+namespace Strongroom.HsmHost.Clusters;
+
+/// <summary>
+/// Collects the heads that a store must contain besides this HSM's anchor: those of the other members and of the newest backups. They never enter the
+/// anchor, which may be the only proof of a lost commit.
+/// </summary>
+internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIdentity hardware, ClusterIdentity identity)
+{
+    private readonly ForkFiles _files = new(state.Path);
+
+    /// <summary>Returns the heads of others that have stopped this HSM before.</summary>
+    public WitnessedHead[] Remembered => Array.FindAll(_files.Missing, seen => !seen.IsOwn && Counts(seen));
+
+    /// <summary>Also tells the members this HSM's own head, so that they stop if their store lacks it.</summary>
+    public async Task<WitnessedHead[]> CollectAsync(IStore store, HeadId own, ReportedBackups backups, CancellationToken cancel)
+    {
+        // A restored backup needs an acceptance anyway, and a drill must not reach production.
+        if (own.Position.Sequence == ulong.MaxValue)
+        {
+            return [];
+        }
+
+        await backups.WaitAsync(cancel);
+        var stored = await StoredMembership.ReadAsync(store, identity.Keys, cancel);
+        var members = new KnownMembers(state, root).Trusted(identity.Cluster.Value, hardware.PublicKey, stored.Members).Values;
+        var answers = await AskAsync(members, stored.Certificate, own, cancel);
+        return
+        [
+            .. Remembered,
+            .. answers.Select(answer => new WitnessedHead(answer.From, answer.Head)).Where(Counts),
+            .. backups.Open(identity.Keys).Select(backup => backup.Cluster),
+        ];
+    }
+
+    /// <summary>
+    /// For a store that can't be decrypted. If both sides of a fork have replaced the cluster key, only the members can tell the fork from damage.
+    /// </summary>
+    public async Task ReportAsync(HeadId own, CancellationToken cancel)
+    {
+        var members = new LastMembers(state, root).ReadIfNewer(default) ?? [];
+        var answers = await AskAsync(members, new(default, identity.Certificate, identity.Anchor), own, cancel);
+        if (answers.Any(answer => answer.LacksOther))
+        {
+            _files.NoteMissing([new(WitnessedHead.Own, own)]);
+        }
+    }
+
+    private bool Counts(WitnessedHead seen) => ForkGuard.Counts(seen, identity.Keys.CurrentEpoch);
+
+    private async Task<SeenHead[]> AskAsync(IEnumerable<Member> members, ClusterCertificate? certificate, HeadId own, CancellationToken cancel)
+    {
+        if (certificate is not { Certificate.Length: > 0 })
+        {
+            return [];
+        }
+
+        var question = new HeadQuestion(state.Hsm.Hsm, hardware, identity);
+        var others = members.Where(member => member.Hsm != state.Hsm.Hsm);
+        var answers = await Task.WhenAll(others.Select(other => question.AskAsync(other, certificate, own.IsOfCommit ? own : default, cancel)));
+        return [.. answers.OfType<SeenHead>()];
+    }
+}

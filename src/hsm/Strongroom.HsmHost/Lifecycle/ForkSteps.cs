@@ -1,0 +1,94 @@
+using Strongroom.Audit;
+using Strongroom.HsmHost.Backups;
+using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Membership;
+using Strongroom.Store;
+using Strongroom.Store.Heads;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>The requests with which backups show a fork, and keep its sides.</summary>
+internal sealed class ForkSteps(StateDirectory state, RunningHsm running, TrustInUse trust, StepRunner steps, TimeProvider clock)
+{
+    /// <summary>Returns the <see cref="BackupProof"/> of a backup that this HSM has made.</summary>
+    public Task<byte[]> ProveAsync(string path, CancellationToken cancel) =>
+        RunAsync(
+            async () =>
+            {
+                var (_, cluster) = running.Serving();
+                using var reader = BackupReader.Open(path);
+                using var seal = reader.TryOpen(running.Root!) ?? throw new IdentityException($"{path} was made under another root of trust");
+                using var kmsKeys = reader.Header.HasKms ? cluster.Module.KeyTokens.OwnRecordKeys() : null;
+                var head = await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.Page, cancel), cluster.Identity.Keys);
+                var ofKms = kmsKeys is null ? default : await FindHeadAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), kmsKeys);
+                return new BackupProof(head, ofKms).Seal(cluster.Identity.Keys);
+            },
+            cancel
+        );
+
+    /// <summary>Takes the list of the newest backups. This is not a step, because the start waits for it.</summary>
+    public async Task<CompareBackupsReply> CompareAsync(WireBackupProof[] proofs, CancellationToken cancel)
+    {
+        running.Backups.Take(proofs);
+        if (running is not { State: HsmState.Active, Cluster: { } cluster })
+        {
+            return new(0, 0, "");
+        }
+
+        var backups = running.Backups.Open(cluster.Identity.Keys);
+        if (await cluster.Module.FindStoreTroubleAsync(cancel) is not null)
+        {
+            return new(0, 0, "");
+        }
+
+        var guard = new ForkGuard(state, cluster.Module, steps.Fail);
+        Array.ForEach(backups, backup => guard.Check(backup.Cluster));
+        var position = cluster.Module.Position;
+        return new(position.Epoch, position.Sequence, string.Join('\n', backups.Select(backup => backup.Kms)));
+    }
+
+    /// <summary>Writes a backup of one side of a fork. This also works while the HSM is unaccepted.</summary>
+    public Task<BackupCopyReply> BackUpCopyAsync(BackupCopyRequest request, CancellationToken cancel) =>
+        RunAsync(
+            async () =>
+            {
+                _ = running.Unsealed();
+                var copy = new CopyBackup(state, running.Root!, trust.Current, clock);
+                await copy.WriteAsync(request.Path, new StoreLocation(request.Store), new KmsSource(request.KmsStore, request.Files), cancel);
+                var events = new PendingEvents(state, running.Root!);
+                events.Add(AuditOperation.BackupBegin, ["one side of a fork"]);
+                if (running.Cluster is { } cluster)
+                {
+                    await events.LogAsync(cluster.Module);
+                }
+
+                return new BackupCopyReply();
+            },
+            cancel
+        );
+
+    private static async Task<HeadId> FindHeadAsync(IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, ClusterKeys keys) =>
+        await pages
+            .SelectMany(page => page)
+            .Where(record => record.Path == Head.Path)
+            .Select(head => SealedStore.OpenHead(keys, head.Value))
+            .FirstOrDefaultAsync();
+
+    // A fault of the caller's files must not stop the HSM.
+    private Task<T> RunAsync<T>(Func<Task<T>> step, CancellationToken cancel) =>
+        steps.RunAsync(
+            async () =>
+            {
+                try
+                {
+                    return await step();
+                }
+                catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or ArgumentException or StateException or StoreException)
+                {
+                    throw new NotNowException(StepRunner.Shorten(failed.Message));
+                }
+            },
+            cancel
+        );
+}

@@ -1,0 +1,43 @@
+using Strongroom.Hsm;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+
+namespace Strongroom.HsmHost.Membership;
+
+/// <summary>Stops a serving HSM, also after its restarts, when a member or a backup has a commit that its store lacks.</summary>
+internal sealed class ForkGuard(StateDirectory state, Module module, Action<Exception> fail)
+{
+    /// <summary>
+    /// Whether a head can stop a cluster that has reached this epoch. Each acceptance and each removal begins an epoch, so a history that was given up
+    /// stops only its own HSMs.
+    /// </summary>
+    public static bool Counts(WitnessedHead seen, ulong epoch) => seen.Head.Position.Epoch >= epoch;
+
+    /// <summary>The caller must have read the store after the head arrived, because lagging is not a fork.</summary>
+    public void Check(WitnessedHead seen)
+    {
+        if (!Counts(seen, module.Position.Epoch) || !module.Lacks(seen))
+        {
+            return;
+        }
+
+        var relation = seen.IsOfBackup ? "is from" : "uses";
+        Stop(
+            seen,
+            $"The cluster's store is forked: {seen.Witness} {relation} another copy of it, with a commit at {seen.Head.Position} that this one lacks. Run: strongroom status"
+        );
+    }
+
+    public void Stop(WitnessedHead seen, string cause)
+    {
+        try
+        {
+            var files = new ForkFiles(state.Path);
+            files.NoteMissing([.. files.Missing, seen]);
+        }
+        finally
+        {
+            fail(new StoreException(cause));
+        }
+    }
+}

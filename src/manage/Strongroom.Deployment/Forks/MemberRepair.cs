@@ -1,0 +1,88 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Supervision;
+using Strongroom.Store.Etcd.Administration;
+
+namespace Strongroom.Deployment.Forks;
+
+/// <summary>
+/// Repairs this machine's member of etcd if its database is old or damaged. The member is suspended first, so that the HSM and the KMS read the majority's
+/// store. Only if that contains their anchors is the data moved aside. <see cref="MachineKeeper"/> then lets the member copy the store again.
+/// </summary>
+internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider time, ILogger log) : IDisposable
+{
+    // The HSM and the KMS need this time to leave a suspended member.
+    private static readonly TimeSpan CheckedAfter = TimeSpan.FromSeconds(5);
+
+    // Without a majority, even a doubtful vote is better than none. The anchors still refuse a wrong history.
+    private static readonly TimeSpan ResumeAfter = TimeSpan.FromSeconds(30);
+
+    // Longer than MemberProgress needs to find an unfit member.
+    private static readonly TimeSpan TrustedAfter = TimeSpan.FromSeconds(20);
+
+    private readonly EtcdAdministrator _etcd = MemberView.Connect(list.Files);
+    private readonly MemberProgress _progress = new(time);
+    private readonly SupervisorControl _supervisor = new(layout, time);
+
+    // The last times at which the majority did not serve, and did serve. A suspension and a silent member count as the first.
+    private long _doubted = time.GetTimestamp(),
+        _served = time.GetTimestamp();
+
+    public ManagedMember Member => list.Member;
+
+    public async Task StepAsync(CancellationToken cancel)
+    {
+        var machines = list.Known;
+        var view = await MemberView.ReadAsync(_etcd, machines, cancel);
+        var answers = view.Answers.ContainsKey(Member.Name);
+        _served = view.Voter is null ? _served : time.GetTimestamp();
+        _doubted = view.Voter is null || !(answers || list.Data.IsSuspended) ? time.GetTimestamp() : _doubted;
+        var isUnfit = _progress.IsUnfit(view, Member.Name, view.Voter is null ? machines.Length : view.Voters, !answers && await IsCrashingAsync(cancel));
+
+        if (list.Data.IsSuspended)
+        {
+            await ContinueAsync(cancel);
+        }
+        else if (isUnfit && list.Files.CanStart(Member.Store) && !DiskRoom.IsFull(list.Files.Folder))
+        {
+            log.MachineStep("this machine's member of etcd does not follow the others, so it is suspended");
+            list.Data.Suspend();
+            await _supervisor.DropAsync([MemberProgram.Name], cancel);
+            _doubted = _served = time.GetTimestamp();
+        }
+        else if (File.Exists(list.Data.DatabaseAtStart) && await ContainsAnchorsAsync(TrustedAfter + view.CopyTime, cancel))
+        {
+            File.Delete(list.Data.DatabaseAtStart);
+        }
+    }
+
+    public void Dispose() => _etcd.Dispose();
+
+    private async Task ContinueAsync(CancellationToken cancel)
+    {
+        await _supervisor.DropAsync([MemberProgram.Name], cancel);
+        if (await ContainsAnchorsAsync(CheckedAfter, cancel))
+        {
+            log.MachineStep($"the majority's store contains this machine's anchors, so the member's old data is now in {list.Data.SetAside(time.GetUtcNow())}");
+        }
+        else if (time.GetElapsedTime(_served) > ResumeAfter && ForkReport.FindOpen(list) is null)
+        {
+            log.MachineStep("the other members of etcd have lost their majority, so this machine's member starts again");
+            list.Data.Resume();
+            await _supervisor.ReloadAsync(cancel);
+        }
+    }
+
+    // An HSM returns the machines only after it has read and checked the store.
+    private async Task<bool> ContainsAnchorsAsync(TimeSpan calm, CancellationToken cancel) =>
+        time.GetElapsedTime(_doubted) >= calm
+        && list.TryRead() is not null
+        && ForkSides.AreSettled(list, await ForkFacts.ReadAsync(layout, list.Cluster, cancel));
+
+    private async Task<bool> IsCrashingAsync(CancellationToken cancel) =>
+        (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? []).Any(child =>
+            child is { Name: MemberProgram.Name, State: ChildState.Waiting, Starts: > 0 }
+        );
+}

@@ -1,0 +1,102 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
+using Strongroom.Files;
+using Strongroom.Store.Anchors;
+
+namespace Strongroom.Kms.Machines;
+
+/// <summary>
+/// Remembers the rights whose deletion this server has seen. If admins give up that history, the server deletes these rights again, however late it
+/// starts. A right is a record such as a user or a token, or an entry of its lists, such as an access key, a policy or a group's member.
+/// The file's first line is the last abandoned head that was handled. Each other line is the hash of a right. Not thread-safe.
+/// </summary>
+internal sealed class Withdrawals(string folder)
+{
+    private const int MaxKept = 10_000;
+
+    private static readonly string[] Folders = ["users", "roles", "groups", "oidc-providers", "vault-tokens", "xks-stores"];
+
+    private readonly string _file = Path.Combine(folder, "withdrawn");
+    private readonly string _abandoned = $"{new ForkFiles(folder).Abandoned}";
+    private string[]? _lines;
+
+    /// <summary>Whether admins have given up this server's history, and its deletions are not repeated yet.</summary>
+    public bool ArePending => _abandoned != "" && Lines[0] != _abandoned;
+
+    private string[] Lines => _lines ??= File.Exists(_file) ? File.ReadAllText(_file).Split('\n') : [""];
+
+    /// <summary>Records the step from one state of the records to the next, and ends <see cref="ArePending"/>.</summary>
+    public void Note(RecordSet before, RecordSet after)
+    {
+        var changed = Array.FindAll(before.WritesTo(after), HasRights);
+        var earlier = changed.SelectMany(write => RightsIn(write.Path, before.ContentOf(write.Path)));
+        var present = changed.SelectMany(write => RightsIn(write.Path, write.Content));
+        string[] lines = [_abandoned, .. Lines.Skip(1).Concat(earlier).Except(present).TakeLast(MaxKept)];
+        if (lines.SequenceEqual(Lines))
+        {
+            return;
+        }
+
+        _lines = lines;
+        try
+        {
+            DurableFile.Replace(_file, Encoding.ASCII.GetBytes(string.Join('\n', lines)), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+        catch (IOException failed) when (DiskRoom.IsMissing(failed))
+        {
+            // A full disk must not delay a withdrawal. The next one writes the whole list.
+        }
+    }
+
+    /// <summary>Returns the writes that delete the remembered rights from these records.</summary>
+    public RecordWrite[] Repeat(RecordSet records)
+    {
+        var withdrawn = Lines.Skip(1).ToHashSet();
+        var writes = new List<RecordWrite>();
+        foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
+        {
+            var record = Parse(stored.Content!);
+            var found = PartsOf(stored.Path, record).Where(part => withdrawn.Contains(part.Right)).Select(part => part.Node).ToList();
+            if (found.Contains(record))
+            {
+                writes.Add(new(stored.Path, null));
+            }
+            else if (found.Count > 0)
+            {
+                found.ForEach(entry => entry.Parent!.AsArray().Remove(entry));
+                writes.Add(new(stored.Path, Encoding.UTF8.GetBytes(record.ToJsonString())));
+            }
+        }
+
+        return [.. writes];
+    }
+
+    private static bool HasRights(RecordWrite write) => Folders.Contains(write.Path.Split('/')[0]);
+
+    private static JsonObject Parse(byte[] content) => JsonNode.Parse(content, new() { PropertyNameCaseInsensitive = true })!.AsObject();
+
+    private static IEnumerable<string> RightsIn(string path, byte[]? content) =>
+        content is null ? [] : PartsOf(path, Parse(content)).Select(part => part.Right);
+
+    // The unique id tells a user from a later one with the same name.
+    private static IEnumerable<(string Right, JsonNode Node)> PartsOf(string path, JsonObject record)
+    {
+        var owner = $"{path}\n{record["Id"]}";
+        yield return (Hash(owner), record);
+        foreach (var (list, value) in record)
+        {
+            foreach (var entry in value as JsonArray ?? [])
+            {
+                var name = entry is JsonObject ? entry["Id"] ?? entry["Name"] : entry;
+                if (name is not null)
+                {
+                    yield return (Hash($"{owner}\n{list}\n{name}"), entry!);
+                }
+            }
+        }
+    }
+
+    private static string Hash(string right) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(right)).AsSpan(0, 12));
+}

@@ -1,0 +1,57 @@
+using Strongroom.Deployment.Forks;
+using Strongroom.Deployment.Machines;
+using Strongroom.Store.Anchors;
+
+namespace Strongroom.Manage.Tests.Deployment.Forks;
+
+public sealed class ForkAdviceTests
+{
+    private static readonly ForkReport Saved = new("1/9")
+    {
+        HasHistory = true,
+        Difference = new("2 HSM keys", "", ""),
+        OwnBackup = "own.backup",
+        StoreBackup = "store.backup",
+    };
+
+    // The states that the machine a can have, and whether it may then have the newer history.
+    private static readonly Dictionary<string, (string Hsm, ForkReport? Fork, bool MayHaveHistory)> States = new()
+    {
+        ["off"] = (MachineStatus.Silent, null, true),
+        ["sealed"] = ("sealed", null, true),
+        ["reading"] = ("unaccepted", new("1/9"), true),
+        ["failing"] = ("unaccepted", new("1/9") { HasFailed = true }, true),
+        ["saved"] = ("unaccepted", Saved, true),
+        ["outdated"] = ("unaccepted", Saved with { NewerBackup = "backup-x" }, true),
+        ["overwritten"] = ("unaccepted", new("1/9") { HasHistory = false }, false),
+        ["old"] = ("unaccepted", null, false),
+    };
+
+    public static MatrixTheoryData<string, string> All => new(States.Keys, [WitnessedHead.Own, "hsm-a", "backup-x"]);
+
+    [Theory]
+    [MemberData(nameof(All))]
+    public void Acceptance_is_advised_only_when_nothing_has_the_newer_history(string state, string witness)
+    {
+        var accepts = Advise(state, witness).Contains("store accept", StringComparison.Ordinal);
+        Assert.False(accepts && (States[state].MayHaveHistory || witness == "backup-x"));
+    }
+
+    [Theory]
+    [InlineData("off", "backup-x", "Start and unseal a")]
+    [InlineData("saved", "backup-x", "a$ strongroom machine recover")]
+    [InlineData("saved", "hsm-a", "Only a has: 2 HSM keys. Only the cluster's store has: nothing.")]
+    [InlineData("outdated", "hsm-a", "--from /offsite --backup backup-x")]
+    [InlineData("old", "backup-x", "--from /offsite --backup backup-x")]
+    [InlineData("overwritten", "hsm-a", "store accept")]
+    public void Advice_names_the_way_that_loses_least(string state, string witness, string step) =>
+        Assert.Contains(step, Advise(state, witness), StringComparison.Ordinal);
+
+    private static string Advise(string state, string witness)
+    {
+        var stopped = new MachineStatus("b", "", "", "voter", "unaccepted", "ok", null, null);
+        MachineStatus[] machines = [stopped with { Name = "a", Hsm = States[state].Hsm, Fork = States[state].Fork }, stopped, stopped with { Name = "c" }];
+        var facts = new ForkFacts([new(witness, new(new(1, 9), new(1, 1)))], []);
+        return string.Join('\n', new ForkAdvice("/srv/strongroom", "cluster-x", facts, machines, "/offsite").Find()!.Steps);
+    }
+}
