@@ -68,6 +68,11 @@ lint_scripts() {
         bench/machine-gaps tests/system/debian/release.sh packaging/windows* tests/system/windows/{wine,*.sh}
 }
 
+# Debian has no type information for boto3 and PyKCS11.
+check_lab_types() { /usr/bin/python3 -m mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy tests/system/lab; }
+
+lab() { offline /usr/bin/python3 -B -m pytest -p no:cacheprovider tests/system/lab "$@"; } # [OPTION-OF-PYTEST…]
+
 # The test programs of the C library mostly wait, so they run beside each other.
 library_tests() { # [VARIABLE=VALUE…]
     make -s -j2 -C native "$@" tests && make -s -j6 --keep-going --output-sync -C native "$@" test

@@ -1,0 +1,167 @@
+"""Machines come back from snapshots. Each acknowledged key then works, or the cluster refuses and the steps that `status` prints bring it back."""
+
+import itertools
+import json
+import re
+import shutil
+
+import pytest
+
+from conftest import Snapshots
+from lab import ADMINS, ROOTS, VAULT, Lab, copy, find
+from machine import wait_for
+from probe import Promises, probe
+
+SUBSETS = ["".join(names) for size in (1, 2, 3) for names in itertools.combinations("abc", size)]
+ORDERS = ["".join(names) for names in itertools.permutations("abc")]
+STEP = re.compile(r"^ +(?:(\w)\$ )?(strongroom (?:stop|machine recover|restore) .*)$", re.MULTILINE)
+
+
+def read_status(lab: Lab, name: str) -> str:
+    """Returns the status once it is healthy or has steps. Meanwhile, it unseals the HSMs that the status names."""
+
+    def read() -> str | None:
+        status = lab[name].attempt("strongroom status")
+        assert "store accept" not in status.text
+        has_steps = STEP.search(status.text) and "First unseal" not in status.text
+        if has_steps or (status.code == 0 and "survives the loss" in status.text):
+            return status.text
+        for sealed in re.findall(r"^([abc]) .* sealed ", status.text, re.MULTILINE):
+            lab[sealed].attempt("strongroom unseal", lab.shares)
+        return None
+
+    return wait_for(f"a healthy status or steps on {name}", read, seconds=300)
+
+
+def follow(lab: Lab, status: str, reader: str) -> str:
+    """Runs the printed steps, and returns the machine that continues the cluster."""
+    for name, command in STEP.findall(status):
+        machine = lab[name or reader]
+        if " restore " in command:
+            for other in lab.machines.values():
+                other.run("strongroom stop")
+            machine.dir = find(r"--dir (\S+)", command)
+            command += f" --key {VAULT}/backups.key --store etcd --address {machine.address} {ROOTS}"
+        machine.run(command if " stop " in command else f"{command} {ADMINS}", lab.shares * 2)
+    return machine.name
+
+
+def is_ready(lab: Lab, name: str) -> bool:
+    return lab[name].attempt("strongroom ready").code == 0
+
+
+def start_fork(lab: Lab, snapshots: Snapshots) -> Promises:
+    """b and c go back together with the repository, and write more commits than a has. Returns their promises."""
+    lab.load(snapshots.old, a=snapshots.new)
+    lab.start("bc")
+    wait_for("b to serve", lambda: is_ready(lab, "b"))
+    theirs = snapshots.promises(snapshots.old)
+    theirs.add_hsm_key(lab, "theirs")
+    commands = "".join(f"key generate-symmetric aes --key-length-bytes 16 --label work{number}\n" for number in range(40))
+    lab.client.run('(echo "login --username web --role crypto-user --password ${CLOUDHSM_PIN#*:}"; cat) | cloudhsm-cli interactive >work.log', commands)
+    revision = json.loads(lab.etcdctl("b", "endpoint status --write-out json"))[0]["Status"]["header"]["revision"]
+    lab.etcdctl("b", f"compact {revision}")
+    return theirs
+
+
+def assert_in_backup(lab: Lab, backup: str, promises: Promises) -> None:
+    """Restores a backup of a on c, which must not be a part of the cluster any more."""
+    copy(lab["a"].files(f"backups/{backup}")[0], lab["c"].disk)
+    lab["c"].run("strongroom stop")
+    lab["c"].dir = "/srv/rescue"
+    lab["c"].run(f"strongroom restore --backup {backup} --address {lab['c'].address} --without-region-store {ROOTS} {ADMINS}", lab.shares * 2)
+    assert probe(lab, promises, "c") == {"right"}
+
+
+@pytest.mark.parametrize("order", ORDERS)
+@pytest.mark.parametrize("old", SUBSETS)
+def test_no_key_is_lost(lab: Lab, snapshots: Snapshots, old: str, order: str) -> None:
+    # Half of the orders have more elections on the intact disks, so that these can take the lead in etcd.
+    intact = snapshots.reelected if order[0] > order[1] else snapshots.new
+    promises = snapshots.promises(intact)
+    lab.load(intact, **dict.fromkeys(old, snapshots.old))
+
+    lab.start(order[:2])
+    assert "wrong" not in probe(lab, promises, order[:2])
+    lab.start(order[2])
+    status = read_status(lab, order[0])
+
+    serving = "abc"
+    if STEP.search(status):
+        assert set(order[:2]) <= set(old), "one intact disk in the first majority is enough"
+        assert ("machine recover" in status) == (old != "abc")
+        serving = follow(lab, status, order[0])
+    assert probe(lab, promises, serving) == {"right"}
+
+
+def test_longer_fork_stops_and_the_recovery_keeps_both_sides(lab: Lab, snapshots: Snapshots) -> None:
+    ours, theirs = snapshots.promises(snapshots.new), start_fork(lab, snapshots)
+    lab.start("a")
+    status = read_status(lab, "b")
+
+    assert "Only a has: 2 HSM keys, 1 KMS key, 1 IAM user" in status
+    assert "Only the cluster's store has: 42 HSM keys" in status
+    assert probe(lab, ours) == {"refused"}
+    assert follow(lab, status, "b") == "a"
+    assert probe(lab, ours, "a") == {"right"}
+    assert_in_backup(lab, find(r"(cluster-\w+-fork-store-\w+\.backup)", status), theirs)
+
+
+def test_admins_overrule_the_stop_and_the_intact_side_stays_as_a_backup(lab: Lab, snapshots: Snapshots) -> None:
+    ours, theirs = snapshots.promises(snapshots.new), start_fork(lab, snapshots)
+    lab.start("a")
+    read_status(lab, "a")
+
+    backup = find(r"DIR/backups/(\S+)", lab["a"].run(f"strongroom store accept {ADMINS}"))
+    for name in "bc":
+        lab.unseal(name)
+    lab.wait_until_healthy()
+
+    theirs.access_keys, theirs.withdrawn = {}, ours.withdrawn
+    assert probe(lab, theirs) == {"right"}
+    assert lab["a"].files("clusters/*/machine/old-data-*/member/snap/db")
+    assert_in_backup(lab, backup, ours)
+
+
+@pytest.mark.parametrize("fault", ["old", "damaged"])
+def test_member_copies_the_store_again(lab: Lab, snapshots: Snapshots, fault: str) -> None:
+    promises, machine = snapshots.promises(snapshots.new), lab["c"]
+    lab.load(snapshots.new)
+    lab.start("ab")
+    lab.start("c")
+    lab.wait_until_healthy()
+
+    machine.cut_power()
+    if fault == "old":
+        shutil.rmtree(machine.disk)
+        copy(snapshots.old / "c", lab.folder)
+    else:
+        machine.files("clusters/*/machine/data-*/member/snap/db")[0].write_bytes(b"damaged" * 10_000)
+    lab.start("c")
+    lab.wait_until_healthy()
+
+    assert probe(lab, promises) == {"right"}
+    assert machine.files("clusters/*/machine/old-data-*/member/snap/db")
+    promises.add_access_key(machine, "later")
+    for name in "ac":
+        wait_for("the whole trail", lambda: "later" in lab[name].run("strongroom trail list --since 30d --lines 1000 --json"))
+        lab[name].run("strongroom trail verify")
+
+
+@pytest.mark.parametrize("fault", ["unreachable", "forged"])
+def test_repository_cannot_stop_the_cluster(lab: Lab, snapshots: Snapshots, fault: str) -> None:
+    lab.load(snapshots.new)
+    repository = lab.folder / "media/offsite"
+    if fault == "unreachable":
+        repository.rename(repository.with_name("away"))
+    for file in repository.glob("backup-*.json"):
+        card = json.loads(file.read_text())
+        position = card["backup"]["position"]
+        position["sequence"] += 1000
+        position["proof"] = position["proof"][:-12] + "AAAA" + position["proof"][-8:]
+        file.write_text(json.dumps(card))
+
+    lab.start("ab")
+    wait_for("both machines to serve", lambda: is_ready(lab, "a") and is_ready(lab, "b"))
+    assert probe(lab, snapshots.promises(snapshots.new), "ab") == {"right"}
+    assert ("not compared with the newest backup" if fault == "unreachable" else "can't authenticate it") in lab["a"].attempt("strongroom status").text
