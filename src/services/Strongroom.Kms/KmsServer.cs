@@ -313,7 +313,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                 records,
                 Records,
                 new RightsApproval(fleet, records),
-                new Withdrawals(Path.Combine(known.Folder, "records")),
+                new Withdrawals(records, Path.Combine(known.Folder, "records")),
                 known.Machine,
                 time,
                 log

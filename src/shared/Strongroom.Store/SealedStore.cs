@@ -45,6 +45,9 @@ public sealed class SealedStore : IAsyncDisposable
     /// <summary>Whether another's head shows a fork. Call <see cref="LookAsync"/> after the head has arrived, because lagging is not a fork.</summary>
     public bool Lacks(WitnessedHead seen) => _state.Current.Lacks(seen, _state.Recent.Find(seen.Head.Position));
 
+    /// <summary>Whether a head is certainly not in the history, even if admins have accepted that.</summary>
+    public bool Excludes(HeadId head) => _state.Current.Excludes(head);
+
     /// <inheritdoc cref="IStore.Members"/>
     public IReadOnlyList<StoreMember> Members => _store.Members;
 

@@ -116,6 +116,7 @@ internal sealed class ControlListener : IAsyncDisposable
                     Function.DescribeHsm
                     or Function.ReadSharedRecords
                     or Function.CountNewKeys
+                    or Function.CompareBackups
                     or Function.OpenRequest
                     or Function.AnchorTrail
                     or Function.ListTrails

@@ -5,6 +5,9 @@ namespace Strongroom.Deployment.Etcd;
 /// <summary>The data of this machine's member of etcd. After other machines went back to old disks, it may be the only complete copy of the store.</summary>
 internal sealed class MemberData(MemberFiles files, string store)
 {
+    // etcd needs room for its log, and for a second database when it gets a snapshot.
+    private const long ReserveBytes = 512 << 20;
+
     private readonly string _folder = files.DataOf(store);
 
     public string Database => Path.Combine(_folder, "member", "snap", "db");
@@ -33,8 +36,11 @@ internal sealed class MemberData(MemberFiles files, string store)
         {
             try
             {
-                await DurableCopy.WriteAsync(Database, draft, cancel);
-                DurableFile.Rename(draft, DatabaseAtStart);
+                if (new DriveInfo(_folder).AvailableFreeSpace > (2 * new FileInfo(Database).Length) + ReserveBytes)
+                {
+                    await DurableCopy.WriteAsync(Database, draft, cancel);
+                    DurableFile.Rename(draft, DatabaseAtStart);
+                }
             }
             finally
             {

@@ -10,18 +10,18 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
 {
     private const string Page = "docs/operate/old-disks.md";
 
-    /// <returns>Null if there is no fork, or if nothing but an anchor knows of the newer history.</returns>
+    /// <returns>Null if there is no fork, or if the state of an HSM says all that is known.</returns>
     public ForkStatus? Find()
     {
         var holder = machines
             .Where(machine => machine.Fork is { HasHistory: not false })
-            .MaxBy(machine => machine.Fork!.HasHistory is null ? ulong.MaxValue : machine.Fork.Commits);
+            .MaxBy(machine => machine.Fork is { HasHistory: null, HasFailed: false } ? ulong.MaxValue : machine.Fork!.Commits);
         if (holder is not null)
         {
             return ForHolder(holder.Name, holder.Fork!);
         }
 
-        if (facts.Missing.All(seen => seen.IsOwn) && (facts.Missing is [] || machines is []))
+        if (facts.Missing is [] || (machines is [] && facts.OfKms is [] && facts.OfHsms.All(seen => seen.IsOwn)))
         {
             return null;
         }
@@ -36,14 +36,17 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
         {
             return Status(
                 text,
-                $"Another disk may have them. Start and unseal {Names(unasked)}, and repeat this command. If that is not possible, see {Page}."
+                $"Another disk may have them. Start and unseal {Names(unasked)}, and repeat this command.",
+                facts.Backup is { } newest
+                    ? $"If that is not possible, restore {newest}: {Page}"
+                    : $"If the cluster was recovered without this machine, erase this machine. Otherwise, see {Page}."
             );
         }
 
         var isReported = machines.Any(machine => machine.Fork is not null);
         if (machines is not [] && !isReported && (witness is not null || facts.Own is not []))
         {
-            return Status(text, "The machines are comparing their databases. Repeat this command in a minute.");
+            return Status(text, $"The machines are comparing their databases. Repeat this command in a minute. If this stays, see {Page}.");
         }
 
         if (witness is not null && !isReported)
@@ -58,7 +61,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
 
         return Status(
             text,
-            "No machine and no backup has them. To continue without them, admins run:",
+            "No known database or backup has them. If you have no newer copy to put back, admins run:",
             $"    {OwnCommand.Of("store accept", "--dir", directory, "--cluster", cluster)}"
         );
     }
@@ -87,7 +90,12 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
 
         if (report.Difference is not { } difference)
         {
-            return Status(text, $"{holder} can't read both sides. To see the cause, run:", On(holder, "logs", "--hsm", "servers"));
+            return Status(
+                text,
+                $"{holder} can't read both sides. To see the cause, run:",
+                On(holder, "logs", "--hsm", "servers"),
+                $"If its database is lost, see {Page}."
+            );
         }
 
         string[] others = [.. machines.Select(machine => machine.Name).Where(name => name != holder)];

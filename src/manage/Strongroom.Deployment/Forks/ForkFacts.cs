@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
 using Strongroom.Kms.Maintenance;
@@ -22,11 +23,14 @@ internal sealed record ForkFacts(WitnessedHead[] OfHsms, WitnessedHead[] OfKms)
     /// <summary>The missing heads that this machine has seen itself.</summary>
     public HeadId[] Own => [.. Missing.Where(seen => seen.IsOwn).Select(seen => seen.Head)];
 
-    /// <summary>The id of the newest backup with commits that both the store and this machine lack; null if there is none.</summary>
-    public string? NewerBackup => FindBackup(OfHsms, OwnPosition(OfHsms)) ?? FindBackup(OfKms, OwnPosition(OfKms));
-
     /// <summary>The id of the newest backup with commits that the store lacks; null if there is none.</summary>
-    public string? Backup => FindBackup(OfHsms, default) ?? FindBackup(OfKms, default);
+    public string? Backup => FindBackupAfter(default);
+
+    /// <summary>The end of this machine's anchors, as far as the stores lack them.</summary>
+    public BackupPosition OwnEnd => new(OwnPosition(OfHsms).Epoch, OwnPosition(OfHsms).Sequence, OwnPosition(OfKms).Sequence);
+
+    /// <summary>Returns the id of the newest backup with commits that both the store and a copy with these heads lack; null if there is none.</summary>
+    public string? FindBackupAfter((HeadId Cluster, HeadId Kms) copy) => FindBackup(OfHsms, copy.Cluster.Position) ?? FindBackup(OfKms, copy.Kms.Position);
 
     public static async Task<ForkFacts> ReadAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {

@@ -24,7 +24,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
     private readonly ConcurrentDictionary<string, ClusterRecords> _records = new();
 
     // Each of these belongs to one loop.
-    private readonly Dictionary<string, string> _storeBackups = [];
+    private readonly HashSet<string> _saved = [];
     private MemberRepair? _repair;
     private PollTimer? _pause;
 
@@ -146,7 +146,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
             }
             else if (facts is { Missing: [], IsKmsChecked: true })
             {
-                _storeBackups.Remove(cluster.Cluster);
+                _saved.Remove(cluster.Cluster);
                 if (list is not null && await new ForkSides(layout, list, Time).EndAsync(facts, cancel) is { } backup)
                 {
                     log.MachineStep($"admins have given up this machine's side of a fork. It is in {Path.Combine(layout.Backups, backup)}");
@@ -168,17 +168,17 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         }
     }
 
-    // A recovery elsewhere, or a restore, gives up the store that this machine uses.
+    // Saves the present store once, because a recovery or a restore abandons it.
     private async Task KeepStoreAsync(DeployedCluster cluster, CancellationToken cancel)
     {
-        var store = new StorePair(new ClusterStore(layout, cluster).Location, await new KmsInBackups(layout).FindStoreAsync(cluster, cancel) ?? "");
-        var backup = await new SideBackup(layout, cluster).WriteAsync(store, "store", cancel);
-        if (_storeBackups.TryGetValue(cluster.Cluster, out var earlier) && earlier != backup)
+        if (_saved.Contains(cluster.Cluster))
         {
-            File.Delete(Path.Combine(layout.Backups, earlier));
+            return;
         }
 
-        _storeBackups[cluster.Cluster] = backup;
+        var store = new StorePair(new ClusterStore(layout, cluster).Location, await new KmsInBackups(layout).FindStoreAsync(cluster, cancel) ?? "");
+        await new SideBackup(layout, cluster).WriteAsync(store, "store", cancel);
+        _saved.Add(cluster.Cluster);
     }
 
     // The record stays. It stops nobody once the records contain that head, or admins have accepted them.

@@ -28,8 +28,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     /// <summary>For a fork that is not decided.</summary>
     public async Task KeepBothAsync(ForkFacts facts, CancellationToken cancel)
     {
-        var report = ForkReport.FindOpen(list) ?? new(IdOf(facts.Own));
-        report = (report with { NewerBackup = facts.NewerBackup }).Write(list);
+        var report = ForkReport.FindOpen(list) ?? new ForkReport(IdOf(facts.Own)).Write(list);
         var store = FindMajority();
         if (report.HasHistory is null)
         {
@@ -40,7 +39,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         if (report.HasHistory == true)
         {
             var comparison = await SideComparison.RunAsync(Own, store, cancel);
-            report = (report with { Difference = comparison.Counts }).Write(list);
+            report = (report with { Difference = comparison.Counts, NewerBackup = facts.FindBackupAfter(await Own.ReadHeadsAsync(cancel)) }).Write(list);
             report = (report with { OwnBackup = await BackUpOwnAsync(comparison, cancel) }).Write(list);
         }
 
@@ -69,7 +68,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
             return null;
         }
 
-        var hasHistory = ForkReport.FindOpen(list)?.HasHistory ?? (list.Known.Length > 1 && await ExportAsync(facts.Abandoned, FindMajority(), cancel));
+        var hasHistory = ForkReport.FindOpen(list)?.HasHistory ?? await ExportAbandonedAsync(facts.Abandoned, cancel);
         var backup = hasHistory ? await BackUpOwnAsync(await SideComparison.RunAsync(Own, FindMajority(), cancel), cancel) : null;
         new ForkReport(IdOf(facts.Abandoned)) { IsAbandoned = true, OwnBackup = backup }.Write(list);
         MemberExport.Delete(_folder);
@@ -100,20 +99,51 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         return StorePair.InEtcd(layout, list.Cluster, others is [] ? list.LocationWith([]) : access.StoreOf(list.Cluster.Id));
     }
 
-    // Returns whether a database has the lost side. The present database is tried first, because it also has the last moments before a power cut.
+    private async Task<bool> ExportAbandonedAsync(HeadId[] lost, CancellationToken cancel)
+    {
+        try
+        {
+            return list.Known.Length > 1 && await ExportAsync(lost, FindMajority(), cancel);
+        }
+        catch (RefusalException) when (list.Data.IsSuspended)
+        {
+            return false; // The repair keeps the unreadable database, so it need not wait.
+        }
+    }
+
+    // Returns whether a database has the lost side. Each test is weaker than the one before, because the member may have been behind or ahead of its HSM.
+    // The present database comes first, because it also has the last moments before a power cut.
     private async Task<bool> ExportAsync(HeadId[] lost, StorePair store, CancellationToken cancel)
     {
-        foreach (var database in new[] { list.Data.Database, list.Data.DatabaseAtStart }.Where(File.Exists))
+        Func<Task<bool>>[] tests = [EndsWithAnchorAsync, () => Own.HasCommitsBesideAsync(store, cancel), HasOwnRecordsAsync];
+        RefusalException? unread = null;
+        foreach (var test in tests)
         {
-            var (cluster, kms) = await (await new MemberExport(layout, list, time).RunAsync(database, _folder, cancel)).ReadHeadsAsync(cancel);
-            if (lost.Any(head => head.Hash == cluster.Hash || head.Hash == kms.Hash))
+            foreach (var database in new[] { list.Data.Database, list.Data.DatabaseAtStart }.Where(File.Exists))
             {
-                return true;
+                try
+                {
+                    await new MemberExport(layout, list, time).RunAsync(database, _folder, cancel);
+                    if (await test())
+                    {
+                        return true;
+                    }
+                }
+                catch (RefusalException failed)
+                {
+                    unread = failed;
+                }
             }
         }
 
-        // The member may have been a few commits behind or ahead of its HSM. In doubt, a side with records of its own is kept.
-        return File.Exists(Own.Cluster)
-            && (await Own.HasCommitsBesideAsync(store, cancel) || (await SideComparison.RunAsync(Own, store, cancel)).Counts.OnlyOnMachine != "");
+        return unread is null ? false : throw unread;
+
+        async Task<bool> EndsWithAnchorAsync()
+        {
+            var (cluster, kms) = await Own.ReadHeadsAsync(cancel);
+            return lost.Any(head => head.Hash == cluster.Hash || head.Hash == kms.Hash);
+        }
+
+        async Task<bool> HasOwnRecordsAsync() => (await SideComparison.RunAsync(Own, store, cancel)).Counts.OnlyOnMachine != "";
     }
 }

@@ -11,9 +11,13 @@ internal sealed class MemberProgress(TimeProvider time)
 {
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(8);
 
+    // Members with equal numbers can still have different logs, and then no read succeeds. Stalled disks look the same for a while.
+    private static readonly TimeSpan MaxStall = TimeSpan.FromMinutes(1);
+
     // The members that are out of step with the leader, with the time since which they have made no progress.
     private Dictionary<string, (ulong Applied, long Since)> _behind = [];
     private long? _silentSince;
+    private long? _unreadSince;
 
     /// <summary>Takes the next observation. Returns whether this machine's member must stop, and the others are a majority without it.</summary>
     /// <param name="voters">The number of voters in etcd.</param>
@@ -21,7 +25,9 @@ internal sealed class MemberProgress(TimeProvider time)
     public bool IsUnfit(MemberView view, string own, int voters, bool isCrashing)
     {
         var leader = view.Answers.Values.FirstOrDefault(member => member.IsLeader);
-        var behind = view.Answers.Where(one => leader is not null && IsOutOfStep(one.Value, leader, canRead: view.Voter is not null));
+        _unreadSince = leader is null || view.Voter is not null ? null : _unreadSince ?? time.GetTimestamp();
+        var canRead = _unreadSince is not { } unread || time.GetElapsedTime(unread) < MaxStall;
+        var behind = view.Answers.Where(one => leader is not null && IsOutOfStep(one.Value, leader, canRead));
         _behind = behind.ToDictionary(one => one.Key, one => (one.Value.Applied, Since(one.Key, one.Value, leader!)));
         var status = view.Answers.GetValueOrDefault(own);
         _silentSince = status is { Leader: not 0 } ? null : _silentSince ?? time.GetTimestamp();

@@ -19,6 +19,9 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
     // Without a majority, even a doubtful vote is better than none. The anchors still refuse a wrong history.
     private static readonly TimeSpan ResumeAfter = TimeSpan.FromSeconds(30);
 
+    // A member can also crash for a passing reason, while a sealed HSM holds up the repair.
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(5);
+
     // Longer than MemberProgress needs to find an unfit member.
     private static readonly TimeSpan TrustedAfter = TimeSpan.FromSeconds(20);
 
@@ -26,9 +29,11 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
     private readonly MemberProgress _progress = new(time);
     private readonly SupervisorControl _supervisor = new(layout, time);
 
-    // The last times at which the majority did not serve, and did serve. A suspension and a silent member count as the first.
-    private long _doubted = time.GetTimestamp(),
-        _served = time.GetTimestamp();
+    // The last time at which this machine may have read from its own unfit member, or from no member.
+    private long _doubted = time.GetTimestamp();
+
+    // The last time at which a majority served.
+    private long _served = time.GetTimestamp();
 
     public ManagedMember Member => list.Member;
 
@@ -45,7 +50,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         {
             await ContinueAsync(cancel);
         }
-        else if (isUnfit && list.Files.CanStart(Member.Store) && !DiskRoom.IsFull(list.Files.Folder))
+        else if (isUnfit && list.Files.CanStart(Member.Store) && File.Exists(list.Data.Database) && !DiskRoom.IsFull(list.Files.Folder))
         {
             log.MachineStep("this machine's member of etcd does not follow the others, so it is suspended");
             list.Data.Suspend();
@@ -67,9 +72,10 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         {
             log.MachineStep($"the majority's store contains this machine's anchors, so the member's old data is now in {list.Data.SetAside(time.GetUtcNow())}");
         }
-        else if (time.GetElapsedTime(_served) > ResumeAfter && ForkReport.FindOpen(list) is null)
+        else if ((time.GetElapsedTime(_served) > ResumeAfter || time.GetElapsedTime(_doubted) > RetryAfter) && ForkReport.FindOpen(list) is null)
         {
-            log.MachineStep("the other members of etcd have lost their majority, so this machine's member starts again");
+            log.MachineStep("this machine's member of etcd can't be repaired now, so it starts again with its data");
+            _doubted = time.GetTimestamp();
             list.Data.Resume();
             await _supervisor.ReloadAsync(cancel);
         }

@@ -72,6 +72,15 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
 
     private static string? ReadWarning(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
 
+    // The newest backup of each epoch comes first, because an old disk can authenticate only those of its own epoch.
+    private static IEnumerable<WireBackupProof> ProofsOf(ListedBackup[] newestFirst) =>
+        from epoch in newestFirst.GroupBy(backup => backup.Entry!.Position!.Epoch)
+        from ranked in epoch.Index()
+        let proof = ranked.Item.Entry!.Position!.Proof
+        where Base64.IsValid(proof, out var length) && length is > 0 and <= MaxProofBytes
+        orderby ranked.Index
+        select new WireBackupProof(ranked.Item.Id, Convert.FromBase64String(proof));
+
     private async Task ListAsync(Func<RegionRecord> repository, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -80,16 +89,8 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         try
         {
             var all = await ListedBackup.ListAsync(repository(), deadline.Token);
-            _listed = Array.FindAll(all, backup => backup.Entry is { Position: not null } entry && entry.Content == hsm.Cluster);
-            _proofs =
-            [
-                .. (
-                    from backup in _listed
-                    let proof = backup.Entry!.Position!.Proof
-                    where Base64.IsValid(proof, out var length) && length is > 0 and <= MaxProofBytes
-                    select new WireBackupProof(backup.Id, Convert.FromBase64String(proof))
-                ).Take(MaxProofs),
-            ];
+            _listed = Array.FindAll(all, backup => backup is { Fault: null, Entry: { Position: not null } entry } && entry.Content == hsm.Cluster);
+            _proofs = [.. ProofsOf(_listed).Take(MaxProofs)];
             cause = Array.Find(all, backup => backup.IsUnread)?.Fault;
         }
         catch (Exception failed)

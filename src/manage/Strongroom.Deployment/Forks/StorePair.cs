@@ -26,7 +26,7 @@ internal sealed record StorePair(string Cluster, string Kms)
         (await ReadHeadAsync(Cluster, cancel), await ReadHeadAsync(Kms, cancel));
 
     /// <summary>
-    /// Whether this copy is more than an earlier state of another one. In an earlier state, each record that the other copy wrote before this one's end
+    /// Whether this copy has commits that the other lacks. If it has none, each record that the other copy wrote before this one's end
     /// is the same in both. The check can miss a fork whose records were all replaced since.
     /// </summary>
     public async Task<bool> HasCommitsBesideAsync(StorePair other, CancellationToken cancel) =>

@@ -157,6 +157,11 @@ public sealed class MachineRecovery(
         MarkHsm(cluster);
         var rebuilt = await _etcd.FillAsync(cluster, location => copy.CopyToAsync(StorePair.InEtcd(layout, cluster, location), cancel), cancel);
         MemberExport.Delete(ExportFolder(list));
+        if (ForkReport.FindOpen(list) is not null)
+        {
+            list.Data.SetAside(time.GetUtcNow());
+        }
+
         return rebuilt;
     }
 

@@ -16,13 +16,15 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
     public async Task CheckAsync(BackupPosition copy, bool ignoresBackups, CancellationToken cancel)
     {
         var fork = ForkReport.FindOpen(list);
-        var obstacle = await FindObstacleOfForkAsync(fork, cancel);
-
-        // In a fork, the other side's backups may have higher sequences.
-        if (obstacle is null && fork is not { HasHistory: true })
-        {
-            obstacle = await FindBackupAsync(copy, cancel);
-        }
+        var facts = await ForkFacts.ReadAsync(layout, list.Cluster, cancel);
+        var hasNewerSide = fork is { HasHistory: true };
+        var obstacle =
+            facts.Missing is not [] && !hasNewerSide
+                ? (
+                    $"The store is forked, and {list.Member.Name} does not have the newer side.",
+                    $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`."
+                )
+                : await FindBackupAsync(copy, backup => !hasNewerSide || MayBeOfOwnSide(backup, facts), cancel);
 
         if (obstacle is var (text, remedy))
         {
@@ -38,10 +40,9 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
                     ? $"The other side of the fork is given up. Its keys are in {Path.Combine(layout.Backups, kept)}."
                     : "The other side of the fork is given up, and this machine has no backup of it. Keep the other machines' folders."
             );
-            return;
         }
 
-        var seen = _contact.Position;
+        var seen = hasNewerSide ? facts.OwnEnd : _contact.Position;
         if (LastContact.IsNewer(seen, copy))
         {
             progress.Warning(
@@ -49,25 +50,20 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
             );
         }
 
-        progress.Warning(
-            $"All writes since {list.Member.Name} last reached the other machines are lost{(_contact.Time is { } time ? $"; by its clock, that was at {time:u}" : "")}. "
-                + "Check the keys that were created since then. Repeat deletions of users and access keys. Open requests end."
-        );
-    }
-
-    private async Task<(string Text, string Remedy)?> FindObstacleOfForkAsync(ForkReport? fork, CancellationToken cancel)
-    {
-        var facts = await ForkFacts.ReadAsync(layout, list.Cluster, cancel);
-        var remedy = $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`.";
-        if (fork is { HasHistory: true })
+        if (!hasNewerSide)
         {
-            return fork.NewerBackup is { } backup ? ($"{backup} is newer than both sides of the fork.", remedy) : null;
+            progress.Warning(
+                $"All writes since {list.Member.Name} last reached the other machines are lost{(_contact.Time is { } time ? $"; by its clock, that was at {time:u}" : "")}. "
+                    + "Check the keys that were created since then. Repeat deletions of users and access keys. Open requests end."
+            );
         }
-
-        return facts.Missing is [] ? null : ($"The store is forked, and {list.Member.Name} does not have the newer side.", remedy);
     }
 
-    private async Task<(string Text, string Remedy)?> FindBackupAsync(BackupPosition copy, CancellationToken cancel)
+    // The other side's backups can have higher sequences. Its store contains their heads.
+    private static bool MayBeOfOwnSide(ListedBackup backup, ForkFacts facts) =>
+        backup.Entry!.Position!.Proof is null || facts.Missing.Any(seen => seen.Witness == backup.Id);
+
+    private async Task<(string Text, string Remedy)?> FindBackupAsync(BackupPosition copy, Predicate<ListedBackup> counts, CancellationToken cancel)
     {
         const string Repair = "Repair the store for backups, and repeat the command.";
         var regions = new RegionFiles(layout);
@@ -80,7 +76,10 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
 
             var listed = await ListedBackup.ListAsync(store, cancel);
             var newer = Array.Find(listed, backup =>
-                backup is { Fault: null, Entry: { Position: { } at } entry } && entry.Content == list.Cluster.Cluster && LastContact.IsNewer(at, copy)
+                backup is { Fault: null, Entry: { Position: { } at } entry }
+                && entry.Content == list.Cluster.Cluster
+                && LastContact.IsNewer(at, copy)
+                && counts(backup)
             );
             return newer is not null
                     ? (

@@ -236,7 +236,7 @@ internal sealed class RecordSync(
             return null;
         }
 
-        if (withdrawals.ArePending && withdrawals.Repeat(stored.Records) is [_, ..] deletions)
+        if (withdrawals.Repeat(stored.Records) is [_, ..] deletions)
         {
             if (await WithLimitAsync(limit => _writer.WriteAsync(stored, deletions, DeploymentStage.Complete, 0, limit), cancel))
             {

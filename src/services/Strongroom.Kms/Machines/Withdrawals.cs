@@ -3,43 +3,54 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Records;
 using Strongroom.Files;
-using Strongroom.Store.Anchors;
+using Strongroom.Kms.Records;
+using Strongroom.Store.Heads;
 
 namespace Strongroom.Kms.Machines;
 
 /// <summary>
 /// Remembers the rights whose deletion this server has seen. If admins give up that history, the server deletes these rights again, however late it
 /// starts. A right is a record such as a user or a token, or an entry of its lists, such as an access key, a policy or a group's member.
-/// The file's first line is the last abandoned head that was handled. Each other line is the hash of a right. Not thread-safe.
+/// Each line of the file has the hash of a right, and the head at which it was gone. Not thread-safe.
 /// </summary>
-internal sealed class Withdrawals(string folder)
+internal sealed class Withdrawals(RecordStore store, string folder)
 {
     private const int MaxKept = 10_000;
 
     private static readonly string[] Folders = ["users", "roles", "groups", "oidc-providers", "vault-tokens", "xks-stores"];
 
     private readonly string _file = Path.Combine(folder, "withdrawn");
-    private readonly string _abandoned = $"{new ForkFiles(folder).Abandoned}";
-    private string[]? _lines;
+    private (string Right, HeadId Head)[]? _deleted;
+    private HashSet<string>? _undone;
 
-    /// <summary>Whether admins have given up this server's history, and its deletions are not repeated yet.</summary>
-    public bool ArePending => _abandoned != "" && Lines[0] != _abandoned;
+    private (string Right, HeadId Head)[] Deleted =>
+        _deleted ??= [
+            .. from line in File.Exists(_file) ? File.ReadAllLines(_file) : []
+            let words = line.Split(' ')
+            let head = HeadId.Parse(words[^1])
+            where head is not null
+            select (words[0], head.Value),
+        ];
 
-    private string[] Lines => _lines ??= File.Exists(_file) ? File.ReadAllText(_file).Split('\n') : [""];
+    // The rights whose deletion is not in the store's history.
+    private HashSet<string> Undone => _undone ??= [.. Deleted.Where(one => store.Excludes(one.Head)).Select(one => one.Right)];
 
-    /// <summary>Records the step from one state of the records to the next, and ends <see cref="ArePending"/>.</summary>
+    /// <summary>Records the step from one state of the records to the next. The writes of <see cref="Repeat"/> must be committed by then.</summary>
     public void Note(RecordSet before, RecordSet after)
     {
         var changed = Array.FindAll(before.WritesTo(after), HasRights);
         var earlier = changed.SelectMany(write => RightsIn(write.Path, before.ContentOf(write.Path)));
-        var present = changed.SelectMany(write => RightsIn(write.Path, write.Content));
-        string[] lines = [_abandoned, .. Lines.Skip(1).Concat(earlier).Except(present).TakeLast(MaxKept)];
-        if (lines.SequenceEqual(Lines))
+        var present = changed.SelectMany(write => RightsIn(write.Path, write.Content)).ToHashSet();
+        var gone = earlier.Except(present).Concat(Undone).ToHashSet();
+        var kept = Array.FindAll(Deleted, one => !present.Contains(one.Right) && !gone.Contains(one.Right));
+        if (gone.Count == 0 && kept.Length == Deleted.Length)
         {
             return;
         }
 
-        _lines = lines;
+        _deleted = [.. kept.Concat(gone.Select(right => (right, store.NewestHead))).TakeLast(MaxKept)];
+        _undone = [];
+        var lines = _deleted.Select(one => $"{one.Right} {one.Head}");
         try
         {
             DurableFile.Replace(_file, Encoding.ASCII.GetBytes(string.Join('\n', lines)), UnixFileMode.UserRead | UnixFileMode.UserWrite);
@@ -50,15 +61,19 @@ internal sealed class Withdrawals(string folder)
         }
     }
 
-    /// <summary>Returns the writes that delete the remembered rights from these records.</summary>
+    /// <summary>Returns the writes that repeat the deletions which the store's history lacks.</summary>
     public RecordWrite[] Repeat(RecordSet records)
     {
-        var withdrawn = Lines.Skip(1).ToHashSet();
+        if (Undone.Count == 0)
+        {
+            return [];
+        }
+
         var writes = new List<RecordWrite>();
         foreach (var stored in RecordSet.Empty.WritesTo(records).Where(HasRights))
         {
             var record = Parse(stored.Content!);
-            var found = PartsOf(stored.Path, record).Where(part => withdrawn.Contains(part.Right)).Select(part => part.Node).ToList();
+            var found = PartsOf(stored.Path, record).Where(part => Undone.Contains(part.Right)).Select(part => part.Node).ToList();
             if (found.Contains(record))
             {
                 writes.Add(new(stored.Path, null));

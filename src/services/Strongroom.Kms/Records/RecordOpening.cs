@@ -202,7 +202,15 @@ internal sealed class RecordOpening(
         try
         {
             var accepted = older is null ? damage : older with { Damaged = damage?.Damaged ?? "" };
-            return await SealedStore.OpenAsync(store, keys, anchor, state, cancel, accepted, older is null ? Witnessed : []);
+            return await SealedStore.OpenAsync(
+                store,
+                keys,
+                anchor,
+                state,
+                cancel,
+                accepted,
+                older is null ? [.. _fork.Missing.Where(seen => !seen.IsOwn), .. Witnessed] : []
+            );
         }
         catch (DamagedRecordsException found)
         {

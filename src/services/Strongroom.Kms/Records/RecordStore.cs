@@ -2,6 +2,7 @@ using Strongroom.Crypto;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;
+using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;
 
 namespace Strongroom.Kms.Records;
@@ -43,6 +44,8 @@ internal sealed class RecordStore : IAsyncDisposable
 
     /// <summary>The sequence of the newest commit that is applied.</summary>
     public ulong Sequence => _store.Position.Sequence;
+
+    public HeadId NewestHead => _store.NewestId;
 
     /// <summary>
     /// The oldest epoch of which key material is still written. Material that was sealed in an earlier epoch is refused, because the HSMs
@@ -115,6 +118,9 @@ internal sealed class RecordStore : IAsyncDisposable
             ? left
             : throw new StoreException($"{left} records were not re-encrypted. If this lasts, restart the KMS to check them for damage");
     }
+
+    /// <inheritdoc cref="SealedStore.Excludes"/>
+    public bool Excludes(HeadId head) => _store.Excludes(head);
 
     /// <inheritdoc cref="SealedStore.Lacks"/>
     public bool Lacks(WitnessedHead seen) => _store.Lacks(seen);

@@ -6,7 +6,7 @@ namespace Strongroom.Store.Commits;
 /// <param name="accepted">The admins' decision, if there is one. It applies to only one head of the store.</param>
 internal sealed class HistoryCheck(HeadId anchor, IEnumerable<WitnessedHead> others, Acceptance? accepted)
 {
-    private readonly WitnessedHead[] _seen = [new(WitnessedHead.Own, anchor), .. others.OrderByDescending(one => one.Head.Position)];
+    private readonly WitnessedHead[] _seen = [new(WitnessedHead.Own, anchor), .. others];
 
     /// <summary>The positions whose kept commits the check needs.</summary>
     public HashSet<HeadPosition> PositionsBefore(VerifiedHead head) =>

@@ -26,6 +26,13 @@ internal sealed record VerifiedHead(Head Head, HeadHash Hash, Revision Modified)
         return term != other.Term || other.Position.Sequence > Position.Sequence;
     }
 
+    /// <summary>Whether a head may belong to a history that was given up. In doubt, a head from before an acceptance does.</summary>
+    public bool MayHaveAbandoned(HeadId other)
+    {
+        var isComparable = other.Term != 0 && Head.Lineage.TermAt(other.Position.Sequence) != 0;
+        return Excludes(other) || (!isComparable && Head.Lineage.IsAccepted && Head.Lineage.Overrules(other.Position));
+    }
+
     /// <summary>Whether this history lacks a head, and admins have not given that head up. This is the only definition of a fork.</summary>
     /// <param name="known">The hash that this history has at the head's position; null if that commit is no longer kept.</param>
     public bool Lacks(WitnessedHead seen, HeadHash? known)

@@ -87,7 +87,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             throw new DamagedRecordsException(asked with { Damaged = scan.Damaged });
         }
         Damaged = [.. Acceptance.OfDamage(scan.Damaged).DamagedPaths];
-        Abandoned = scan.Head.Excludes(own) ? own : null;
+        Abandoned = scan.Head.MayHaveAbandoned(own) ? own : null;
         _index = scan.Index;
         Reach(scan.Head);
         AdvanceAnchor();

@@ -30,6 +30,9 @@ public sealed class Lineage
     /// <summary>The id of the newest term; 0 if there is none.</summary>
     public uint Term => TermAt(ulong.MaxValue);
 
+    /// <summary>Whether admins are known to have accepted this history.</summary>
+    public bool IsAccepted => Accepted.Sequence > 0;
+
     private ReadOnlySpan<byte> Terms => this == Empty ? [] : Bytes[AcceptedLength..];
 
     private HeadPosition Accepted =>
