@@ -15,16 +15,26 @@ internal sealed class HsmHealthCheck(IServiceProvider services) : IHealthCheck
         try
         {
             await services.GetRequiredService<HsmKeyStore>().CheckAsync(deadline.Token).ConfigureAwait(false);
-            return HealthCheckResult.Healthy();
+            return services.GetService<StoredKeys>() is { } stored
+                ? await Task.Run(() => Check(stored), deadline.Token).WaitAsync(deadline.Token).ConfigureAwait(false)
+                : HealthCheckResult.Healthy();
         }
         catch (Exception failed) when (!cancellationToken.IsCancellationRequested)
         {
             return failed is OperationCanceledException
                 ? new(
                     context.Registration.FailureStatus,
-                    $"The check has waited {AnswerWithin.TotalSeconds} s for an HSM or for the password. The log of Strongroom.Client has the cause."
+                    $"The check has waited {AnswerWithin.TotalSeconds} s for an HSM, the password or the stored keys. The log of Strongroom.Client has the cause."
                 )
                 : new(context.Registration.FailureStatus, failed.Message, failed);
         }
+    }
+
+    private static HealthCheckResult Check(StoredKeys stored)
+    {
+        var keys = stored.Read();
+        stored.RequireReadable(keys);
+        string[] warnings = [.. keys.Select(StoredKeys.WarningAbout).OfType<string>()];
+        return warnings is [] ? HealthCheckResult.Healthy() : HealthCheckResult.Degraded(string.Join(' ', warnings));
     }
 }

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Security.Cryptography;
 using System.Text;
 using System.Xml.Linq;
@@ -6,26 +7,40 @@ using Strongroom.Client.Keys;
 
 namespace Strongroom.AspNetCore;
 
-/// <summary>Writes <c>&lt;encryptedKey label="…"&gt;BASE64&lt;/encryptedKey&gt;</c>, with the result of <see cref="HsmAesGcm.Encrypt"/>.</summary>
-internal sealed class HsmXmlEncryptor(ProtectionCalls calls, string label) : IXmlEncryptor
+/// <summary>Encrypts the new keys of ASP.NET's data protection.</summary>
+internal sealed class HsmXmlEncryptor(ProtectionCalls calls, StoredKeys stored, string label) : IXmlEncryptor
 {
-    /// <summary>The associated data. With it, nothing else that the application has encrypted is accepted as a key.</summary>
-    public static readonly byte[] Purpose = "strongroom data protection 1"u8.ToArray();
-
     public EncryptedXmlInfo Encrypt(XElement plaintextElement)
     {
         var plaintext = Encoding.UTF8.GetBytes(plaintextElement.ToString(SaveOptions.DisableFormatting));
         try
         {
-            var encrypted = calls.Run(
-                (keys, cancel) => keys.GetOrCreateAesGcmAsync(label, cancel),
-                (key, cancel) => key.EncryptAsync(plaintext, Purpose, cancel)
-            );
-            return new(new XElement("encryptedKey", new XAttribute("label", label), Convert.ToBase64String(encrypted)), typeof(HsmXmlDecryptor));
+            var key = FindKeyInUse() ?? calls.Run((keys, cancel) => keys.GetOrCreateAesGcmAsync(label, cancel));
+            return new(EncryptedKey.Seal(calls, key, label, plaintext).Write(), new DecryptorWithoutVersion());
         }
         finally
         {
             CryptographicOperations.ZeroMemory(plaintext);
         }
+    }
+
+    // All applications that share the stored keys can use this AES key, even if they have different users.
+    private HsmAesGcm? FindKeyInUse()
+    {
+        var newest = stored.Read().Where(one => one.Secret?.Label == label).MaxBy(one => (!one.Key.IsRevoked, one.Key.CreationDate));
+        try
+        {
+            return newest?.Secret!.FindKey(calls);
+        }
+        catch (Exception lost) when (lost is KeyNotFoundException or FormatException && newest!.Key.IsRevoked)
+        {
+            return null;
+        }
+    }
+
+    // ASP.NET stores this name with the key. .NET would refuse to load the type from a package that is older than a version in the name.
+    private sealed class DecryptorWithoutVersion() : TypeDelegator(typeof(HsmXmlDecryptor))
+    {
+        public override string AssemblyQualifiedName => "Strongroom.AspNetCore.HsmXmlDecryptor, Strongroom.AspNetCore";
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Strongroom.Client;
 using Strongroom.Client.Keys;
@@ -18,15 +17,21 @@ internal sealed class ProtectionCalls(IServiceProvider services)
 
     /// <summary>Blocks without needing a thread of the pool.</summary>
     /// <exception cref="HsmKeyUnavailableException">No HSM serves, or the user can't log in.</exception>
-    public byte[] Run(Func<HsmKeyStore, CancellationToken, Task<HsmAesGcm>> find, Func<HsmAesGcm, CancellationToken, Task<byte[]>> use)
+    public T Run<T>(Func<HsmKeyStore, CancellationToken, Task<T>> begin)
     {
         var keys = services.GetRequiredService<HsmKeyStore>();
         RequireNoOutage(keys);
         using var deadline = new CancellationTokenSource();
-        var begun = Stopwatch.GetTimestamp();
         try
         {
-            return Wait(use(Wait(find(keys, deadline.Token)), deadline.Token));
+            // The timer of a token would need a thread of the pool.
+            var call = begin(keys, deadline.Token);
+            if (Task.WaitAny([call], AnswerWithin) < 0)
+            {
+                deadline.Cancel();
+            }
+
+            return call.GetAwaiter().GetResult();
         }
         catch (Exception failed)
             when (failed is OperationCanceledException or HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or HsmKeyUnavailableException
@@ -35,17 +40,6 @@ internal sealed class ProtectionCalls(IServiceProvider services)
             var message = failed is OperationCanceledException ? $"No HSM has answered within {AnswerWithin.TotalSeconds} s." : failed.Message;
             _outage = new(message, keys.CheckAsync());
             throw new HsmKeyUnavailableException(message, failed);
-        }
-
-        // The timer of a token would need a thread of the pool.
-        T Wait<T>(Task<T> call)
-        {
-            if (Task.WaitAny([call], (int)Math.Max(0, (AnswerWithin - Stopwatch.GetElapsedTime(begun)).TotalMilliseconds)) < 0)
-            {
-                deadline.Cancel();
-            }
-
-            return call.GetAwaiter().GetResult();
         }
     }
 

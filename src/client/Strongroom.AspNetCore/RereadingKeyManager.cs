@@ -1,27 +1,27 @@
-using System.Security.Cryptography;
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption;
 using Microsoft.AspNetCore.DataProtection.AuthenticatedEncryption.ConfigurationModel;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.DependencyInjection;
-using Strongroom.Client.Keys;
 
 namespace Strongroom.AspNetCore;
 
 /// <summary>
 /// ASP.NET decrypts a key at its first use. If that fails, its key manager remembers the failure for as long as it exists. So after an
-/// outage of the HSMs, the key's cookies would stay unreadable. This class reads such a key again with a new key manager.
+/// outage of the HSMs, the key's cookies would stay unreadable. This class reads such a key again with a new key manager. It also keeps
+/// ASP.NET from replacing a key that can't be read.
 /// </summary>
 internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
 {
     private readonly IServiceProvider _services;
     private readonly XmlKeyManager _keys;
     private readonly KeyRingWatch _watch;
+    private readonly StoredKeys _stored;
+    private readonly ConcurrentDictionary<Guid, IKey> _reread = new();
 
-    private volatile RereadKey[] _latest = [];
-
-    public RereadingKeyManager(IServiceProvider services)
+    public RereadingKeyManager(IServiceProvider services, StoredKeys stored)
     {
-        (_services, _keys) = (services, ActivatorUtilities.CreateInstance<XmlKeyManager>(services));
+        (_services, _stored, _keys) = (services, stored, ActivatorUtilities.CreateInstance<XmlKeyManager>(services));
         _watch = new(_keys, services);
     }
 
@@ -30,14 +30,19 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
     public CancellationToken GetCacheExpirationToken() =>
         CancellationTokenSource.CreateLinkedTokenSource(_keys.GetCacheExpirationToken(), _watch.Changed).Token;
 
-    // ASP.NET replaces a key that it can't read, and uses the new one at once. The other replicas would not know that one for up to a day.
-    public IKey CreateNewKey(DateTimeOffset activationDate, DateTimeOffset expirationDate) =>
-        _latest.Where(key => !key.IsRevoked && key.ExpirationDate > activationDate).Select(key => key.Outage).FirstOrDefault(outage => outage is not null)
-            is { } cause
-            ? throw new HsmKeyUnavailableException($"No new key is created, because the present one can't be decrypted now: {cause.Message}", cause)
-            : _keys.CreateNewKey(activationDate, expirationDate);
+    // ASP.NET replaces a key that it can't read. That would hide the fault, and the other replicas might be unable to read the new key.
+    public IKey CreateNewKey(DateTimeOffset activationDate, DateTimeOffset expirationDate)
+    {
+        _stored.RequireReadable(_stored.Read(ReadKeys()).Where(entry => entry.Key.ExpirationDate > activationDate));
+        return _keys.CreateNewKey(activationDate, expirationDate);
+    }
 
-    public IReadOnlyCollection<IKey> GetAllKeys() => _latest = [.. _keys.GetAllKeys().Select(key => new RereadKey(key, _services))];
+    public IReadOnlyCollection<IKey> GetAllKeys()
+    {
+        var keys = ReadKeys();
+        _stored.WarnAboutNew(keys);
+        return keys;
+    }
 
     public void RevokeKey(Guid keyId, string? reason = null) => _keys.RevokeKey(keyId, reason);
 
@@ -47,13 +52,24 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
 
     public void Dispose() => _watch.Dispose();
 
-    private sealed class RereadKey(IKey key, IServiceProvider services) : IKey
+    private IKey[] ReadKeys() => [.. _keys.GetAllKeys().Select(key => new RereadKey(key, this))];
+
+    private T Use<T>(IKey key, Func<IKey, T> use)
     {
-        private volatile IKey? _reread;
+        try
+        {
+            return use(_reread.GetValueOrDefault(key.KeyId, key));
+        }
+        catch (Exception)
+        {
+            // Every cause can end: an HSM returns, the AES key is shared or restored, or the stored key is repaired.
+            var again = ActivatorUtilities.CreateInstance<XmlKeyManager>(_services).GetAllKeys().FirstOrDefault(one => one.KeyId == key.KeyId);
+            return use(_reread[key.KeyId] = again ?? key);
+        }
+    }
 
-        /// <summary>Not null if the last use has failed because no HSM served this user.</summary>
-        public HsmKeyUnavailableException? Outage { get; private set; }
-
+    private sealed class RereadKey(IKey key, RereadingKeyManager manager) : IKey
+    {
         public Guid KeyId => key.KeyId;
 
         public DateTimeOffset CreationDate => key.CreationDate;
@@ -64,34 +80,8 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
 
         public bool IsRevoked => key.IsRevoked;
 
-        public IAuthenticatedEncryptorDescriptor Descriptor => Use(one => one.Descriptor);
+        public IAuthenticatedEncryptorDescriptor Descriptor => manager.Use(key, one => one.Descriptor);
 
-        public IAuthenticatedEncryptor? CreateEncryptor() => Use(one => one.CreateEncryptor());
-
-        private T Use<T>(Func<IKey, T> use)
-        {
-            try
-            {
-                Outage = null;
-                return UseOrReread(use);
-            }
-            catch (HsmKeyUnavailableException outage)
-            {
-                Outage = outage;
-                throw;
-            }
-        }
-
-        private T UseOrReread<T>(Func<IKey, T> use)
-        {
-            try
-            {
-                return use(_reread ?? key);
-            }
-            catch (Exception failed) when (failed is not (AuthenticationTagMismatchException or KeyNotFoundException or FormatException))
-            {
-                return use(_reread = ActivatorUtilities.CreateInstance<XmlKeyManager>(services).GetAllKeys().FirstOrDefault(one => one.KeyId == KeyId) ?? key);
-            }
-        }
+        public IAuthenticatedEncryptor? CreateEncryptor() => manager.Use(key, one => one.CreateEncryptor());
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
@@ -20,6 +21,7 @@ public static class StrongroomHosting
     /// outage of the cluster.
     /// </summary>
     /// <param name="configure">Changes the options after they were read from the section "Strongroom" of the configuration.</param>
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(HsmXmlDecryptor))] // ASP.NET creates it by reflection.
     public static IServiceCollection AddStrongroom(this IServiceCollection services, Action<StrongroomOptions>? configure = null)
     {
         var options = services.AddOptions<StrongroomOptions>();
@@ -37,8 +39,8 @@ public static class StrongroomHosting
     }
 
     /// <summary>
-    /// Encrypts the keys of ASP.NET's data protection with the user's AES key that has this label. The key is created if it does not exist.
-    /// This method also calls <see cref="AddStrongroom"/>.
+    /// Encrypts the keys of ASP.NET's data protection with an AES key that has this label. New keys get the AES key of the stored ones. If
+    /// no stored key has the label, the user's own AES key is used or created. This method also calls <see cref="AddStrongroom"/>.
     /// </summary>
     public static IDataProtectionBuilder ProtectKeysWithStrongroom(this IDataProtectionBuilder builder, string label)
     {
@@ -46,7 +48,10 @@ public static class StrongroomHosting
         ArgumentException.ThrowIfNullOrEmpty(label);
         var services = builder.Services.AddStrongroom();
         services.TryAddSingleton<ProtectionCalls>();
-        services.AddOptions<KeyManagementOptions>().Configure<ProtectionCalls>((options, calls) => options.XmlEncryptor = new HsmXmlEncryptor(calls, label));
+        services.TryAddSingleton<StoredKeys>();
+        services
+            .AddOptions<KeyManagementOptions>()
+            .Configure<ProtectionCalls, StoredKeys>((options, calls, stored) => options.XmlEncryptor = new HsmXmlEncryptor(calls, stored, label));
         if (services.LastOrDefault(service => service.ServiceType == typeof(IKeyManager))?.ImplementationType == typeof(XmlKeyManager))
         {
             services.Replace(ServiceDescriptor.Singleton<IKeyManager, RereadingKeyManager>());

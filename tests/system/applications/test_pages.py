@@ -68,6 +68,15 @@ def test_dotnet_code_runs_twice(deployment: Deployment, project: Path, code: str
             assert deployment.run(project / "bin/Page", cwd=project, **credentials(deployment))
 
 
+def test_trimmed_application_reads_its_key_after_a_restart(deployment: Deployment, project: Path, tmp_path: Path) -> None:
+    (project / "Program.cs").write_text(blocks("src/client/Strongroom.AspNetCore/README.md", "csharp")[0])
+    options = ["--disable-build-servers", "--use-current-runtime", "-p:PublishTrimmed=true", "-p:TreatWarningsAsErrors=false"]
+    deployment.run("dotnet", "publish", *options, "--output", tmp_path, cwd=project)
+    for _ in range(2):
+        serve_until_healthy(tmp_path / "Page", tmp_path, deployment.variables)
+        assert len(list(tmp_path.glob("keys/*.xml"))) == 1
+
+
 @pytest.mark.parametrize("code", [pytest.param(code, id=str(number)) for number, code in enumerate(blocks("docs/use/java.md", "java"))])
 def test_java_code_runs(deployment: Deployment, jar: Path, tmp_path: Path, code: str) -> None:
     cluster = json.loads(Path(deployment.variables["STRONGROOM_PKCS11_CONFIG"]).read_text())["clusters"][0]

@@ -17,6 +17,9 @@ public sealed class HsmAesGcm
 
     internal HsmAesGcm(HsmKey key) => _key = key;
 
+    /// <summary>Released versions of Strongroom.AspNetCore use this property, so it must not change.</summary>
+    internal ulong Handle => _key.Handle;
+
     /// <summary>Encrypts data.</summary>
     /// <param name="plaintext">Up to 1 MiB.</param>
     /// <param name="associatedData">Data that the ciphertext is bound to. The ciphertext does not contain it, and decryption needs the same

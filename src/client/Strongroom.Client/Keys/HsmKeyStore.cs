@@ -178,6 +178,22 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     /// <inheritdoc cref="DisposeAsync"/>
     public void Dispose() => OwnThreads.Block(EndAsync);
 
+    /// <summary>
+    /// Returns the AES key with a handle, followed by all others with a label, including shared ones. Released versions of
+    /// Strongroom.AspNetCore call this method, so it must not change.
+    /// </summary>
+    internal Task<HsmAesGcm[]> FindAesGcmAsync(ulong? handle, string label, CancellationToken cancel) =>
+        CallAsync(
+            "Get",
+            label,
+            async () =>
+            {
+                var found = await _labelled.FindAllAsync(handle, new(label, HsmKeyKind.Aes), cancel).InContext();
+                return Array.ConvertAll(found, one => new HsmAesGcm(new HsmKey(_login, one, label)));
+            },
+            cancel
+        );
+
     private static HsmClient ClientFor(HsmClientOptions options) =>
         new((options ?? throw new ArgumentNullException(nameof(options))) with { HasOwnThreads = true });
 

@@ -28,6 +28,18 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         }
     }
 
+    /// <summary>Returns all keys with a name. The key with the handle comes first, even if it has another label now.</summary>
+    public async Task<ulong[]> FindAllAsync(ulong? handle, KeyName name, CancellationToken cancel)
+    {
+        var named = await login.FindAsync(name.Search, cancel).InContext();
+        if (handle is { } first && (named.Contains(first) || await login.TryReadAsync(first, [Cka.KeyType], cancel).InContext() is not null))
+        {
+            return [first, .. named.Where(other => other != first)];
+        }
+
+        return [.. named];
+    }
+
     // The search only saves the time to generate a key. The HSM checks the label again when it stores the key.
     public async Task<ulong> CreateAsync(KeyTemplate template, CancellationToken cancel) =>
         (await login.FindOwnAsync(template.Name.Search, cancel).InContext()).Count == 0 && await _creation.TryAsync(template, cancel).InContext() is { } made

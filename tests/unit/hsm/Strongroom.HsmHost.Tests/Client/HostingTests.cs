@@ -17,7 +17,7 @@ namespace Strongroom.HsmHost.Client;
 
 /// <summary>The package Strongroom.AspNetCore, and what a host sees of the key store. The applications use only the second HSM.</summary>
 [SystemTest(Needs.Processes)]
-public sealed class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILoggerProvider, ILogger
+public sealed partial class HostingTests(TwoHsms hsms) : IClassFixture<TwoHsms>, ILoggerProvider, ILogger
 {
     private readonly TestFolder _folder = new();
     private readonly ConcurrentQueue<string> _logged = new();

@@ -1,0 +1,95 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Xml.Linq;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Strongroom.Client.Keys;
+
+namespace Strongroom.AspNetCore;
+
+/// <summary>Finds out whether ASP.NET's stored keys are encrypted, and whether the application can read them. All methods block.</summary>
+internal sealed class StoredKeys(IServiceProvider services, ProtectionCalls calls)
+{
+    private static readonly XName RequiresEncryption = XName.Get("requiresEncryption", "http://schemas.asp.net/2015/03/dataProtection");
+
+    // The AES key that has decrypted each secret. Without this, each health check would add events to the audit log.
+    private readonly ConcurrentDictionary<EncryptedKey, ulong> _handles = new();
+    private readonly ConcurrentDictionary<Guid, bool> _seen = new();
+
+    /// <param name="Secret">Null unless this package has encrypted the key.</param>
+    public sealed record Entry(IKey Key, EncryptedKey? Secret, bool IsUnencrypted);
+
+    public Entry[] Read() => Read(services.GetRequiredService<IKeyManager>().GetAllKeys());
+
+    public Entry[] Read(IEnumerable<IKey> keys)
+    {
+        var elements = services.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlRepository?.GetAllElements() ?? [];
+        return
+        [
+            .. from key in keys
+            join element in elements.Where(one => one.Name == "key") on key.KeyId equals IdOf(element)
+            select new Entry(key, EncryptedKey.In(element), element.Descendants().Any(one => (bool?)one.Attribute(RequiresEncryption) == true)),
+        ];
+    }
+
+    /// <summary>Logs one warning for each unencrypted key that is in use.</summary>
+    public void WarnAboutNew(IKey[] keys)
+    {
+        foreach (var entry in keys.All(key => _seen.ContainsKey(key.KeyId)) ? [] : Read(keys))
+        {
+            if (_seen.TryAdd(entry.Key.KeyId, true) && WarningAbout(entry) is { } warning)
+            {
+                services.GetService<ILoggerFactory>()?.CreateLogger("Strongroom.AspNetCore").UnencryptedKey(warning);
+            }
+        }
+    }
+
+    /// <summary>Null unless an unencrypted key is in use. ASP.NET also accepts the data of an expired key, so only revocation ends the use.</summary>
+    public static string? WarningAbout(Entry entry) =>
+        entry is { IsUnencrypted: true, Key.IsRevoked: false }
+            ? $"The data protection key {entry.Key.KeyId} is stored without encryption, so anybody with a copy can read and forge cookies. "
+                + "Create a new key with IKeyManager.CreateNewKey. When no data needs the old key, revoke it with IKeyManager.RevokeKey."
+            : null;
+
+    /// <summary>Checks that each key is revoked or can be read, also after the application's next start.</summary>
+    /// <exception cref="CryptographicException">A key can't be read. During an outage, this is a <see cref="HsmKeyUnavailableException"/>.</exception>
+    public void RequireReadable(IEnumerable<Entry> entries)
+    {
+        HashSet<ulong> present = [];
+        foreach (var (key, secret, _) in entries.Where(entry => !entry.Key.IsRevoked))
+        {
+            try
+            {
+                if (secret is not null)
+                {
+                    RequireAesKey(secret, present);
+                }
+
+                _ = key.Descriptor;
+            }
+            catch (Exception failed) when (failed is not HsmKeyUnavailableException)
+            {
+                throw new CryptographicException($"The data protection key {key.KeyId} can't be read. {failed.Message}", failed);
+            }
+        }
+    }
+
+    private static Guid IdOf(XElement key) => Guid.TryParse((string?)key.Attribute("id"), out var id) ? id : Guid.Empty;
+
+    // ASP.NET keeps a decrypted key in memory, so it does not notice that the AES key was deleted or is no longer shared.
+    private void RequireAesKey(EncryptedKey secret, HashSet<ulong> present)
+    {
+        var isKnown = _handles.TryGetValue(secret, out var handle);
+        if (isKnown && !present.Contains(handle))
+        {
+            present.UnionWith(calls.Run((keys, cancel) => keys.FindAesGcmAsync(handle, secret.Label, cancel)).Select(key => key.Handle));
+        }
+
+        if (!isKnown || !present.Contains(handle))
+        {
+            _handles[secret] = secret.FindKey(calls).Handle;
+        }
+    }
+}
