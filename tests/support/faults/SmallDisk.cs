@@ -22,7 +22,10 @@ internal sealed class SmallDisk : IDisposable
     private string Filler => Path.Combine(_folder, "filler");
 
     /// <summary>Fills the disk to the last byte.</summary>
-    public void Fill()
+    public void Fill() => Fill(leaving: 0);
+
+    /// <param name="leaving">Number of bytes to free again.</param>
+    public void Fill(int leaving)
     {
         using var file = File.OpenHandle(Filler, FileMode.Create, FileAccess.Write);
         var block = new byte[4096];
@@ -35,7 +38,7 @@ internal sealed class SmallDisk : IDisposable
         }
         catch (IOException)
         {
-            // It is full.
+            RandomAccess.SetLength(file, RandomAccess.GetLength(file) - leaving);
         }
     }
 

@@ -88,6 +88,9 @@ public sealed class AuditLog : IAsyncDisposable
     /// </summary>
     public bool Admits => _writer.Admits;
 
+    /// <summary>Whether the log is full and has also used up its reserve, so that not even a login can be logged.</summary>
+    public bool IsExhausted => !_writer.Admits && !_writer.HasReserve;
+
     /// <summary>
     /// The keys that an earlier release used to encrypt with CKM_AES_GCM, with the time of the last use. The log is read for this once, at
     /// the first call.
@@ -314,7 +317,7 @@ public sealed class AuditLog : IAsyncDisposable
         }
     }
 
-    // Events that a receiver still has to read are deleted only if there is no other space, in the log or on the disk.
+    // Only the log's capacity is a reason to delete events, never a full disk. Events that a receiver still has to read are deleted last.
     private async Task MakeRoomAsync()
     {
         if (!_options.RemovesOldest)
@@ -329,7 +332,7 @@ public sealed class AuditLog : IAsyncDisposable
             _writer.PrepareNext();
         }
 
-        while (_writer.LacksNext && _directory.Oldest(1, ulong.MaxValue, _options.Clock.GetUtcNow()) is { } oldest)
+        while (_writer.IsAtLimit && _directory.Oldest(1, ulong.MaxValue, _options.Clock.GetUtcNow()) is { } oldest)
         {
             await CutAsync(oldest);
             _writer.PrepareNext();

@@ -61,8 +61,29 @@ internal sealed class LogWriter : IDisposable
     /// <summary>Whether operations are allowed.</summary>
     public bool Admits => _admits;
 
-    /// <summary>Whether there is no space for the next segment.</summary>
-    public bool LacksNext => _lacksNext;
+    /// <summary>Whether the log's capacity prevents the next segment. False if only the disk lacks the space.</summary>
+    public bool IsAtLimit
+    {
+        get
+        {
+            lock (_writing)
+            {
+                return _lacksNext && _directory.IsAtLimit(_files.Current.Room);
+            }
+        }
+    }
+
+    /// <summary>Whether the open segment has space for another record.</summary>
+    public bool HasReserve
+    {
+        get
+        {
+            lock (_queue.Gate)
+            {
+                return _queue.Room.HasRoom;
+            }
+        }
+    }
 
     /// <summary>Number of bytes that were appended since the start.</summary>
     public long Appended => _queue.Appended;

@@ -117,6 +117,10 @@ internal sealed class SegmentDirectory : IDisposable
         }
     }
 
+    /// <summary>Whether the log's capacity leaves no space for another segment. The free space of the disk does not count here.</summary>
+    /// <param name="bytesInUse">Number of bytes that the open segment may still use.</param>
+    public bool IsAtLimit(long bytesInUse) => IsTooSmall(RoomBeside(bytesInUse));
+
     /// <summary>Creates the file of a segment and reserves its space on the disk.</summary>
     /// <param name="bytesInUse">Number of bytes that the open segment may still use.</param>
     /// <param name="isFirst">Whether the HSM starts with this segment. Then the segment has at least the reserve. With the reserve, admins can log in and make
@@ -124,15 +128,15 @@ internal sealed class SegmentDirectory : IDisposable
     /// <returns>Null if there is no space, in the log or on the disk.</returns>
     public LogSegment? Make(uint number, long bytesInUse, bool isFirst = false)
     {
-        var (room, margin) = (Math.Min(_options.SegmentBytes, _options.Capacity - ClosedBytes - bytesInUse), LogSegment.MarginOf(_options.SegmentBytes));
-        if (room < Math.Min(_options.SegmentBytes, 4 * margin))
+        var room = RoomBeside(bytesInUse);
+        if (IsTooSmall(room))
         {
             if (!isFirst)
             {
                 return null;
             }
 
-            room = margin;
+            room = LogSegment.MarginOf(_options.SegmentBytes);
         }
 
         var path = PathOf(number, compressed: false);
@@ -261,6 +265,10 @@ internal sealed class SegmentDirectory : IDisposable
     }
 
     public void Dispose() => _lock.Dispose();
+
+    private long RoomBeside(long bytesInUse) => Math.Min(_options.SegmentBytes, _options.Capacity - ClosedBytes - bytesInUse);
+
+    private bool IsTooSmall(long room) => room < Math.Min(_options.SegmentBytes, 4 * LogSegment.MarginOf(_options.SegmentBytes));
 
     private Closed[] Stock()
     {

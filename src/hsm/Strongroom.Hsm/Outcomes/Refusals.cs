@@ -414,6 +414,11 @@ public static class Refusals
         "the audit log does not have this segment, or not in this form any more: list the segments again"
     );
 
+    public static readonly Cause StateDiskFull = new(
+        Rv.DeviceMemory,
+        "the disk of the HSM's state directory is full; make room and install the certificate again"
+    );
+
     // The store.
     public static readonly Cause StoreFull = new(Rv.DeviceMemory, "the store is full; nothing was changed");
     public static readonly Cause StoreBusy = new(Rv.DeviceError, "the store is overloaded or does not answer; nothing was changed");

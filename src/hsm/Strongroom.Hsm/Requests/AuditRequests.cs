@@ -80,6 +80,12 @@ public sealed class AuditRequests
     /// <summary>Number of the last event in the log.</summary>
     public ulong LastEvent => _log?.LastSequence ?? 0;
 
+    /// <summary>Whether the log has space for uses of keys. Fast enough for each request.</summary>
+    public bool Admits => _log?.Admits ?? true;
+
+    /// <inheritdoc cref="AuditLog.IsExhausted"/>
+    public bool IsExhausted => _log?.IsExhausted ?? false;
+
     /// <summary>Whether the audit log is full, and whether it can't be written.</summary>
     public (bool IsFull, bool IsFailing) Trouble => _log?.ReadStatus() is { } status ? (status.IsFull, status.Failure is not null) : (false, false);
 

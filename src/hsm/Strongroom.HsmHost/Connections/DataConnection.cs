@@ -253,13 +253,19 @@ internal sealed class DataConnection : IAsyncDisposable
             return true;
         }
 
-        if (IsHsm && head.Function is not (Function.Hello or Function.Attach or Function.CompareHeads))
+        if (IsHsm && head.Function is not (Function.Hello or Function.Attach or Function.CompareHeads or Function.GetHealth))
         {
             throw new WireFormatException($"{head.Function} by a client that shows the cluster's own certificate");
         }
 
         // Functions that only set up the connection are served on the loop, even if this HSM is behind the store.
         var setsUp = _peer.Caller is null || head.Function is Function.ConnectLocalSocket or Function.MoveToLocalSocket;
+        if (!setsUp && !_hsm.Module.Audit.Admits && _hsm.Redirection.ApplyToFullLog(function, _peer.Version, _hsm.Module.Audit.IsExhausted) is { } elsewhere)
+        {
+            _exchange.Refuse(elsewhere);
+            return true;
+        }
+
         var isCurrent = setsUp || _hsm.Module.IsCurrent(new Position(head.Epoch, head.Sequence));
         var replyBytes = function.ReplyBytes(_exchange);
         if (function.IsDeferred || !isCurrent || replyBytes > _hsm.Limits.SmallFrame)

@@ -69,7 +69,7 @@ internal static class Certificates
         }
         catch (StateException e) when (e.IsFullDisk)
         {
-            return new Cause(Rv.DeviceMemory, "the disk of the HSM's state directory is full; make room and install the certificate again");
+            return Refusals.StateDiskFull;
         }
     }
 }

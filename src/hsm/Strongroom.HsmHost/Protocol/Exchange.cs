@@ -117,7 +117,7 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     private void Refuse(Cause cause, Position position)
     {
         Peer.Counters.CountRefusal();
-        cause = Redirection.Apply(cause, Head.Function, Peer.Version, Module.HasOtherHsms);
+        cause = Peer.Hsm.Redirection.Apply(cause, Head.Function, Peer.Version, Peer.Caller, Head.Id);
         Writer.Refusal(
             output,
             Head.Id,

@@ -1,16 +1,89 @@
+using System.Collections.Concurrent;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Keys;
+using Strongroom.Hsm.Sessions;
+
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>Decides which refusals send the client to another HSM.</summary>
-internal static class Redirection
+/// <summary>
+/// Decides which refusals send the client to another HSM. All released clients ask another HSM after the answer "behind", and keep asking
+/// until their time is over. So a lack of space is answered in this way only while another HSM may have space.
+/// </summary>
+/// <param name="mayOthersLog">Returns whether the audit log of another HSM may have space. It must not block.</param>
+internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersLog)
 {
+    // Clients leave their home after its second answer "behind".
+    private const int MaxRedirections = 2;
+    private const int MaxCountedRequests = 10_000;
+
     public static readonly Cause Behind = new((Rv)Status.Behind, "this HSM is behind what the client has seen");
 
     private static readonly Cause WithoutStore = new((Rv)Status.Behind, "this HSM's store does not answer; nothing was changed");
 
-    /// <summary>Returns the refusal as the client gets it. The store can fail at any point of a request, and another HSM may still reach it.</summary>
+    // Limits of one HSM that the others don't report. A full store is not among them, because all HSMs share it.
+    private static readonly Cause[] OwnLimits = [KeyRefusals.ArenaFull, Refusals.TooManyQuorumTokens, Refusals.StateDiskFull];
+
+    private readonly ConcurrentDictionary<(InstanceKey, ulong Request), int> _redirections = new();
+
+    /// <summary>Returns the refusal as the client gets it.</summary>
     /// <param name="version">The client's version of the protocol. Version 1 has only the return values of PKCS#11.</param>
-    public static Cause Apply(Cause cause, Function function, ulong version, bool hasOtherHsms) =>
-        version <= 1 ? (cause.Rv == Behind.Rv ? cause with { Rv = Rv.FunctionFailed } : cause)
-        : cause == Refusals.StoreBusy && hasOtherHsms && ProtocolRepeats.MayRepeat(function) ? WithoutStore
-        : cause;
+    /// <param name="request">The request's id, which stays the same when the client repeats it.</param>
+    public Cause Apply(Cause cause, Function function, ulong version, CallingInstance? caller = null, ulong request = 0)
+    {
+        if (version <= 1)
+        {
+            return cause.Rv == Behind.Rv ? cause with { Rv = Rv.FunctionFailed } : cause;
+        }
+
+        if (!hasOtherHsms())
+        {
+            return cause;
+        }
+
+        // The store can fail at any point of a request, and another HSM may still reach it.
+        if (cause == Refusals.StoreBusy && ProtocolRepeats.MayRepeat(function))
+        {
+            return WithoutStore;
+        }
+
+        // The HSM checks its log before a request has any effect, so each function can be repeated.
+        if (cause == Refusals.AuditFull && mayOthersLog())
+        {
+            return cause with { Rv = Behind.Rv };
+        }
+
+        // The client's other calls still work here, so it must not lose its session keys or operations by leaving.
+        if (OwnLimits.Contains(cause) && function is not (Function.Update or Function.Finish) && caller is { HasStateToLose: false })
+        {
+            return Count(caller, request) <= MaxRedirections ? cause with { Rv = Behind.Rv } : cause;
+        }
+
+        return cause;
+    }
+
+    /// <summary>
+    /// Returns the answer to a request that an HSM with a full log must not begin, or else null. Clients use Echo to find an HSM that
+    /// serves. Other requests can use the log's reserve, so that admins can log in and make space.
+    /// </summary>
+    /// <param name="isExhausted">Whether the reserve is used up too.</param>
+    public Cause? ApplyToFullLog(ServedFunction function, ulong version, bool isExhausted)
+    {
+        if (function.IsFromAnyView || (function.Function != Function.Echo && !isExhausted))
+        {
+            return null;
+        }
+
+        var answer = Apply(Refusals.AuditFull, function.Function, version);
+        return answer.Rv == Behind.Rv ? answer : null;
+    }
+
+    private int Count(CallingInstance caller, ulong request)
+    {
+        if (_redirections.Count >= MaxCountedRequests)
+        {
+            _redirections.Clear();
+        }
+
+        return _redirections.AddOrUpdate((caller.Instance, request), 1, (_, count) => count + 1);
+    }
 }

@@ -42,6 +42,8 @@ internal sealed record ServingHsm(
     /// <summary>The limits on connections.</summary>
     public ConnectionLimits Limits { get; } = new();
 
+    public required Redirection Redirection { get; init; }
+
     public KeptReplies KeptReplies { get; } = new();
 
     /// <summary>The memory quota for long frames.</summary>

@@ -46,6 +46,8 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
             await KeepFromAsync(0, cancel);
             if (_hadNoRoom)
             {
+                // An echo moves the client to an HSM that has space, if there is one.
+                await Hsms.CallAsync<EchoRequest, EchoReply>(new(default), cancel);
                 var health = await Hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
                 _hadNoRoom = health.AuditFull || health.AuditFailing;
             }

@@ -1,4 +1,6 @@
+using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -15,13 +17,52 @@ public sealed class RedirectionTests
     [InlineData(Function.Login, 1, true, Rv.DeviceError)]
     [InlineData(Function.SetPin, 2, true, Rv.DeviceError)]
     public void Repeatable_request_goes_to_another_HSM_when_the_store_does_not_answer(Function function, ulong version, bool hasOthers, Rv expected) =>
-        Assert.Equal(expected, Redirection.Apply(Refusals.StoreBusy, function, version, hasOthers).Rv);
+        Assert.Equal(expected, Create(hasOthers).Apply(Refusals.StoreBusy, function, version).Rv);
 
     [Fact]
     public void Change_that_may_have_been_made_is_not_redirected() =>
-        Assert.Same(Refusals.CommitUnknown, Redirection.Apply(Refusals.CommitUnknown, Function.DestroyObject, version: 2, hasOtherHsms: true));
+        Assert.Same(Refusals.CommitUnknown, Create().Apply(Refusals.CommitUnknown, Function.DestroyObject, version: 2));
 
     [Fact]
     public void Client_of_version_1_gets_only_return_values_of_PKCS11() =>
-        Assert.Equal(Rv.FunctionFailed, Redirection.Apply(Redirection.Behind, Function.Login, version: 1, hasOtherHsms: true).Rv);
+        Assert.Equal(Rv.FunctionFailed, Create().Apply(Redirection.Behind, Function.Login, version: 1).Rv);
+
+    [Theory]
+    [InlineData(2, true, true, AskAnother)]
+    [InlineData(2, true, false, Rv.DeviceMemory)]
+    [InlineData(2, false, true, Rv.DeviceMemory)]
+    [InlineData(1, true, true, Rv.DeviceMemory)]
+    public void Full_log_redirects_only_when_another_HSM_may_have_space(ulong version, bool hasOthers, bool mayOthersLog, Rv expected) =>
+        Assert.Equal(Refusals.AuditFull with { Rv = expected }, Create(hasOthers, mayOthersLog).Apply(Refusals.AuditFull, Function.Perform, version));
+
+    [Theory]
+    [InlineData(Function.Echo, false, true)]
+    [InlineData(Function.Login, false, false)]
+    [InlineData(Function.Login, true, true)]
+    [InlineData(Function.DestroyObject, true, true)]
+    [InlineData(Function.GetHealth, true, false)]
+    [InlineData(Function.ListHsms, true, false)]
+    public void Full_log_serves_logins_until_its_reserve_is_used_up(Function function, bool isExhausted, bool isRedirected)
+    {
+        Assert.Equal(isRedirected, Create().ApplyToFullLog(Functions.Find(function)!, version: 2, isExhausted) is not null);
+        Assert.Null(Create(mayOthersLog: false).ApplyToFullLog(Functions.Find(function)!, version: 2, isExhausted));
+    }
+
+    [Fact]
+    public void Limit_of_one_HSM_redirects_a_request_twice_and_then_refuses_it()
+    {
+        var (redirection, caller, request) = (Create(), new CallingInstance(default, new Budget()), 0UL);
+        foreach (var cause in (Cause[])[KeyRefusals.ArenaFull, Refusals.TooManyQuorumTokens, Refusals.StateDiskFull])
+        {
+            Assert.Equal([AskAnother, AskAnother, cause.Rv], Answers(cause, Function.Perform));
+            Assert.DoesNotContain(AskAnother, Answers(cause, Function.Finish));
+        }
+
+        Assert.DoesNotContain(AskAnother, Answers(Refusals.StoreFull, Function.GenerateKey));
+
+        Rv[] Answers(Cause cause, Function function) =>
+            [.. Enumerable.Repeat(++request, 3).Select(id => redirection.Apply(cause, function, version: 2, caller, id).Rv)];
+    }
+
+    private static Redirection Create(bool hasOthers = true, bool mayOthersLog = true) => new(() => hasOthers, () => mayOthersLog);
 }

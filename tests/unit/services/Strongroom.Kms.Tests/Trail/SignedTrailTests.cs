@@ -110,6 +110,21 @@ public sealed class SignedTrailTests : IDisposable
     }
 
     [Fact]
+    [SystemTest(Needs.Root)]
+    public async Task Full_disk_deletes_no_event()
+    {
+        await WriteDaysAsync(4);
+        using var disk = new Faults.SmallDisk(_folder.Path, mebibytes: 8);
+        disk.Fill();
+
+        // The parts are over the limit only because they can't be compressed.
+        var limit = Parts.Sum(part => new FileInfo(part.File).Length) - 1;
+        Assert.ThrowsAny<IOException>(() => new TrailKeeping(_folder.Path, _ => false, _ => { }).Run(limit, CancellationToken.None));
+        Assert.Equal(Enumerable.Range(0, _written), Numbers(TrailSearch.All));
+        AssertFault(null);
+    }
+
+    [Fact]
     public async Task Uses_make_room_and_management_events_stay_until_their_retention_ends()
     {
         await WriteDaysAsync(4);

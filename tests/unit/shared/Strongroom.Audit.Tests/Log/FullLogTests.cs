@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Faults;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 
@@ -167,6 +168,24 @@ public sealed class FullLogTests
         Assert.Contains(report.Notes, n => n.Contains("were removed on purpose", StringComparison.Ordinal));
         Assert.Contains(test.Entries(), e => e.Event.Detail?.EndsWith("newer events needed the space", StringComparison.Ordinal) == true);
         Assert.Empty(test.Notices);
+    }
+
+    [Theory]
+    [SystemTest(Needs.Root)]
+    [InlineData(null)]
+    [InlineData(AuditFull.RemoveOldest)]
+    public async Task Full_disk_deletes_no_event(AuditFull? whenFull)
+    {
+        await using var test = Small(whenFull, servesKms: true);
+        using var disk = new SmallDisk(test.Folder, mebibytes: 1);
+        await using var log = await test.OpenAsync();
+        disk.Fill();
+        await Fill(test);
+        disk.MakeRoom();
+        await Waiting.UntilAsync(() => log.Admits);
+
+        Assert.Equal(1u, test.Segments()[0].Number);
+        Assert.DoesNotContain(test.Entries(), e => e.Event.Operation == AuditOperation.AuditCut);
     }
 
     [Fact]
