@@ -28,6 +28,7 @@ internal static class KmsOperations
         LastUses uses,
         ObjectManagement objects,
         ScopeManagement scopes,
+        RestoreOperations restores,
         PassedTime passed,
         TimeProvider time,
         KmsSetup setup
@@ -123,7 +124,7 @@ internal static class KmsOperations
             ["UpdatePrimaryRegion"] = regions.UpdatePrimaryAsync,
             ["SendKey"] = partners.SendAsync,
             ["ReceiveKey"] = partners.ReceiveAsync,
-            ["RestoreRecords"] = new RestoreOperations(records, fleet, time).RestoreAsync,
+            ["RestoreRecords"] = restores.RestoreAsync,
             ["CreateKmipClient"] = clients.CreateAsync,
             ["RenewKmipClient"] = clients.RenewAsync,
             ["RevokeKmipClient"] = clients.RevokeAsync,

@@ -175,7 +175,10 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public string? RefuseCertificate(string fingerprint) => Running is { Api: var api } ? api.Kmip.Refuse(fingerprint) : $"the KMS does not serve: {_trouble}";
 
     /// <summary>Null if the keys of all KMIP clients can be used. Not for load balancers, because the other clients still work.</summary>
-    public Trouble? FindTroubleOfClients(UserCalls? users) => Running is { Api: var api } ? api.Kmip.Health.FindTrouble(users) : null;
+    public Trouble? FindTroubleOfClients(UserCalls? users) => Running?.Databases.FindTroubleOfClients(users);
+
+    /// <summary>Like <see cref="FindTroubleOfClients"/>, for the secrets of Vault's API.</summary>
+    public Trouble? FindTroubleOfSecrets(UserCalls? users) => Running?.Databases.FindTroubleOfSecrets(users);
 
     public async Task<Ttlv> AnswerAsync(KmipRequest request, UserCalls users, CancellationToken cancel)
     {

@@ -7,6 +7,7 @@ using Strongroom.Kms.Access;
 using Strongroom.Kms.Attestation;
 using Strongroom.Kms.BackgroundWork;
 using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.Databases;
 using Strongroom.Kms.Deletion;
 using Strongroom.Kms.HsmCalls;
 using Strongroom.Kms.ImportAndRotation;
@@ -46,23 +47,26 @@ internal sealed class RunningKms : IAsyncDisposable
         var (state, uses, events) = (records.State, new LastUses(time), new OwnEvents(trail, time));
         var passed = new PassedTime(Path.Combine(setup.Folder, "time.json"), time, setup.BootClock);
         var access = new KeyAccess(state, uses, time) { IsForTests = setup.IsDevelopment || setup.TakesSeeds is not null };
-        var changes = new KeyChange(records, access);
+        var scopesOfObjects = new ScopeFile(setup.Folder, state.Kmip);
+        var missing = new MissingObjects(state, _setAside, scopesOfObjects);
+        var changes = new KeyChange(records, access, new NeededKeys(missing));
         var rotating = new Rotating(changes, fleet, events, time);
         var check = new KeyCheck(setup.Folder);
         var ends = new ScheduledDeletions(state, changes, fleet, passed, time);
         var renewal = new KeyTokenRenewal(records, state, fleet, _rotation, check, _setAside, passed, time, log);
 
         var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
-        var missing = new MissingObjects(state, _setAside);
         var (writes, rights) = (new ObjectWrites(records, missing, passed), new Machines.RightsApproval(fleet, records));
         var kmip = new KmipOperations(state.Kmip, encryption, writes, missing, new KmipFips(fleet));
         var objects = new ObjectManagement(state.Kmip, kmip, writes, rights, time);
         var scopes = new ScopeManagement(records, access, encryption, writes, missing, rights);
+        var restores = new RestoreOperations(records, fleet, encryption, time);
         Work = new KmsWork(records, state, changes, rotating, _connections, uses, ends, renewal, check, events, passed, time, log);
         Reset = setup.IsDevelopment ? new KeyReset(records, uses) : null;
         Health = new KmsHealth(records, state, fleet, _connections, trail.Folder);
+        Databases = new DatabaseHealth(state, access, missing);
         Api = new KmsApi(
-            KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, objects, scopes, passed, time, setup),
+            KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, objects, scopes, restores, passed, time, setup),
             records,
             time,
             new CallQuotas(setup.Quotas, time),
@@ -71,7 +75,7 @@ internal sealed class RunningKms : IAsyncDisposable
         )
         {
             Forecast = new KmsForecast(state, access),
-            Kmip = new KmipApi(records, kmip, missing, time) { Health = new KmipHealth(state, access, missing) },
+            Kmip = new KmipApi(records, kmip, missing, time),
         };
         Loops =
         [
@@ -79,6 +83,7 @@ internal sealed class RunningKms : IAsyncDisposable
             ("checking keys on request", Work.AnswerRequestsAsync),
             ("rotating the metadata key", _rotation.RunAsync),
             ("connecting key stores", _connector.RunAsync),
+            ("noting the scopes of KMIP objects", stop => scopesOfObjects.RunAsync(() => missing.Ids, log, stop)),
             ("sharing the list of records that were set aside", stop => Background.RepeatAsync(ShareEvery, TimeProvider.System, ShareSetAsideAsync, stop)),
         ];
     }
@@ -91,6 +96,8 @@ internal sealed class RunningKms : IAsyncDisposable
     public KeyReset? Reset { get; }
 
     public KmsHealth Health { get; }
+
+    public DatabaseHealth Databases { get; }
 
     public RotationWork Rotation => _rotation;
 

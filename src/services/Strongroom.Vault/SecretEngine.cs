@@ -38,7 +38,7 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
                     {
                         ["KeyId"] = secret.Key,
                         ["KeySpec"] = SizeOfKey,
-                        ["EncryptionContext"] = ContextOf(secret),
+                        ["EncryptionContext"] = secret.ToEncryptionContext(),
                     }
                 )
             )["CiphertextBlob"]!.GetValue<string>();
@@ -51,7 +51,7 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
             );
         }
 
-        var key = (await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = ContextOf(secret) })).Blob(
+        var key = (await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = secret.ToEncryptionContext() })).Blob(
             "Plaintext"
         )!;
         return new JsonObject
@@ -66,8 +66,6 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
             },
         };
     }
-
-    private static JsonObject ContextOf(VaultSecret secret) => new() { ["vault:secret"] = secret.FirstPath ?? secret.Path };
 
     // A wrong data key would destroy a database. So among several, a token gets only the one of its own machine, at whichever server it asks.
     private VaultSecret Find(RecordSet all, string path) =>

@@ -34,6 +34,9 @@ public sealed class VaultServer(
     /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
+    /// <summary>Null until it has served.</summary>
+    public UserCalls? Users { get; private set; }
+
     /// <summary>Looks whether its clients can use keys.</summary>
     /// <returns>null: they can</returns>
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel) =>
@@ -70,7 +73,8 @@ public sealed class VaultServer(
         var (identities, endpoint) = (new IdentityStore(records), records.Folder);
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), _log);
         var health = WatchedServer.Check(FindTroubleAsync, time);
-        var api = new VaultApi(records, settings.Region, new UserCalls(identities, kms, time), Versions, health, _log);
+        Users = new UserCalls(identities, kms, time);
+        var api = new VaultApi(records, settings.Region, Users, Versions, health, _log);
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync) { Log = Calls };
         await using var application = WebServer.Create(
             settings.Listens,

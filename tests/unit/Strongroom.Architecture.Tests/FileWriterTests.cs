@@ -19,7 +19,7 @@ public sealed partial class FileWriterTests
         "CommandEvents LogFetcher MarkFile TrailAnchoring TrailForwarder TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
         "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles RegionStoreChange SettingFile",
-        "MachineList SettingMerge WholeFileSetting",
+        "MachineList ScopeFile SettingMerge WholeFileSetting",
         // Backups, and the steps of a restore.
         "BackupPosition BegunRestore ExpiryRequest FailedBackupTest FolderRegionStore FormerStores KmsInBackups LocalBackupFiles ManualBackups",
         "MachineRecovery NewestBackup RootKeyCopies SettingsInBackups StoreRestore StoreRound StoresInBackups Transfers TrialHsm",

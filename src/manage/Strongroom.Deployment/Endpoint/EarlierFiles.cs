@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Reporting;
-using Strongroom.Vault;
 using Strongroom.Xks;
 
 namespace Strongroom.Deployment.Endpoint;

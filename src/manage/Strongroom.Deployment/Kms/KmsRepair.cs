@@ -79,7 +79,7 @@ public sealed class KmsRepair(
         if (report.SetAside.Any(IsKmipObject))
         {
             progress.Warning(
-                "Until the KMIP objects are restored or given up, clients can't search for keys or use new names. Known names and identifiers work."
+                "Until the KMIP objects are restored or given up, the clients of their scopes can't search for keys or use new names. Known names and identifiers work."
             );
         }
 

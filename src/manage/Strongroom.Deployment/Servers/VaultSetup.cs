@@ -7,7 +7,6 @@ using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
-using Strongroom.Vault;
 
 namespace Strongroom.Deployment.Servers;
 

@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Iam;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Servers;
+using Strongroom.Kms.Databases;
 
 namespace Strongroom.AdminCli.Servers;
 
@@ -167,7 +169,11 @@ internal static class VaultCommand
 
         Setup(parsed).RenameSecret(mount, id, parsed.GetValue(Machine), newMount, newId);
         Screen.Done($"programs read it at /v1/{newMount}/data/{newId}");
-        Screen.Warning("Give the new path to the programs that use this data key, before they get a new token.");
+        Screen.Warning(
+            newMount == VaultSecret.RetiredMount
+                ? "The secret is retired, so it no longer keeps its KMS key from being deleted."
+                : "Give the new path to the programs that use this data key, before they get a new token."
+        );
         return Task.FromResult(0);
     }
 
@@ -186,17 +192,7 @@ internal static class VaultCommand
         ];
         Cell[][] secrets =
         [
-            .. record.Secrets.Select(secret =>
-                new Cell[]
-                {
-                    secret.Path,
-                    secret.Key,
-                    secret.Ciphertext is null ? "not read yet"
-                    : Vault.VaultSecret.AreDifferent(record.Secrets.Where(other => other.Path == secret.Path))
-                        ? $"in use by the tokens of machine {secret.Machine}"
-                    : "in use",
-                }
-            ),
+            .. record.Secrets.Select(secret => new Cell[] { secret.Path, SecretKeyUse.Of(secret)?.KeyId ?? secret.Key, StateOf(secret, record.Secrets) }),
         ];
         if (parsed.GetValue(CommandLineOptions.Json))
         {
@@ -217,6 +213,21 @@ internal static class VaultCommand
         }
 
         return Task.FromResult(0);
+    }
+
+    private static string StateOf(VaultSecret secret, VaultSecret[] all)
+    {
+        if (secret.Mount == VaultSecret.RetiredMount)
+        {
+            return "retired";
+        }
+
+        if (secret.Ciphertext is null)
+        {
+            return "not read yet";
+        }
+
+        return VaultSecret.AreDifferent(all.Where(other => other.Path == secret.Path)) ? $"in use by the tokens of machine {secret.Machine}" : "in use";
     }
 
     private static VaultSetup Setup(ParseResult parsed) => new(parsed.Layout(), TimeProvider.System);

@@ -139,18 +139,19 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
     /// <summary>Returns why a call would be refused with this outlook, or else null. This does not authorise a call.</summary>
     /// <param name="alias">The alias by which the call names the key.</param>
-    public string? Forecast(AwsCall call, string operation, KeyView view, string? alias, Outlook outlook)
+    /// <param name="context">The call's encryption context, if the outlook knows it.</param>
+    public string? Forecast(AwsCall call, string operation, KeyView view, string? alias, Outlook outlook, EncryptionContext? context = null)
     {
         var (key, rule) = (view.Key, OperationRule.Of(operation));
         var request = PolicyRequest.WithoutValues(rule.Action, key.Arn);
         if (call.Rights.NeedsValues || key.Policy.NeedsValues)
         {
-            SetConditions(call, operation, key.Record, null, alias, view.Aliases);
+            SetConditions(call, operation, key.Record, context, alias, view.Aliases);
             request = new PolicyRequest(request.Action, key.Arn, call.Rights.Context);
         }
 
         // An empty encryption context meets no constraint of a grant. Without a context, constraints have no effect.
-        var context = outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt ? EncryptionContext.None : null;
+        context ??= outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt ? EncryptionContext.None : null;
         var decisions = (call.Rights.Forecast(request.Action, key.Arn, outlook), key.Policy.For(outlook).Decide(call.Caller, request));
         return Combine(call, operation, key, context, decisions, view.Grants);
     }

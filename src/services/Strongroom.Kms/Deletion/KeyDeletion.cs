@@ -38,14 +38,12 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
             key.Name,
             KeyNeed.NotEnding,
             old =>
-                kmsState.Kmip.NeedOf(old.Name) is { } needy
-                    ? throw KmsErrors.State(old.Arn, $"needed by {needy}. Disable the key, or first run `strongroom kmip move-scope`")
-                    : old with
-                    {
-                        Decisions = old.Decisions + 1,
-                        DeletionWait = days,
-                        Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
-                    },
+                old with
+                {
+                    Decisions = old.Decisions + 1,
+                    DeletionWait = days,
+                    Deletion = old is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? null : time.GetUtcNow().AddDays(days),
+                },
             cancel
         );
         if (IsLast(key, kmsState))

@@ -1,9 +1,10 @@
 using Strongroom.Kms.Access;
+using Strongroom.Kms.Databases;
 
 namespace Strongroom.Kms.Keys;
 
 /// <summary>Changes one key, as most operations do.</summary>
-internal sealed class KeyChange(RecordStore records, KeyAccess access)
+internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKeys needed)
 {
     /// <summary>Changes the key that the request names, if the caller has permission.</summary>
     /// <returns>The empty answer of operations that return nothing.</returns>
@@ -26,6 +27,7 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access)
                 var changed = change(old);
                 if (changed != old)
                 {
+                    needed.Check(set, set.State.Key(name)!.Record, changed);
                     set.Put(changed);
                     foreach (var other in changed.IsMultiRegion ? RegionsOf(changed).Where(region => region != changed.Region) : [])
                     {

@@ -9,8 +9,6 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
 
     private readonly CertificateUses _uses = new(records);
 
-    public required KmipHealth Health { get; init; }
-
     public string? Refuse(string fingerprint) => KmipAccess.Refuse(records.State.Kmip.ClientWith(fingerprint), fingerprint, time.GetUtcNow());
 
     public async Task<Ttlv> AnswerAsync(KmsApi kms, KmipRequest request, UserCalls users, CancellationToken cancel)

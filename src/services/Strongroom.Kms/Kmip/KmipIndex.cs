@@ -19,6 +19,10 @@ internal sealed class KmipIndex
     private readonly ConcurrentDictionary<KmipScope, ImmutableDictionary<(string Key, bool IsDestroyed), int>> _counts = new();
     private readonly TextIndex _texts = new(); // guarded by Applying
     private readonly Dictionary<(KmipScope, string Name), string[]> _named = []; // guarded by Applying
+    private long _additions;
+
+    /// <summary>Counts the objects that were added since the start, including those that were read from the store.</summary>
+    public long Additions => Volatile.Read(ref _additions);
 
     /// <summary>Held while a commit is applied. So a name that Re-key moves has exactly one key at every moment.</summary>
     public Lock Applying { get; } = new();
@@ -143,12 +147,14 @@ internal sealed class KmipIndex
     public void Put(KmipObject added)
     {
         Count(added, 1);
-        if (Object(added.Id) is { } old)
+        var old = Object(added.Id);
+        if (old is not null)
         {
             Forget(old);
         }
 
         _objects[added.Id] = added;
+        Interlocked.Add(ref _additions, old?.Scope == added.Scope ? 0 : 1);
         _texts.Add(added);
         _positions.GetOrAdd((added.Scope.Account, added.Scope.Region), _ => new OrderedNames()).Add(added.Position);
         foreach (var name in added.Names.Where(IsUnique))

@@ -10,7 +10,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
 {
     private const int MinSizeOfId = 16;
 
-    private readonly ObjectCreation _creation = new(index, encryption, writes, fips);
+    private readonly ObjectCreation _creation = new(index, encryption, writes, missing, fips);
 
     /// <returns>The payload of the response.</returns>
     public async Task<Ttlv> RunAsync(KmipCall call, CancellationToken cancel)
@@ -72,7 +72,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
             .ToArray();
         if (named is null || found is [])
         {
-            missing.RequireNone();
+            missing.RequireNone(scope);
         }
 
         call.Call.Input["matches"] = $"{found.Length}";

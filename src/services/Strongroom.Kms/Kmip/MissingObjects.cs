@@ -4,24 +4,41 @@ using Strongroom.Kms.Maintenance;
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>
-/// The objects whose damaged records are set aside. Their scopes and names are unknown. So the server must not say that a key does not exist, or that
-/// a name is free: a database would create a new key, and read its data with it.
+/// The objects whose damaged records are set aside. Their names are unknown. So in their scopes, the server must not say that a key does not exist,
+/// or that a name is free: a database would create a new key, and read its data with it. An object whose scope is unknown counts for all scopes.
 /// </summary>
-internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside)
+internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, ScopeFile scopes)
 {
     private static readonly string Folder = KmipObject.PathOf("");
 
     /// <summary>Says which object is missing, and what to do. Null if none is.</summary>
     public string? Cause => Ids.Select(Describe).FirstOrDefault();
 
-    private IEnumerable<string> Ids =>
+    public IEnumerable<string> Ids =>
         setAside.Read(() => state.Deployment.Records).Where(Covers).Select(path => path[Folder.Length..]).Where(id => state.Kmip.Object(id) is null);
 
     public static bool Covers(string path) => path.StartsWith(Folder, StringComparison.Ordinal);
 
-    public void RequireNone() => Refuse(Ids.FirstOrDefault());
+    /// <summary>Like <see cref="Cause"/>, for the objects of one scope.</summary>
+    public string? CauseIn(KmipScope scope) => In(scope).Select(Describe).FirstOrDefault();
 
-    public void RequireNot(KmipScope scope, string identifier) => Refuse(Ids.FirstOrDefault(id => id == identifier || id == scope.SubstituteFor(identifier)));
+    /// <summary>Like <see cref="Cause"/>, for the objects that may need a KMS key. Only the damaged record names the key, so each possible one counts.</summary>
+    public string? CauseFor(KeyRecord key)
+    {
+        if (key.Spec != KeyKinds.Symmetric || key.Origin == KeyRecord.Imported)
+        {
+            return null;
+        }
+
+        return Ids.Where(id => scopes.ScopeOf(id) is not { } own || (own.Account, own.Region) == (key.Account, key.Region)).Select(Describe).FirstOrDefault();
+    }
+
+    public void RequireNone(KmipScope scope) => Refuse(In(scope).FirstOrDefault());
+
+    public void RequireNot(KmipScope scope, string identifier) =>
+        Refuse(In(scope).FirstOrDefault(id => id == identifier || id == scope.SubstituteFor(identifier)));
+
+    private IEnumerable<string> In(KmipScope scope) => Ids.Where(id => (scopes.ScopeOf(id) ?? scope) == scope);
 
     private static string Describe(string id) =>
         $"the damaged record {Folder}{id} is set aside. Run `strongroom kms restore-records`, or `strongroom kms set-aside --give-up`";

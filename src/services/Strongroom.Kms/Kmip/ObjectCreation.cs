@@ -9,7 +9,7 @@ using Operation = Strongroom.Kmip.Operation;
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>Create, Register, Import, Create Key Pair and Re-key.</summary>
-internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes, KmipFips fips)
+internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes, MissingObjects missing, KmipFips fips)
 {
     private const int MaxTemplates = 8,
         MaxIdentifierLength = 256;
@@ -40,7 +40,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
         );
         var attributes = new AttributeSet();
         attributes.Include(given.Where(one => !one.IsOfServer));
-        var id = index.Object(identifier) is null && FitsIntoPath(identifier) ? identifier : call.Client.Place.SubstituteFor(identifier);
+        var isFree = index.Object(identifier) is null && !missing.Ids.Contains(identifier);
+        var id = isFree && FitsIntoPath(identifier) ? identifier : call.Client.Place.SubstituteFor(identifier);
         var content = ObjectContent.In(payload, attributes.Require(KmipTag.ObjectType).Choice<ObjectType>());
         call.Call.IsAbout(call.Client.Place.ArnOf(id));
         if (payload.Choice<WrapType>(KeyWrapType) != WrapType.AsRegistered && ObjectContent.IsWrapped(content))

@@ -67,10 +67,29 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     }
 
     /// <summary>Returns the object with a new data key under another KMS key.</summary>
-    public async Task<KmipObject> MoveAsync(AwsCall call, KmipObject stored, string key, CancellationToken cancel)
+    public Task<KmipObject> MoveAsync(AwsCall call, KmipObject stored, string key, CancellationToken cancel) =>
+        ResealAsync(call, stored, stored with { Key = key }, cancel);
+
+    /// <summary>Returns the object as the record <see cref="KmipScope.SubstituteFor"/>. Its clients keep their identifier.</summary>
+    public Task<KmipObject> SubstituteAsync(AwsCall call, KmipObject stored, CancellationToken cancel) =>
+        ResealAsync(
+            call with
+            {
+                Region = stored.Scope.Region,
+            },
+            stored,
+            stored with
+            {
+                Id = stored.Scope.SubstituteFor(stored.Identifier),
+                Format = KmipObject.NewerFormat,
+            },
+            cancel
+        );
+
+    private async Task<KmipObject> ResealAsync(AwsCall call, KmipObject stored, KmipObject wanted, CancellationToken cancel)
     {
         using var secrets = new KmipBatch();
-        var moved = await SealAsync(call, stored with { Key = key }, await OpenAsync(call, stored, secrets, cancel), secrets, cancel);
+        var moved = await SealAsync(call, wanted, await OpenAsync(call, stored, secrets, cancel), secrets, cancel);
 
         // The only readable copy is replaced, so this proves first that the new key's store decrypts too.
         await OpenAsync(call, moved, secrets, cancel);

@@ -113,7 +113,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
                 throw Refusals.Of(Reason.NonUniqueNameAttribute, $"The object {owner.Id} already has the name {name}.");
             }
 
-            missing.RequireNone();
+            missing.RequireNone(one.Scope);
         }
     }
 }

@@ -18,7 +18,6 @@ internal sealed class ScopeManagement(
     // Five of the largest objects fit into a transaction.
     private const int ObjectsOfCommit = 5,
         ObjectsOfCall = 50,
-        ObjectsCheckedFirst = 5000,
         ClientsOfCommit = 100;
 
     private KmipIndex Index => records.State.Kmip;
@@ -41,13 +40,7 @@ internal sealed class ScopeManagement(
         if (after is null && Index.KeysOf(scope).Any(other => other != key.Id))
         {
             var newId = Guid.NewGuid().ToString();
-            RequireAccess(
-                call,
-                scope,
-                key,
-                "Decrypt",
-                Index.In(scope).Take(ObjectsCheckedFirst).Select(one => (one.Id, (string?)one.Key)).Append((newId, null))
-            );
+            RequireAccess(call, scope, key, "Decrypt", Index.In(scope).Select(one => (one.Id, (string?)one.Key)).Append((newId, null)));
             RequireAccess(call, scope, key, "GenerateDataKey", [(newId, null)]);
             RequireAccess(call, scope, key, "GenerateDataKeyPair", [(newId, null)]);
             await encryption.TryKeyAsync(call, scope, key.Id, newId, cancel);
@@ -113,7 +106,7 @@ internal sealed class ScopeManagement(
 
     private KeyRecord RequireKeys(AwsCall call, KmipScope scope) =>
         Index.KeysOf(scope) is [] ? throw KmsErrors.NotFound($"There is no KMIP scope {scope.Name} in {call.Region}.")
-        : missing.Cause is { } cause ? throw new AwsException("KMSInvalidStateException", $"An object might stay under the old key: {cause}.")
+        : missing.CauseIn(scope) is { } cause ? throw new AwsException("KMSInvalidStateException", $"An object might stay under the old key: {cause}.")
         : access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
 
     // No client may risk losing an operation that it has under an object's present key. An object without a key stands for the client's next one.
@@ -123,7 +116,12 @@ internal sealed class ScopeManagement(
         {
             var user = new Caller(client.Account, client.UserArn, client.UserId);
             var use = call with { Operation = operation, Input = [], Caller = user, Rights = call.Rights.Of(user) };
-            foreach (var (id, present) in objects)
+
+            // Only a condition can treat two objects under the same key differently.
+            var hasConditions =
+                use.Rights.NeedsValues
+                || Index.KeysOf(scope).Append(key.Id).Any(id => records.State.Key(new KeyName(scope.Region, id))?.Policy.NeedsValues == true);
+            foreach (var (id, present) in hasConditions ? objects : objects.DistinctBy(one => one.Key))
             {
                 if (Forecast(id, present ?? client.Key) is { } before && Forecast(id, key.Id)?.Except(before).ToArray() is var added and not [])
                 {

@@ -10,7 +10,7 @@ namespace Strongroom.Kms.Records;
 /// RestoreRecords, which AWS does not have. It restores records that were damaged and set aside. The records come from a backup and
 /// are still sealed. The cluster's admins must have approved them. The HSMs refuse a key if they know of its deletion.
 /// </summary>
-internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, TimeProvider time)
+internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, ObjectEncryption encryption, TimeProvider time)
 {
     /// <summary>Restores missing records. Without an approval, nothing changes, and the answer contains the statement that admins must approve.</summary>
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
@@ -43,7 +43,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ti
                 record switch
                 {
                     KeyRecord key => await RenewAsync(key, cancel),
-                    KmipObject { Deletion: not null } destroyed => destroyed with { Deletion = time.GetUtcNow() + KmipObject.WaitingPeriod },
+                    KmipObject one => await PrepareAsync(call, one, cancel),
                     _ => record,
                 }
             );
@@ -73,6 +73,19 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ti
         {
             throw KmsErrors.Invalid($"{path} is not a record of this KMS: {broken.Message}");
         }
+    }
+
+    private async Task<KmipObject> PrepareAsync(AwsCall call, KmipObject one, CancellationToken cancel)
+    {
+        // Another scope may have imported the identifier while the object was gone.
+        await kmsStore.LookAsync();
+        if (kmsStore.State.Kmip.Object(one.Id) is { } other && other.Scope != one.Scope)
+        {
+            kmsStore.RequireUpgradedServers();
+            one = await encryption.SubstituteAsync(call, one, cancel);
+        }
+
+        return one.Deletion is null ? one : one with { Deletion = time.GetUtcNow() + KmipObject.WaitingPeriod };
     }
 
     // Like all key material, it must be sealed with the newest domain key. This step also shows whether the HSMs can open it, and whether they are allowed to.

@@ -3,7 +3,6 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Kms.Machines;
-using Strongroom.Vault;
 
 namespace Strongroom.ServiceHost.KmsHosting;
 

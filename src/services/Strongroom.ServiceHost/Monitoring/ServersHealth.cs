@@ -59,7 +59,7 @@ internal sealed class ServersHealth(
                 Limits = [.. calls.Listeners.SelectMany(listener => listener.ReadLimits()), .. loops.Limits ?? []],
             },
             .. Report("external key stores", xks.State.Now, await ofXks),
-            .. Report("Vault's clients", vault.State.Now, await ofVault ?? vault.FindTroubleOfSecrets()),
+            .. Report("Vault's clients", vault.State.Now, await ofVault ?? vault.FindTroubleOfSecrets() ?? kms.FindTroubleOfSecrets(vault.Users)),
             .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients(kmip.Users)),
             .. kms.TroubleOfImport is { } late ? [Report("import", (false, late))] : Array.Empty<ChildReport>(),
             .. loops.Trouble is { } failure ? [Report("background work", (false, failure))] : Array.Empty<ChildReport>(),

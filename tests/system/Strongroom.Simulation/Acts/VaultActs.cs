@@ -29,6 +29,9 @@ internal static class VaultActs
             ),
         ];
 
+    public static bool IsAboutKey(string trouble) =>
+        Array.Exists(["Disabled", "missing"], condition => trouble.Contains($"secret {Name}/1 is {condition}", StringComparison.Ordinal));
+
     public static async Task CheckAsync(Site site)
     {
         var (model, files) = (site.Model, new EndpointFiles(site.Layout));
@@ -49,7 +52,7 @@ internal static class VaultActs
         }
 
         model.See(Token, token);
-        await model.TryAsync(Secret, _ => Task.FromResult(Vault.VaultSecret.At(files.Records.Read(), $"{Name}/1") is not []));
+        await model.TryAsync(Secret, _ => Task.FromResult(VaultSecret.At(files.Records.Read(), $"{Name}/1") is not []));
         if (token != Facts.Absent && model.Facts[Secret].Single() is var key && model.Is(key, Model.Enabled))
         {
             await CheckDataKeyAsync(site, server!, token, $"{key}/encrypts-data-key");

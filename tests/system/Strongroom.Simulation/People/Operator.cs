@@ -73,10 +73,15 @@ internal sealed class Operator(Site site)
         var (status, now) = (await new StatusReader(site.Layout).ReadAsync(CancellationToken.None), DateTimeOffset.UtcNow);
         var certificates = await ReadCertificatesAsync(status);
 
-        // Stories disable the KMIP client's key on purpose. KmipActs checks the effect.
+        // Stories disable the databases' key on purpose, and put back records that lack it. KmipActs and VaultActs check the effect.
         status = status with
         {
-            Servers = [.. status.Servers.Where(server => !server.Text.EndsWith($" {KmipActs.ClientName} is Disabled", StringComparison.Ordinal))],
+            Servers =
+            [
+                .. status.Servers.Where(server =>
+                    !server.Text.EndsWith($" {KmipActs.ClientName} is Disabled", StringComparison.Ordinal) && !VaultActs.IsAboutKey(server.Text)
+                ),
+            ],
             Elsewhere = [.. status.Elsewhere.Where(hsm => !IsAway(hsm))],
         };
         if ((status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }).IsHealthy(certificates, now))

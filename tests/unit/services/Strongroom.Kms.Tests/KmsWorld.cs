@@ -60,6 +60,9 @@ public sealed class KmsWorld : IAsyncLifetime
     /// <summary>Read when the KMS starts.</summary>
     internal bool IsDevelopment { get; set; }
 
+    /// <summary>Whether a single KMS also keeps the deployment's records in its store, as it does in a deployment.</summary>
+    internal bool StoresDeployment { get; set; }
+
     internal bool TakesSeeds { get; set; } = true;
 
     internal KmsServer Kms { get; private set; } = null!;
@@ -355,7 +358,7 @@ public sealed class KmsWorld : IAsyncLifetime
             Clock
         )
         {
-            Records = Servers > 1 ? _identities.Records : null,
+            Records = Servers > 1 || StoresDeployment ? _identities.Records : null,
         };
         _running = Kms.RunAsync(_stop.Token);
     }

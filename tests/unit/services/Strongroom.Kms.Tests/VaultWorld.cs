@@ -58,7 +58,7 @@ public sealed class VaultWorld : IAsyncLifetime
             Token("owner", record.Find(record.Accounts[0], "owner").Id),
             Token("gone", "AIDAGONE"),
         ];
-        Records = identities.Records;
+        Records = Kms.Kms.Records ?? identities.Records;
         Records.Change(all =>
             all.WithOnly(VaultToken.Kind, tokens)
                 .With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Vault, "here", 8200) { Region = KmsWorld.Region })

@@ -5,7 +5,6 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Servers;
 using Strongroom.ServiceHost.KmsHosting;
-using Strongroom.Vault;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 

@@ -120,6 +120,18 @@ public sealed class KmipScopeTests : IAsyncLifetime
         Assert.Equal(Secret, await user.GetAsync(await user.RegisterAsync()));
     }
 
+    [Fact(Explicit = true)]
+    public async Task Move_of_a_large_scope_does_not_begin_when_its_last_object_would_stop_it()
+    {
+        using var user = await KmipUser.CreateAsync(_world);
+        var (oldest, key) = (await user.RegisterAsync(), await _world.KeyAsync());
+        _world.PassUntil(TimeSpan.FromMinutes(1));
+        await Parallel.ForAsync(0, 5000, new ParallelOptions { MaxDegreeOfParallelism = 8 }, async (_, _) => await user.RegisterAsync());
+        await DenyAsync(key, "Decrypt", $$"""{"StringEquals":{"kms:EncryptionContext:kmip:object":"{{oldest.Text}}"} }""");
+        var refusal = await _world.CallAsync("MoveKmipScope", new() { ["Scope"] = user.Name, ["KeyId"] = key });
+        Assert.EndsWith($"The scope's keys now: {user.Key}.", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("StringEquals", true)]
     [InlineData("StringNotEquals", false)]

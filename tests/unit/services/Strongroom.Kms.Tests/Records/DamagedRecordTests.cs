@@ -52,9 +52,11 @@ public sealed class DamagedRecordTests : IAsyncLifetime
 
     private Task<Answer> EncryptAsync(string key) => _world.CallAsync("Encrypt", new JsonObject { ["KeyId"] = key, ["Plaintext"] = "aGk=" });
 
-    private async Task<ReadOnlyMemory<byte>> ApproveAsync(string statement)
+    private Task<ReadOnlyMemory<byte>> ApproveAsync(string statement) => ApproveAsync(_world, statement);
+
+    internal static async Task<ReadOnlyMemory<byte>> ApproveAsync(KmsWorld world, string statement)
     {
-        await using var control = new ControlClient(Path.Combine(_world.Hsm.State, "control.sock"));
+        await using var control = new ControlClient(Path.Combine(world.Hsm.State, "control.sock"));
         return await control.ApproveRepairAsync(statement, [new WireAdminWord("admin", "adminpassword"u8.ToArray(), null)]);
     }
 

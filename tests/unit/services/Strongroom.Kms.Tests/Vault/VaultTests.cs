@@ -147,7 +147,7 @@ public sealed class VaultTests(VaultWorld vault) : IClassFixture<VaultWorld>
         Assert.Equal(first, (await vault.AskAsync("GET", "db/data/1")).Data["data"]!["data"]!.GetValue<string>());
         Assert.DoesNotContain(
             first,
-            vault.Records.Read().Find(Strongroom.Vault.VaultSecret.Kind, "db/1/here")!.Ciphertext!,
+            vault.Records.Read().Find(Strongroom.Aws.Records.VaultSecret.Kind, "db/1/here")!.Ciphertext!,
             StringComparison.OrdinalIgnoreCase
         );
         Assert.Equal("2", (await vault.AskAsync("GET", "sys/mounts/db/tune")).Data["options"]!["version"]!.GetValue<string>());

@@ -1,9 +1,8 @@
 using System.Text.Json.Serialization;
-using Strongroom.Aws.Records;
 
-namespace Strongroom.Vault;
+namespace Strongroom.Aws.Records;
 
-/// <summary>A token of a user. Its clients can do what the policies of the user and the keys allow.</summary>
+/// <summary>A user's token for Vault's API. Its clients can do what the policies of the user and the keys allow.</summary>
 /// <param name="Hash">SHA-256 of the token, which has 256 random bits; hexadecimal digits</param>
 /// <param name="UserId">AIDA…</param>
 /// <param name="Name">the name shown in lists</param>

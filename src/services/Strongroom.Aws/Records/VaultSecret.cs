@@ -1,16 +1,19 @@
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Strongroom.Aws.Records;
 
-namespace Strongroom.Vault;
+namespace Strongroom.Aws.Records;
 
-/// <summary>A secret, which is a data key of 32 bytes. It is stored encrypted.</summary>
+/// <summary>A secret of Vault's API, which is a data key of 32 bytes. It is stored encrypted.</summary>
 /// <param name="Mount">the first part of its path</param>
 /// <param name="Id">the last part of its path</param>
-/// <param name="Key">the KMS key that encrypts it: id or alias</param>
+/// <param name="Key">the KMS key for the first read: id or alias. From then on, the ciphertext names the key</param>
 /// <param name="Ciphertext">base64; null until the secret is read for the first time</param>
 /// <param name="Machine">the machine at which it was added. In release 0.1, several machines could have different secrets at one path</param>
 public sealed record VaultSecret(string Mount, string Id, string Key, string? Ciphertext, DateTimeOffset Created, string Machine)
 {
+    /// <summary>Secrets are never deleted. An operator moves a secret to this mount when no data needs it any more.</summary>
+    public const string RetiredMount = "retired";
+
     public static RecordKind<VaultSecret> Kind { get; } = new("vault-secrets", VaultJson.Default.VaultSecret, secret => $"{secret.Path}/{secret.Machine}");
 
     [JsonIgnore]
@@ -21,6 +24,8 @@ public sealed record VaultSecret(string Mount, string Id, string Key, string? Ci
 
     /// <summary>When an admin moved it away from another machine's secret at <see cref="FirstPath"/>. Its machine's earlier tokens still read it there.</summary>
     public DateTimeOffset? Separated { get; init; }
+
+    public JsonObject ToEncryptionContext() => new() { ["vault:secret"] = FirstPath ?? Path };
 
     /// <summary>Returns the different data keys at a path. If none was generated yet, returns the secret that will get one.</summary>
     public static VaultSecret[] At(RecordSet records, string path)

@@ -1,0 +1,102 @@
+using Strongroom.Aws.Policies;
+using Strongroom.Aws.Records;
+using Strongroom.Aws.Serving;
+using Strongroom.Kms.Access;
+using Strongroom.Kms.Kmip;
+
+namespace Strongroom.Kms.Databases;
+
+/// <summary>Finds out whether databases would get their keys, through KMIP or Vault's API. A database itself notices a fault only at its next start.</summary>
+internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingObjects missing)
+{
+    private const int MaxTriedObjects = 100;
+
+    /// <param name="users">Null if the server has no users. Permissions are then not checked.</param>
+    public Trouble? FindTroubleOfClients(UserCalls? users) =>
+        (missing.Cause ?? state.Kmip.Clients.GroupBy(client => client.Place).SelectMany(scope => CausesIn(scope, users)).FirstOrDefault()) is { } cause
+            ? new Trouble("a KMIP client can't use its objects", cause)
+            : null;
+
+    /// <inheritdoc cref="FindTroubleOfClients"/>
+    public Trouble? FindTroubleOfSecrets(UserCalls? users) =>
+        SecretKeyUse.In(state.Deployment.Records).Select(use => CauseOf(use, users)).FirstOrDefault(found => found is not null) is { } cause
+            ? new Trouble("a program can't read its secret", cause)
+            : null;
+
+    private static AwsCall BeginDecrypt(UserCalls users, Caller caller, string region) =>
+        users.Begin(caller, "Decrypt", [], new CallOrigin("127.0.0.1", IsSecure: true, region));
+
+    // Returns null if the key can be used.
+    private string? ConditionOf(KnownKey? key, string? material = null)
+    {
+        if (key is null)
+        {
+            return "missing";
+        }
+
+        var condition = KeyStates.Of(key.Record, state.IsAvailable(key.Record));
+        if (condition != KeyState.Enabled)
+        {
+            return condition.ToString();
+        }
+
+        // Each cluster gives imported material another id.
+        var hasMaterial = material is null || key.Record.Origin == KeyRecord.Imported || Array.Exists(key.Record.Materials, one => one.Id == material);
+        return hasMaterial ? null : "missing the needed key material";
+    }
+
+    private string? CauseOf(SecretKeyUse use, UserCalls? users)
+    {
+        KnownKey?[] keys = [.. use.Keys.Select(state.Key).OfType<KnownKey>().DefaultIfEmpty()];
+        if (keys.Select(key => ConditionOf(key, use.Material)).FirstOrDefault(found => found is not null) is { } condition)
+        {
+            return $"the KMS key {use.KeyId} of {use.Name} is {condition}. Make the key usable again. {use.Advice}";
+        }
+
+        string[] readers = [.. state.Deployment.Records.All(VaultToken.Kind).Select(token => token.UserId).Distinct()];
+        if (users is not null && readers is not [] && !readers.Any(reader => keys.Any(key => MayRead(reader, use.Secret, key!, users))))
+        {
+            return $"no token may read {use.Name}. Check the tokens' users, their policies, and the policy of the KMS key {use.KeyId}. {use.Advice}";
+        }
+
+        return null;
+    }
+
+    private bool MayRead(string userId, VaultSecret secret, KnownKey key, UserCalls users)
+    {
+        var context = EncryptionContext.Read(new JsonObject { ["EncryptionContext"] = secret.ToEncryptionContext() });
+        var outlook = new Outlook(KeyPermissions.Facts | Known.Session | Known.EncryptionContext, "kms:Decrypt");
+        return users.FindCaller(userId) is { } caller
+            && access.Forecast(BeginDecrypt(users, caller, key.Record.Region), "Decrypt", KeyView.Of(state, key), null, outlook, context) is null;
+    }
+
+    private IEnumerable<string> CausesIn(IGrouping<KmipScope, KmipClient> clients, UserCalls? users)
+    {
+        string[] ofObjects = [.. state.Kmip.CountsIn(clients.Key).Keys.Where(kind => !kind.IsDestroyed).Select(kind => kind.Key)];
+        foreach (var id in ofObjects.Union(clients.Select(client => client.Key)))
+        {
+            var key = state.Key(new KeyName(clients.Key.Region, id));
+            if (ConditionOf(key) is { } condition)
+            {
+                yield return $"the KMS key {id} of {clients.First().Name} is {condition}";
+            }
+            else if (users is not null && ofObjects.Contains(id) && !clients.Any(client => MayRead(client, key!, users)))
+            {
+                yield return $"no client of the scope {clients.Key.Name} may read its objects. Check their users, the users' policies, and the policy of the KMS key {id}";
+            }
+        }
+    }
+
+    // False only if the client can read none of the newest objects. One client or one object without this permission can be intended.
+    private bool MayRead(KmipClient client, KnownKey key, UserCalls users)
+    {
+        var call = BeginDecrypt(users, new Caller(client.Account, client.UserArn, client.UserId), client.Region);
+        return client.HasUser(call)
+            && Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => call.Rights.Forecast(action, "*", Known.Session) == Decision.Allowed)
+            && state
+                .Kmip.In(client.Place)
+                .Where(one => one.Deletion is null && one.Key == key.Record.Id)
+                .Take(MaxTriedObjects)
+                .Any(one => !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), ObjectEncryption.ContextOf(one.Scope, one.Id)));
+    }
+}

@@ -1,0 +1,43 @@
+using Strongroom.Kms.Kmip;
+
+namespace Strongroom.Kms.Databases;
+
+/// <summary>Keeps a KMS key from being destroyed while it protects the key of a database, through KMIP or Vault's API.</summary>
+internal sealed class NeededKeys(MissingObjects missing)
+{
+    /// <summary>Checks a change of a key in its transaction. Disabling a key is always allowed, because it can be undone.</summary>
+    /// <param name="before">The key without imported material that has expired.</param>
+    /// <exception cref="AwsException">The change would destroy a needed key, now or later.</exception>
+    public void Check(ChangeSet set, KeyRecord before, KeyRecord after)
+    {
+        if (Destroys(before, after) && NeedOf(set, before) is { } need)
+        {
+            throw KmsErrors.State(before.Arn, need);
+        }
+    }
+
+    private static bool Destroys(KeyRecord before, KeyRecord after)
+    {
+        var isScheduled = before.DeletionWait is null && after.DeletionWait is not null;
+        var losesMaterial = InUse(before).ExceptBy(InUse(after).Select(material => material.Id), material => material.Id).Any();
+        var isLasting = InUse(before).Any() && before.Materials.All(material => material.IsPending || material is { IsThere: true, ValidTo: null });
+        return isScheduled || losesMaterial || (isLasting && InUse(after).Any(material => material.ValidTo is not null));
+    }
+
+    private static IEnumerable<Material> InUse(KeyRecord key) => key.Materials.Where(material => material is { IsThere: true, IsPending: false });
+
+    private string? NeedOf(ChangeSet set, KeyRecord key)
+    {
+        if (set.State.Kmip.NeedOf(key.Name) is { } needy)
+        {
+            return $"needed by {needy}. Disable the key, or first run `strongroom kmip move-scope`";
+        }
+
+        if (SecretKeyUse.In(set.Deployment().Records).FirstOrDefault(use => use.Keys.Contains(key.Name)) is { } found)
+        {
+            return $"needed by {found.Name}. Disable the key instead. {found.Advice}";
+        }
+
+        return missing.CauseFor(key) is { } cause ? $"possibly needed by a KMIP object: {cause}" : null;
+    }
+}

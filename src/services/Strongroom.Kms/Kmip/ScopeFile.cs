@@ -1,0 +1,91 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Strongroom.Files;
+
+namespace Strongroom.Kms.Kmip;
+
+/// <summary>
+/// Notes the scope of each object in a file of this server, because a damaged record no longer shows its scope. The file is only a cache,
+/// and is written again at each start. Its first line is the SHA-256 of the rest. Each other line has an account, a region, a scope and the
+/// ids of the objects, separated by tabs.
+/// </summary>
+internal sealed class ScopeFile(string folder, KmipIndex index)
+{
+    // The pause between two writes grows by one round for this many objects, which limits the load on the disk.
+    private const int ObjectsOfRound = 2000;
+    private static readonly TimeSpan Round = TimeSpan.FromSeconds(1);
+
+    private readonly string _path = Path.Combine(folder, "kmip-scopes");
+    private readonly ConcurrentDictionary<string, KmipScope?> _found = new();
+
+    // Only the loop uses these.
+    private long _writtenAdditions;
+    private int _roundsToSkip;
+    private bool _hasFailed;
+
+    /// <summary>Returns null if the file does not list the object, or can't be read.</summary>
+    public KmipScope? ScopeOf(string id) => _found.GetOrAdd(id, Find);
+
+    /// <param name="missing">Returns the objects that are set aside. They stay in the file.</param>
+    public async Task RunAsync(Func<IEnumerable<string>> missing, ILogger log, CancellationToken stop)
+    {
+        await Background.RepeatAsync(Round, TimeProvider.System, _ => _roundsToSkip-- > 0 ? Task.CompletedTask : UpdateAsync(), stop);
+        await UpdateAsync();
+
+        Task UpdateAsync() => index.Additions == _writtenAdditions ? Task.CompletedTask : Task.Run(() => TryWrite(missing, log), CancellationToken.None);
+    }
+
+    private static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private void TryWrite(Func<IEnumerable<string>> missing, ILogger log)
+    {
+        try
+        {
+            var additions = index.Additions;
+            (string Id, KmipScope? Scope)[] all =
+            [
+                .. index.Objects.Select(one => (one.Id, (KmipScope?)one.Scope)),
+                .. missing().Select(id => (id, ScopeOf(id))),
+            ];
+            _roundsToSkip = all.Length / ObjectsOfRound;
+            var lines =
+                from one in all
+                where one.Scope is not null
+                group one.Id by one.Scope into ids
+                select string.Join('\t', [ids.Key.Account, ids.Key.Region, ids.Key.Name, .. ids]);
+            var text = string.Join('\n', lines);
+            DurableFile.Replace(_path, Encoding.UTF8.GetBytes($"{HashOf(text)}\n{text}"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            _found.Clear();
+            (_writtenAdditions, _hasFailed) = (additions, false);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            if (!_hasFailed)
+            {
+                log.WorkFailed(_path, failed.Message);
+            }
+
+            _hasFailed = true;
+        }
+    }
+
+    private KmipScope? Find(string id)
+    {
+        try
+        {
+            if (File.ReadAllText(_path).Split('\n', 2) is not [var hash, var text] || hash != HashOf(text))
+            {
+                return null;
+            }
+
+            var fields = text.Split('\n').Select(line => line.Split('\t')).FirstOrDefault(line => line.Skip(3).Contains(id));
+            return fields is null ? null : new(fields[0], fields[1], fields[2]);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+}
