@@ -19,7 +19,7 @@ public sealed partial class FileWriterTests
         "CommandEvents LogFetcher MarkFile TrailAnchoring TrailForwarder TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
         "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles RegionStoreChange SettingFile",
-        "MachineList SettingMerge WholeFileSetting",
+        "MachineList ScopeFile SettingMerge WholeFileSetting",
         // This machine's copies of the store, and what it knows of a fork.
         "ForkReport ForkSides MemberData RepositoryCheck Withdrawals",
         // Backups, and the steps of a restore.

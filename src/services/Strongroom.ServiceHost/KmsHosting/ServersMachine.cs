@@ -4,7 +4,6 @@ using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Kms.Machines;
 using Strongroom.Store.Anchors;
-using Strongroom.Vault;
 
 namespace Strongroom.ServiceHost.KmsHosting;
 
