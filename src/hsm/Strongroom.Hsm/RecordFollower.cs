@@ -63,6 +63,11 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
     {
         foreach (RecordChange change in changes)
         {
+            if (!IsTraceOfUse(change))
+            {
+                view.LastChange = position.Sequence;
+            }
+
             if (change.Content is null)
             {
                 Remove(change.Path);
@@ -72,6 +77,19 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                 Put(change);
             }
         }
+    }
+
+    // A restore needs every change except these. Each backup is logged, so counting the logs' heads would cause endless backups.
+    private bool IsTraceOfUse(in RecordChange change)
+    {
+        if (change.Prepared is UserRecord user)
+        {
+            return view.Users.Find(user.Id) is { } before && before.WriteWithoutLogins().AsSpan().SequenceEqual(user.WriteWithoutLogins());
+        }
+
+        return change.Path.StartsWith(AuditHeadRecord.Prefix, StringComparison.Ordinal)
+            || change.Path.StartsWith(TrailAnchors.Prefix, StringComparison.Ordinal)
+            || change.Path.StartsWith(DoneRequest.Prefix, StringComparison.Ordinal);
     }
 
     private void Put(in RecordChange change)

@@ -61,6 +61,9 @@ internal static partial class Log
     [LoggerMessage(1013, LogLevel.Information, "backed up to {Path}: {Records} records at epoch {Epoch}, sequence {Sequence}, read back and verified")]
     public static partial void BackedUp(ILogger logger, string path, ulong records, ulong epoch, ulong sequence);
 
+    [LoggerMessage(1113, LogLevel.Error, "the HSM can't decrypt {Count} of the keys in the backup {Path}, such as {Keys}")]
+    public static partial void BackedUpUnusableKeys(ILogger logger, string path, int count, string keys);
+
     [LoggerMessage(1014, LogLevel.Warning, "restored from {Path}: {Records} records at epoch {Epoch}, sequence {Sequence}")]
     public static partial void Restored(ILogger logger, string path, ulong records, ulong epoch, ulong sequence);
 

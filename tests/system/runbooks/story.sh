@@ -25,11 +25,27 @@ block() { # NUMBER…
     local number commands
     for number; do
         commands=$("$tools/pages.py" "$heading" "$number" | sed -E "s,/(media|mnt|dev|etc/default)/,$work/,g; s, /srv/, $work/srv/,g; s,10\.0\.0,$network,g") || return
-        typed "$commands" || return
+        typed 'strongroom() { approved strongroom "$@"; }; cloudhsm-cli() { approved cloudhsm-cli "$@"; };' "$commands" || return
         echo "$heading $number" >>"${RUN_BLOCKS:-/dev/null}"
     done
 }
 
+# Approves the requests that wait, as the admins would on their own computers. Fails if there is none.
+approve_waiting() { # [OPTION-OF-APPROVE…]
+    local code admin
+    code=$({ command strongroom approve --key vault/admins/bob.key "$@" </dev/null || true; } | grep -oP '(?<=, code )[0-9-]+') || return
+    for admin in alice bob; do command strongroom approve --key "vault/admins/$admin.key" --request "$code" "$@" >&2 || return; done
+}
+
+# Repeats a command for as long as it opens a request, in production or in the restored cluster at the address $RESCUE.
+approved() { # PROGRAM ARGUMENT…
+    until command "$@"; do
+        approve_waiting || { [ -n "${RESCUE:-}" ] && approve_waiting --address "$RESCUE"; } || return
+    done
+}
+export -f approve_waiting approved
+
+edit_json() { jq "${@:2}" "$1" >edited && cat edited >"$1"; } # FILE ARGUMENT-OF-JQ…
 typed() { "$tools/people.py" "$*" | tee out; }
 shows() { grep -qE -- "$1" out; }
 lacks() { ! shows "$1"; }
@@ -77,21 +93,23 @@ print(f"asn1=SEQUENCE:s\n[s]\nr=INTEGER:0x{raw[:32].hex()}\ns=INTEGER:0x{raw[32:
 
 keys_work() { signs web && eventually decrypts; }
 
-# Creates the machine "a", with a quorum of 2 and one key each in the cluster and in the KMS.
+# Creates the machine "a", with a quorum of 2, both stricter settings, and one key each in the cluster and in the KMS.
+# $ANSWERS can contain a JSON object with other answers.
 set_up() { # ROOT-OF-TRUST [OPTION-OF-INIT…]
     local name key
     for name in admin alice bob; do openssl genpkey -algorithm ed25519 -out "vault/admins/$name.key"; done
     strongroom ceremony shares --out secrets/shares --threshold 2 --holders ana,ben,cem
     cp secrets/shares/share-set.json .
-    jq -n --arg root "$1" '{organisation: "Example", ceremony: "vault/roots", ceremony_passphrase_file: "secrets/roots", ca: "vault/ca", mode: "NON_FIPS",
+    jq -n --arg root "$1" --argjson more "${ANSWERS:-null}" '{organisation: "Example", ceremony: "vault/roots", ceremony_passphrase_file: "secrets/roots", ca: "vault/ca", mode: "NON_FIPS",
         root_of_trust: $root, hsms: ["local"], admins: ["admin", "alice", "bob"], admin_keys: "vault/admins", applications: ["web"], kms: "local",
-        password_files: {admin: "secrets/admin", alice: "secrets/alice", bob: "secrets/bob"}, backups: "backups"}
-        + if $root == "shares" then {share_set: "secrets/shares"} else {} end' >answers.json
+        password_files: {admin: "secrets/admin", alice: "secrets/alice", bob: "secrets/bob"}, backups: "backups", wrap_with_trusted: true, approve_rights: true}
+        + if $root == "shares" then {share_set: "secrets/shares"} else {} end + $more' >answers.json
     typed strongroom init --dir srv/a --answers answers.json "${@:2}"
+    cp out checklist
     on a
     sed -n 's/^export STRONGROOM_PIN=web://p' srv/a/customer/web.env >secrets/web
     grep '^export AWS_' srv/a/customer/web.env >web.keys
-    as web key generate-asymmetric-pair ec --curve secp256r1 --public-label orders.pub --private-label orders --private-attributes sign=true >/dev/null
+    as web key generate-asymmetric-pair ec --curve secp256r1 --public-label orders.pub --private-label orders --private-attributes sign=true extractable=false >/dev/null
     as web key generate-file --encoding pem --path orders.pem --filter attr.label=orders.pub
     key=$(kms CreateKey '{}' | jq .KeyMetadata.KeyId)
     kms CreateAlias '{"AliasName": "alias/web", "TargetKeyId": '"$key}"

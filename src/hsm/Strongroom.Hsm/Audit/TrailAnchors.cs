@@ -11,7 +11,7 @@ namespace Strongroom.Hsm.Audit;
 /// </summary>
 public sealed class TrailAnchors
 {
-    private const string Prefix = ModuleRecord.Prefix + "trail/";
+    internal const string Prefix = ModuleRecord.Prefix + "trail/";
     private const int MaxLogs = 1000;
 
     private static readonly Cause BadName = new(Rv.ArgumentsBad, "a log's id is trail- and lower-case letters or digits, and a mark has 32 bytes");

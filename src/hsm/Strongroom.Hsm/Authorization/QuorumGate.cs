@@ -33,8 +33,38 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         return passed.IsOk ? new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause))
             : operation is var (name, target, role)
             && requests.Permit(ApprovalActs.Operation(login!.Name, name.ToString(), (int)role, target), service) is { } requested
-                ? new Mandate(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.UseUp)
+                ? InLogin(login, requested)
             : passed.Cause;
+    }
+
+    /// <summary>Checks only the caller's role, for an operation that must read its target before it can ask for approvals.</summary>
+    public Outcome CheckRole(CallingInstance caller, Permission permission) => Permissions.CheckRole(logins.Current(caller), permission);
+
+    /// <summary>Takes an approved token or request, if the operation needs approvals. Without either, it opens a request.</summary>
+    /// <param name="act">Completes the sentence "ADMIN may".</param>
+    /// <param name="isFinal">See <see cref="ApprovalRequests.Permit"/>.</param>
+    public async ValueTask<Outcome<Mandate>> AdmitOrRequestAsync(
+        CallingInstance caller,
+        Permission permission,
+        string act,
+        bool isFinal,
+        CancellationToken cancel
+    )
+    {
+        Login? login = logins.Current(caller);
+        Outcome<Mandate> admitted = Admit(caller, permission);
+        if (admitted.Cause != Refusals.QuorumNeeded || !Permissions.CheckRole(login, permission).IsOk)
+        {
+            return admitted;
+        }
+
+        Outcome<Mandate> requested = await requests.PermitOrOpenAsync($"{login!.Name} may {act}", Permissions.ServiceOf(permission), isFinal, cancel);
+        if (requested.IsOk)
+        {
+            return InLogin(login, requested.Value);
+        }
+
+        return requested.Rv == Rv.FunctionRejected ? new Cause(Rv.FunctionRejected, $"Quorum Failed: {requested.Cause.Text}") : requested.Cause;
     }
 
     /// <summary>
@@ -216,6 +246,9 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             QuorumService.KeyManagement => key!.ManageQuorum,
             _ => state.Quorum.Of(service),
         };
+
+    private Mandate InLogin(Login login, Mandate requested) =>
+        new(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.UseUp);
 
     // Checks in the transaction whether a permission is still valid.
     private Cause? Refuse(ISealedView view, Login login, QuorumService service, ObjectHandle handle, QuorumToken? token)

@@ -76,6 +76,11 @@ internal sealed class ClusterView(Clock clock)
     /// </summary>
     public bool IsOpen { get; set; }
 
+    /// <summary>
+    /// The sequence of the newest commit that a restore needs. After a start it is that of the store's head, because deletions leave no record.
+    /// </summary>
+    public ulong LastChange { get; set; }
+
     /// <summary>Null until the record has been read.</summary>
     public CreationRecord? Cluster { get; set; }
 

@@ -170,25 +170,34 @@ public sealed class ApprovalRequests
     /// </summary>
     public async ValueTask<Outcome> TakeAsync(string act, QuorumService service, CancellationToken cancel)
     {
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        Outcome<Mandate> permitted = await PermitOrOpenAsync(act, service, isFinal: true, cancel);
+        if (!permitted.IsOk)
         {
-            return away;
+            return permitted.Cause;
         }
 
-        if (Permit(act, service) is not { } mandate)
-        {
-            Outcome<RequestInfo> opened = await OpenAsync(act, "", service, cancel);
-            return opened.IsOk
-                ? new Cause(
-                    Rv.FunctionRejected,
-                    $"request {opened.Value.Number} (code {ApprovalActs.Code(act)}) waits for {opened.Value.Missing} more admin(s)"
-                )
-                : opened.Cause;
-        }
-
-        Outcome done = await _committer.TryAsync(mandate, _ => Proposal.Write(Outcome.Ok, Change.Put(Newest, BitConverter.GetBytes(Draw()))), cancel);
+        Outcome done = await _committer.TryAsync(permitted.Value, _ => Proposal.Write(Outcome.Ok, Change.Put(Newest, BitConverter.GetBytes(Draw()))), cancel);
         await (done.IsOk ? RecordAsync(AuditOperation.ApproveRequest, $"used: {act}") : ValueTask.CompletedTask);
         return done;
+    }
+
+    /// <summary>Like <see cref="Permit"/>, but opens a request if the act is not approved. The refusal names that request.</summary>
+    internal async ValueTask<Outcome<Mandate>> PermitOrOpenAsync(string act, QuorumService service, bool isFinal, CancellationToken cancel)
+    {
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        {
+            return away.Cause;
+        }
+
+        if (Permit(act, service, isFinal) is { } mandate)
+        {
+            return mandate;
+        }
+
+        Outcome<RequestInfo> opened = await OpenAsync(act, "", service, cancel);
+        return opened.IsOk
+            ? new Cause(Rv.FunctionRejected, $"request {opened.Value.Number} (code {ApprovalActs.Code(act)}) waits for {opened.Value.Missing} more admin(s)")
+            : opened.Cause;
     }
 
     /// <summary>Returns the permission for an act if enough admins have approved a request with it. Otherwise returns null.</summary>

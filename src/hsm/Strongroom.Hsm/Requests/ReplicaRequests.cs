@@ -24,43 +24,30 @@ public sealed class ReplicaRequests
     private readonly Committer _committer;
     private readonly QuorumGate _gate;
     private readonly Journal _journal;
+    private readonly ReplicaNames _names;
 
-    internal ReplicaRequests(ClusterView state, LastingKeys keys, SealedKeys sealedKeys, Committer committer, QuorumGate gate, Journal journal) =>
+    internal ReplicaRequests(ClusterView state, LastingKeys keys, SealedKeys sealedKeys, Committer committer, QuorumGate gate, Journal journal)
+    {
         (_state, _keys, _sealedKeys, _committer, _gate, _journal) = (state, keys, sealedKeys, committer, gate, journal);
+        _names = new(state.Users, keys);
+    }
 
     /// <summary>Exports a user with the password. For admins.</summary>
-    public Outcome<Replica> SendUser(CallingInstance caller, Role role, string name) =>
-        Send(caller, ObjectHandle.None, () =>
-            _state.Users.Find(role, name) is not { } user
-                ? Refusals.UserUnknown
-                : new Replica(user.Path, Seal(user.Path, (user with { Failures = 0, Attempts = [], NotBefore = null }).Write()))
-        );
+    public ValueTask<Outcome<Replica>> SendUserAsync(CallingInstance caller, Role role, string name, CancellationToken cancel) =>
+        SendAsync(caller, ObjectHandle.None, () => ExportUser(role, name), cancel);
 
     /// <summary>Exports a token object. For admins, who can't use the key.</summary>
-    public Outcome<Replica> SendKey(CallingInstance caller, ObjectHandle handle) => Send(caller, handle, () =>
-        {
-            if (handle.IsSession || !_state.Objects.TryGet(handle, out HsmObject? item))
-            {
-                return Refusals.ObjectUnknown;
-            }
-
-            string path = ObjectRecord.PathOf(handle);
-            if (item.Sealed is not null)
-            {
-                using KeyMaterial key = _sealedKeys.Open(item);
-                using SecretBuffer components = key.Encode();
-                item = item with { Sealed = Seal(KeyIn(path), components.Span) };
-            }
-
-            return new Replica(path, Seal(path, ObjectRecord.Write(item)));
-        });
+    public ValueTask<Outcome<Replica>> SendKeyAsync(CallingInstance caller, ObjectHandle handle, CancellationToken cancel) =>
+        SendAsync(caller, handle, () => ExportKey(handle), cancel);
 
     /// <summary>Imports what the other cluster has exported. For admins.</summary>
     /// <returns>The handle of the key; None for a user.</returns>
     public async ValueTask<Outcome<ObjectHandle>> ReceiveAsync(CallingInstance caller, Replica sent, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<ObjectHandle> done = await _gate.RunAsync(caller, Permission.Replicate, mandate => TakeAsync(mandate, sent, cancel));
+        Outcome role = _gate.CheckRole(caller, Permission.Replicate);
+        Outcome<Import> read = role.IsOk ? Read(sent) : role.Cause;
+        Outcome<ObjectHandle> done = read.IsOk ? await PutAsync(caller, sent.Path, read.Value, cancel) : read.Cause;
         _journal.Management(
             caller,
             new AuditEvent
@@ -75,16 +62,12 @@ public sealed class ReplicaRequests
         return done;
     }
 
-    private Outcome<Replica> Send(CallingInstance caller, ObjectHandle handle, Func<Outcome<Replica>> read)
+    private async ValueTask<Outcome<Replica>> SendAsync(CallingInstance caller, ObjectHandle handle, Func<Outcome<Export>> export, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        Outcome<Mandate> permitted = _gate.Admit(caller, Permission.Replicate);
-        Outcome<Replica> done = permitted.IsOk ? read() : permitted.Cause;
-        if (permitted.IsOk)
-        {
-            permitted.Value.End(done.Cause);
-        }
-
+        Outcome role = _gate.CheckRole(caller, Permission.Replicate);
+        Outcome<Export> read = role.IsOk ? export() : role.Cause;
+        Outcome<Replica> done = read.IsOk ? await ReleaseAsync(caller, read.Value, cancel) : read.Cause;
         _journal.Management(
             caller,
             new AuditEvent
@@ -99,7 +82,43 @@ public sealed class ReplicaRequests
         return done;
     }
 
-    private async ValueTask<Outcome<ObjectHandle>> TakeAsync(Mandate mandate, Replica sent, CancellationToken cancel)
+    // This does not use a request up, because the admin must export the same record again when the destination's admins have approved it.
+    private async ValueTask<Outcome<Replica>> ReleaseAsync(CallingInstance caller, Export export, CancellationToken cancel)
+    {
+        Outcome<Mandate> permitted = await _gate.AdmitOrRequestAsync(caller, Permission.Replicate, $"send {export.Name} to a clone", isFinal: false, cancel);
+        if (!permitted.IsOk)
+        {
+            return permitted.Cause;
+        }
+
+        permitted.Value.End(null);
+        return new Replica(export.Path, Seal(export.Path, export.Record));
+    }
+
+    private Outcome<Export> ExportUser(Role role, string name) =>
+        _state.Users.Find(role, name) is { } user
+            ? new Export(_names.Of(user), user.Path, (user with { Failures = 0, Attempts = [], NotBefore = null }).Write())
+            : Refusals.UserUnknown;
+
+    private Outcome<Export> ExportKey(ObjectHandle handle)
+    {
+        if (handle.IsSession || !_state.Objects.TryGet(handle, out HsmObject? item))
+        {
+            return Refusals.ObjectUnknown;
+        }
+
+        string path = ObjectRecord.PathOf(handle);
+        if (item.Sealed is null)
+        {
+            return new Export(_names.Of(item, []), path, ObjectRecord.Write(item));
+        }
+
+        using KeyMaterial key = _sealedKeys.Open(item);
+        using SecretBuffer components = key.Encode();
+        return new Export(_names.Of(item, components.Span), path, ObjectRecord.Write(item with { Sealed = Seal(KeyIn(path), components.Span) }));
+    }
+
+    private Outcome<Import> Read(Replica sent)
     {
         using SecretBuffer? content = Open(sent.Path, sent.Content.Span);
         if (content is null)
@@ -110,57 +129,70 @@ public sealed class ReplicaRequests
         if (sent.Path.StartsWith(UserRecord.Prefix, StringComparison.Ordinal))
         {
             // The user gets new credentials here. So logins from before the user was deleted in this cluster stay ended.
-            UserRecord user = UserRecord.Read(sent.Path, content.Span.ToArray()) with { Generation = Authentication.Accounts.Draw() };
-            return await PutAsync(
-                mandate,
-                sent.Path,
-                ObjectHandle.None,
-                user.Write(),
-                () =>
-                    _state.Users.Find(user.Id) is not null ? Refusals.UserExists
-                    : _state.Users.Count >= Authentication.Accounts.MaxUsers ? Refusals.TooManyUsers
-                    : null,
-                Refusals.UserExists,
-                cancel
-            );
+            UserRecord user = UserRecord.Read(sent.Path, content.Span.ToArray());
+            return new Import(_names.Of(user), ObjectHandle.None, (user with { Generation = Authentication.Accounts.Draw() }).Write(), () => Refuse(user));
         }
 
         HsmObject item = ObjectRecord.Read(sent.Path, 0, content.Span.ToArray());
-        if (item.Sealed is { } sealedKey)
+        if (item.Sealed is null)
         {
-            using SecretBuffer components = Open(KeyIn(sent.Path), sealedKey) ?? throw new FormatException($"{sent.Path} contains the key of another object.");
-            using KeyMaterial key = KeyEncoding.Open(components.Span);
-            item = item with { Sealed = _sealedKeys.Seal(item.Handle, key) };
+            return new Import(_names.Of(item, []), item.Handle, ObjectRecord.Write(item), () => Refuse(item));
         }
 
-        return await PutAsync(
-            mandate,
-            sent.Path,
-            item.Handle,
-            ObjectRecord.Write(item),
-            () => item.SharedWith.Append(item.Owner).Any(user => _state.Users.Find(user) is null) ? Refusals.ReplicaUserMissing : null,
-            Refusals.ReplicaThere,
-            cancel
-        );
+        using SecretBuffer components = Open(KeyIn(sent.Path), item.Sealed) ?? throw new FormatException($"{sent.Path} contains the key of another object.");
+        using KeyMaterial key = KeyEncoding.Open(components.Span);
+        byte[] record = ObjectRecord.Write(item with { Sealed = _sealedKeys.Seal(item.Handle, key) });
+        return new Import(_names.Of(item, components.Span), item.Handle, record, () => Refuse(item));
     }
 
-    private ValueTask<Outcome<ObjectHandle>> PutAsync(
-        Mandate mandate,
-        string path,
-        ObjectHandle handle,
-        byte[] record,
-        Func<Cause?> judge,
-        Cause there,
-        CancellationToken cancel
-    ) =>
-        _committer.TryAsync(
-            mandate,
+    private Cause? Refuse(UserRecord user)
+    {
+        if ((_state.Users.Find(user.Id) ?? _state.Users.Find(user.Role, user.Name)) is not null)
+        {
+            return Refusals.UserExists;
+        }
+
+        return _state.Users.Count >= Authentication.Accounts.MaxUsers ? Refusals.TooManyUsers : null;
+    }
+
+    private Cause? Refuse(HsmObject item)
+    {
+        if (_state.Objects.TryGet(item.Handle, out _))
+        {
+            return Refusals.ReplicaThere;
+        }
+
+        return item.SharedWith.Append(item.Owner).Any(user => _state.Users.Find(user) is null) ? Refusals.ReplicaUserMissing : null;
+    }
+
+    private async ValueTask<Outcome<ObjectHandle>> PutAsync(CallingInstance caller, string path, Import import, CancellationToken cancel)
+    {
+        // Admins must not be asked to approve a copy that will fail. Another HSM may have received the key's owner a moment ago.
+        if (((await _committer.TryLookAsync(cancel)).Cause ?? import.Refuse()) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        Outcome<Mandate> permitted = await _gate.AdmitOrRequestAsync(caller, Permission.Replicate, $"add {import.Name} from a clone", isFinal: true, cancel);
+        if (!permitted.IsOk)
+        {
+            return permitted.Cause;
+        }
+
+        Outcome<ObjectHandle> done = await _committer.TryAsync(
+            permitted.Value,
             view =>
-                view.Version(path) is not null ? Proposal.Refuse<Outcome<ObjectHandle>>(there)
-                : judge() is { } refusal ? Proposal.Refuse<Outcome<ObjectHandle>>(refusal)
-                : Proposal.Write<Outcome<ObjectHandle>>(handle, Change.Put(path, record)),
+            {
+                view.Version(path);
+                return import.Refuse() is { } refusal
+                    ? Proposal.Refuse<Outcome<ObjectHandle>>(refusal)
+                    : Proposal.Write<Outcome<ObjectHandle>>(import.Handle, Change.Put(path, import.Record));
+            },
             cancel
         );
+        permitted.Value.End(done.Cause);
+        return done;
+    }
 
     private static string KeyIn(string path) => $"key of {path}";
 
@@ -190,4 +222,9 @@ public sealed class ReplicaRequests
 
         return null;
     }
+
+    private sealed record Export(string Name, string Path, byte[] Record);
+
+    /// <param name="Refuse">Returns why the cluster can't take the record now, or null.</param>
+    private sealed record Import(string Name, ObjectHandle Handle, byte[] Record, Func<Cause?> Refuse);
 }

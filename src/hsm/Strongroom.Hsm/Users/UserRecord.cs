@@ -59,6 +59,9 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
 
     public static string PathOf(Role role, string name) => $"{Prefix}{RoleNames.Of(role)}/{name}";
 
+    /// <summary>Encodes the user without the fields that each attempt to log in can change.</summary>
+    public byte[] WriteWithoutLogins() => (this with { Failures = 0, Attempts = [], NotBefore = null, LastLogin = default }).Write();
+
     public byte[] Write()
     {
         var writer = new CborWriter(CborConformanceMode.Canonical);

@@ -21,6 +21,9 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
     /// <summary>How many records the running or last backup has copied.</summary>
     public ulong Copied => (ulong)Interlocked.Read(ref _copied);
 
+    /// <summary>How many keys in the last backup can't be decrypted.</summary>
+    public ulong UnusableKeys { get; private set; }
+
     /// <summary>Returns when this HSM made its last backup. If it has not made any, returns when the HSM was created.</summary>
     public static DateTimeOffset LastMade(StateDirectory state) =>
         File.GetLastWriteTimeUtc(state.File(state.Has(LastItem) ? LastItem : StateDirectory.HsmFileName));
@@ -28,8 +31,8 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
     /// <summary>Writes a backup, encrypted under this HSM's root of trust, and verifies it by reading it again.</summary>
     /// <param name="cluster">The cluster, which keeps serving.</param>
     /// <param name="kms">The KMS to include in the backup. Null: none.</param>
-    /// <returns>The state of the copied store, and the number of the KMS's records.</returns>
-    public async Task<(BackedUpStore Cluster, ulong KmsRecords)> WriteAsync(
+    /// <returns>The state of the copied store, the number of the KMS's records, and the paths of the keys that can't be decrypted.</returns>
+    public async Task<(BackedUpStore Cluster, ulong KmsRecords, List<string> Unusable)> WriteAsync(
         RootKey root,
         OpenCluster cluster,
         string path,
@@ -54,6 +57,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             try
             {
                 var made = await TryWriteAsync(root, cluster, path, kms, cancel);
+                UnusableKeys = (ulong)made.Unusable.Count;
                 NoteTime();
                 return made;
             }
@@ -117,7 +121,12 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         return whole;
     }
 
-    private static async Task<BackedUpStore> VerifyAsync(IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages, ClusterKeys keys, CancellationToken cancel)
+    private static async Task<BackedUpStore> VerifyAsync(
+        IAsyncEnumerable<IReadOnlyList<StoredRecord>> pages,
+        ClusterKeys keys,
+        List<string> unusable,
+        CancellationToken cancel
+    )
     {
         using var copied = new CopiedKeys(keys);
         return await StoreCopy.VerifyAsync(pages, keys, Check, cancel);
@@ -126,7 +135,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         {
             if (!copied.Opens(path, content))
             {
-                throw new StateException($"the key in the record {path} can't be decrypted. Delete that key, and restore it from an earlier backup");
+                unusable.Add(path);
             }
         }
     }
@@ -143,7 +152,7 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
         }
     }
 
-    private async Task<(BackedUpStore Cluster, ulong KmsRecords)> TryWriteAsync(
+    private async Task<(BackedUpStore Cluster, ulong KmsRecords, List<string> Unusable)> TryWriteAsync(
         RootKey root,
         OpenCluster cluster,
         string path,
@@ -210,9 +219,11 @@ internal sealed class ClusterBackups(StateDirectory state, Func<RootOfTrust> tru
             throw new StoreException("the cluster key was replaced during the backup");
         }
 
-        var made = await VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, cancel);
-        var kmsRecords = kms is not { HasKms: true } ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, cancel);
+        // An unusable key is only reported. Refusing the backup would leave all other keys without one.
+        var unusable = new List<string>();
+        var made = await VerifyAsync(reader.ReadAsync(again, BackupSeal.Page, cancel), keys, unusable, cancel);
+        var kmsRecords = kms is not { HasKms: true } ? 0 : await KmsSource.VerifyAsync(reader, again, cluster.Module, unusable, cancel);
         writer.Keep();
-        return (made, kmsRecords);
+        return (made, kmsRecords, unusable);
     }
 }

@@ -57,9 +57,10 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
     }
 
     /// <summary>Decrypts every record and every key token of the KMS in the complete file, to verify it.</summary>
+    /// <param name="unusable">Receives the paths of the keys that the HSM can't use.</param>
     /// <returns>The number of records.</returns>
-    /// <exception cref="StateException">The KMS did not write these records, or one of its keys can't be used.</exception>
-    public static async Task<ulong> VerifyAsync(BackupReader reader, BackupSeal seal, Module module, CancellationToken cancel)
+    /// <exception cref="StateException">The KMS did not write these records.</exception>
+    public static async Task<ulong> VerifyAsync(BackupReader reader, BackupSeal seal, Module module, List<string> unusable, CancellationToken cancel)
     {
         if (!await reader.ReadAsync(seal, BackupSeal.KmsPage, cancel).AnyAsync(cancel))
         {
@@ -67,16 +68,9 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
         }
 
         using var keys = module.KeyTokens.OwnRecordKeys() ?? throw new StateException("the cluster lacks the secret that opens the KMS's records");
-        var (unusable, first) = (0, "");
         try
         {
-            var records = (await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), keys, Check, cancel)).Records;
-            return unusable == 0
-                ? records
-                : throw new StateException(
-                    $"the HSM can't use {unusable} of the KMS's keys, such as {first}. To keep them, restore a backup in which they work. "
-                        + "Otherwise, schedule their deletion. Until then, back up the cluster with --without-kms"
-                );
+            return (await StoreCopy.VerifyAsync(reader.ReadAsync(seal, BackupSeal.KmsPage, cancel), keys, Check, cancel)).Records;
         }
         catch (Exception damaged) when (damaged is StoreException or JsonException)
         {
@@ -86,9 +80,9 @@ internal sealed record KmsSource(string Location, WireBackupFile[] Files)
 
         void Check(string path, byte[] content)
         {
-            if (!KmsKeyRecord.IsUsable(path, content, module.KeyTokens.Opens) && unusable++ == 0)
+            if (!KmsKeyRecord.IsUsable(path, content, module.KeyTokens.Opens))
             {
-                first = path;
+                unusable.Add(path);
             }
         }
     }

@@ -9,6 +9,8 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// <summary>Writes and restores backups.</summary>
 internal sealed class BackupSteps(StateDirectory state, RunningHsm running, ClusterBackups backups, SlowedGuesses guesses, StepRunner steps, ILogger logger)
 {
+    private const int MaxKeysLogged = 20;
+
     /// <summary>Writes a backup of the cluster, encrypted under this HSM's root of trust, and verifies it by reading it again.</summary>
     /// <param name="path">The absolute path of the backup. An existing file is not overwritten.</param>
     /// <param name="kms">The KMS to include in the backup. Null: none.</param>
@@ -34,10 +36,15 @@ internal sealed class BackupSteps(StateDirectory state, RunningHsm running, Clus
                 await cluster.Module.Audit.RecordAsync(AuditOperation.BackupBegin, path);
                 try
                 {
-                    var (made, kmsRecords) = await backups.WriteAsync(running.Root!, cluster, path, kms, cancel);
+                    var (made, kmsRecords, unusable) = await backups.WriteAsync(running.Root!, cluster, path, kms, cancel);
                     await cluster.Module.Audit.RecordAsync(AuditOperation.BackupEnd, $"{path}: {made.Records} records at {made.Position}");
                     var bytes = (ulong)new FileInfo(path).Length;
                     Log.BackedUp(logger, path, made.Records, made.Position.Epoch, made.Position.Sequence);
+                    if (unusable.Count > 0)
+                    {
+                        Log.BackedUpUnusableKeys(logger, path, unusable.Count, string.Join(", ", unusable.Take(MaxKeysLogged)));
+                    }
+
                     return new BackupWithKmsReply(made.Records, made.Position.Epoch, made.Position.Sequence, kmsRecords, bytes);
                 }
                 catch (Exception e) when (e is IOException or UnauthorizedAccessException or StateException or StoreException)

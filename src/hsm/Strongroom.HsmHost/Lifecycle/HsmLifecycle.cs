@@ -138,6 +138,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                 .. _readings
                     .Counters(state, _running.Cluster)
                     .Append(new Counter("strongroom_copied_records", _backups.Copied, IsGauge: true))
+                    .Append(new Counter("strongroom_backup_unusable_keys", _backups.UnusableKeys, IsGauge: true))
+                    .Append(new Counter("strongroom_last_change", _running.Cluster?.Module.Cluster.LastChange ?? 0, IsGauge: true))
                     .Concat(
                         _trust.Name.StartsWith("tpm2", StringComparison.Ordinal)
                             ? [new Counter("strongroom_tpm_unused", _trust.IsRecovered || _trust.Trouble is not null ? 1ul : 0, IsGauge: true)]

@@ -119,7 +119,7 @@ internal static class Functions
         Deferred<SetMtlsEnforcementRequest, SetMtlsEnforcementReply>(Mtls.SetEnforcementAsync),
         Deferred<EnrolKmsServerRequest, EnrolKmsServerReply>(KmsServers.EnrolAsync),
         Deferred<WithdrawKmsServerRequest, WithdrawKmsServerReply>(KmsServers.WithdrawAsync),
-        Immediate<SendReplicaRequest, SendReplicaReply>(Replicas.Send),
+        Deferred<SendReplicaRequest, SendReplicaReply>(Replicas.SendAsync),
         Deferred<ReceiveReplicaRequest, ReceiveReplicaReply>(Replicas.ReceiveAsync),
         Listing<ListKmsServersRequest, ListKmsServersReply>(KmsServers.List),
         Immediate<GetMetadataKeyRequest, GetMetadataKeyReply>(KeyTokens.GetMetadataKey),

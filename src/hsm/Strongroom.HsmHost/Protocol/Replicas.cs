@@ -6,12 +6,12 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions that copy users and keys between a cluster and its clones.</summary>
 internal static class Replicas
 {
-    public static Outcome<SendReplicaReply> Send(Exchange exchange, SendReplicaRequest request)
+    public static async ValueTask<Outcome<SendReplicaReply>> SendAsync(Exchange exchange, SendReplicaRequest request, CancellationToken cancel)
     {
         var sent =
             request.Key == 0
-                ? exchange.Module.Replicas.SendUser(exchange.Caller, (Strongroom.Hsm.Identifiers.Role)request.Role, request.User)
-                : exchange.Module.Replicas.SendKey(exchange.Caller, new ObjectHandle(request.Key));
+                ? await exchange.Module.Replicas.SendUserAsync(exchange.Caller, (Strongroom.Hsm.Identifiers.Role)request.Role, request.User, cancel)
+                : await exchange.Module.Replicas.SendKeyAsync(exchange.Caller, new ObjectHandle(request.Key), cancel);
         return sent.IsOk ? new SendReplicaReply(sent.Value.Path, sent.Value.Content) : sent.Cause;
     }
 

@@ -85,16 +85,17 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     public void Write(string file) => PrivateFile.Write(file, JsonSerializer.Serialize(this, BundleJson.Default.Bundle) + "\n");
 
     /// <summary>Connects without a login, and returns this bundle with the cluster's present HSMs.</summary>
-    /// <param name="more">Further addresses to try.</param>
+    /// <param name="only">The only address to use. Null: those in the bundle, and the HSMs that these list.</param>
     /// <param name="use">Gets the connected client.</param>
-    public async Task<Bundle> UseAsync(IEnumerable<IPAddress> more, Func<HsmClient, Task> use, CancellationToken cancel)
+    public async Task<Bundle> UseAsync(IPAddress? only, Func<HsmClient, Task> use, CancellationToken cancel)
     {
-        IPEndPoint[] known = [.. more.Select(address => new IPEndPoint(address, HsmAddress.Port)).Union(Hsms.Select(IPEndPoint.Parse))];
+        IPEndPoint[] known = only is null ? [.. Hsms.Select(IPEndPoint.Parse).Distinct()] : [new(only, HsmAddress.Port)];
         await using var client = new HsmClient(
             new HsmClientOptions
             {
                 ClusterId = Cluster,
                 Hsms = known,
+                FollowCluster = only is null,
                 Trust = new ClusterTrust(Parse(ClusterCa), ClusterKey),
                 Application = "strongroom",
                 ReachWithin = TimeSpan.FromSeconds(15),
@@ -106,7 +107,18 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
 
         // Other machines don't reach an HSM on a loopback address.
         var reachable = Array.FindAll(places, place => !IPAddress.IsLoopback(place.Address));
-        return this with { Hsms = [.. (reachable is [] ? places : reachable).Select(place => place.ToString())] };
+        var present = this with { Hsms = [.. (reachable is [] ? places : reachable).Select(place => place.ToString())] };
+
+        // A restored copy has the identity of its original, but none of its HSMs. Its clients must not call the original's endpoint.
+        if (only is null || Endpoint is null || Hsms.Select(IPEndPoint.Parse).Intersect(places).Any())
+        {
+            return present;
+        }
+
+        return present with
+        {
+            Endpoint = new UriBuilder(Endpoint) { Host = only.ToString() }.Uri.GetLeftPart(UriPartial.Authority),
+        };
     }
 
     // The default implementation would print the credentials.
@@ -129,7 +141,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         {
             throw new RefusalException(
                 $"No HSM of {Cluster} serves at {string.Join(", ", known.Select(hsm => hsm.ToString()))}: {silent.Message}",
-                "If these machines are gone, name one that works with --address.",
+                "Name a machine of the cluster that works with --address.",
                 silent
             );
         }

@@ -9,9 +9,9 @@ namespace Strongroom.Deployment.Apps;
 /// <summary>On a client: writes DIR/client and DIR/env from a <see cref="Bundle"/>. Repeating it brings the addresses of the HSMs up to date.</summary>
 public static class BundleInstallation
 {
-    /// <param name="more">Further addresses at which to ask the cluster.</param>
+    /// <param name="only">The only address at which to ask the cluster. Null: those in the bundle.</param>
     /// <returns>The bundle with the present HSMs. Its PIN has worked.</returns>
-    public static async Task<Bundle> RunAsync(Layout layout, Bundle given, IEnumerable<IPAddress> more, CancellationToken cancel)
+    public static async Task<Bundle> RunAsync(Layout layout, Bundle given, IPAddress? only, CancellationToken cancel)
     {
         if (File.Exists(layout.DeploymentFile))
         {
@@ -20,7 +20,7 @@ public static class BundleInstallation
 
         RefuseOlderBundle(layout, given);
         var bundle = await given.UseAsync(
-            more,
+            only,
             client =>
                 given.Pin?.Split(':', 2) is [var user, var password]
                     ? client.LoginAsync(UserType.User, user, Encoding.UTF8.GetBytes(password), cancel)

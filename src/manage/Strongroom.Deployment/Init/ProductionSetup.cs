@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Certificates;
@@ -191,31 +190,8 @@ public sealed class ProductionSetup(
     private async Task StoreBackupsAsync(CancellationToken cancel)
     {
         var region = new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
-        if (answers.Backups == InitAnswers.None)
-        {
-            return;
-        }
-
-        var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
-        var record = RegionRecord
-            .Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, layout.Root)
-            .WithS3Options(answers.S3Ca, null, null);
-        var files = new RegionFiles(layout);
-
-        // `init` does not ask for the options that only `backup region store` has, so a repeated run must keep them.
-        if (
-            (
-                files.Read(region) is { } present
-                    ? present with
-                    {
-                        S3Authorities = answers.S3Ca is null ? null : present.S3Authorities,
-                        S3Encryption = null,
-                        S3KmsKey = null,
-                        IsMarked = record.IsMarked,
-                    }
-                    : null
-            ) != record
-        )
+        var present = new RegionFiles(layout).Read(region);
+        if (BackupAnswers.Read(answers, region, present, layout.Root) is { } record && record != present)
         {
             await new RegionStoreChange(layout).RunAsync(region, record, BackupKeyFile(answers), cancel);
             progress.Done($"daily backups will go to {record.Store}");

@@ -90,8 +90,9 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     /// clients can continue without a change. Otherwise it gets another address. This creates no user.
     /// </summary>
     /// <param name="address">The new address, if clients on other machines can't use the old one; null for a loopback address.</param>
+    /// <param name="isTrial">A trial must not answer production's clients, so it keeps only a loopback address.</param>
     /// <param name="isWhereItWas">Whether the endpoint has kept its address.</param>
-    internal EndpointRecord Adopt(IPAddress? address, out bool isWhereItWas)
+    internal EndpointRecord Adopt(IPAddress? address, bool isTrial, out bool isWhereItWas)
     {
         var record = _files.Read();
         if (record is { PlainHttp: true } && address is not null && !IPAddress.IsLoopback(address))
@@ -102,7 +103,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         isWhereItWas =
             record is not null
             && HsmAddress.TryBind(record.Listens.Address, record.Port) is null
-            && (address is null || address.Equals(record.Listens.Address) || !IPAddress.IsLoopback(record.Listens.Address));
+            && (record.Listens.Address.Equals(address) || (IPAddress.IsLoopback(record.Listens.Address) ? address is null : !isTrial));
         var moved =
             isWhereItWas ? record!
             : record is null

@@ -73,14 +73,23 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     /// <summary>Commits the edits of this machine, and follows those of other machines.</summary>
     /// <param name="withKms">Whether the KMS serves.</param>
     /// <returns>The settings that were written, and why others could not be updated.</returns>
-    public (SharedSetting[] Written, string[] Failures) Update(bool withKms)
+    public (SharedSetting[] Written, string[] Failures) Update(bool withKms) => Update(withKms, onlyCommits: false);
+
+    /// <summary>Commits this machine's edits now, so that a backup has them. A failure must not prevent the backup, and <see cref="Check"/> reports it.</summary>
+    public void CommitEdits() => Update(withKms: true, onlyCommits: true);
+
+    /// <summary>Whether settings of a restored cluster or KMS are not in this machine's files yet.</summary>
+    internal bool IsRestoring(string cluster) =>
+        OfClusters(one => one == cluster).Any(merge => merge.IsRestoring) || (ClusterOfKms() == cluster && OfKms.IsRestoring);
+
+    private (SharedSetting[] Written, string[] Failures) Update(bool withKms, bool onlyCommits)
     {
         var (written, failures) = (new List<SharedSetting>(), new List<string>());
         foreach (var merge in OfClusters(_ => true).Concat(withKms ? [OfKms] : []))
         {
             try
             {
-                merge.Update(written, failures);
+                merge.Update(written, failures, onlyCommits);
             }
             catch (Exception failed) when (SettingMerge.IsFailure(failed))
             {

@@ -31,6 +31,9 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     /// <summary>False if the store can have further settings that this merge leaves out. They must still be treated as restored when they are first merged.</summary>
     public bool IsComplete { get; init; } = true;
 
+    /// <summary>Whether the store has restored settings that are not in this machine's files yet.</summary>
+    public bool IsRestoring => IsRestored && IsComplete && store.Read() is not null;
+
     private bool IsRestored => File.Exists(store.RestoreFile);
 
     /// <summary>Makes this machine's files count more than the records that a restore brings.</summary>
@@ -82,9 +85,10 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     /// <summary>Commits the edits of this machine, and follows those of other machines.</summary>
     /// <param name="written">Receives the settings whose files were written.</param>
     /// <param name="failures">Receives why others could not be updated.</param>
-    public void Update(List<SharedSetting> written, List<string> failures)
+    /// <param name="onlyCommits">Whether to write no files, because the caller can't put new values into effect.</param>
+    public void Update(List<SharedSetting> written, List<string> failures, bool onlyCommits = false)
     {
-        var (isRestored, isSettled) = (IsRestored, true);
+        var (isRestored, isSettled) = (IsRestored, !onlyCommits);
         if (store.Read() is not var (records, _))
         {
             return;
@@ -96,7 +100,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             try
             {
                 step = Compare(setting, records).Step;
-                if (step is not (Step.None or Step.Conflict) && Update(setting))
+                var isDue = onlyCommits ? step == Step.Commit : step is not (Step.None or Step.Conflict);
+                if (isDue && Update(setting))
                 {
                     written.Add(setting);
                 }

@@ -1,6 +1,5 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
@@ -38,13 +37,15 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var forks = ForkStatus.ReadAsync(layout, machines, cancel);
         var here = await AddEtcdAsync(AddServers(await hsms, await servers), cancel);
         var backups = here.Backups.Select(async one =>
-            one.Position is not null && here.Hsms.Any(hsm => hsm.Cluster == one.Cluster && hsm.State == HsmRunState.Active)
-                ? one with
-                {
-                    NewKeys = await NewKeys.CountAsync(layout, one.Cluster, one.Position, cancel),
-                }
-                : one
-        );
+        {
+            if (one is not { Position: { } position, Last: { } made } || !here.Hsms.Any(hsm => hsm.Cluster == one.Cluster && hsm.State == HsmRunState.Active))
+            {
+                return one;
+            }
+
+            var gap = await BackupGap.FindAsync(layout, one.Cluster, position, made, TimeSpan.FromSeconds(3), cancel);
+            return one with { NewKeys = gap.Keys, MayLackChanges = gap.Exists };
+        });
         return here with
         {
             Backups = await Task.WhenAll(backups),

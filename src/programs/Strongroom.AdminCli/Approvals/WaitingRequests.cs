@@ -44,16 +44,16 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         {
             var bundle = Bundle.Read(file);
             var present = await bundle.UseAsync(
-                ConnectCommand.Addresses(parsed),
+                parsed.GetValue(ConnectCommand.Address),
                 async client => isDone = await AskAsync(client, bundle.Cluster, cancel),
                 cancel
             );
-            ConnectCommand.Update(file, _approved.Aggregate(present, RequestApproval.WithMachineOf));
+            ConnectCommand.Update(parsed, file, _approved.Aggregate(present, RequestApproval.WithMachineOf));
             return isDone ? 0 : 1;
         }
 
         var layout = new Layout(CommandLineOptions.FindDirectory(mayBeInstalled: true));
-        if (!File.Exists(layout.DeploymentFile) || ConnectCommand.Addresses(parsed) is not [])
+        if (!File.Exists(layout.DeploymentFile) || parsed.GetValue(ConnectCommand.Address) is not null)
         {
             throw new RefusalException(
                 $"There is no {beside}, which names the cluster.",

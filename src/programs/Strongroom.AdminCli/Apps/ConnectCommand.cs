@@ -16,7 +16,8 @@ internal static class ConnectCommand
         HelpName = "FOLDER",
     };
 
-    public static Option<IPAddress?> Address { get; } = AddressOption.Of("IP address of a machine of the cluster, if those in the bundle are gone");
+    public static Option<IPAddress?> Address { get; } =
+        AddressOption.Of("use only the HSM at this IP address, and leave the bundle unchanged: for a restored copy, or if the bundle's machines are gone");
 
     public static Command Create()
     {
@@ -32,11 +33,20 @@ internal static class ConnectCommand
         return command;
     }
 
-    public static IPAddress[] Addresses(ParseResult parsed) => parsed.GetValue(Address) is { } address ? [address] : [];
-
     /// <summary>Stores the present HSMs in a bundle's file, so that it outlives the machines that it named first.</summary>
-    public static void Update(string file, Bundle present)
+    public static void Update(ParseResult parsed, string file, Bundle present)
     {
+        // The address may be that of a drill, which a client can't distinguish from a restored site.
+        if (parsed.GetValue(Address) is not null)
+        {
+            if (!Bundle.Read(file).Hsms.Intersect(present.Hsms).Any())
+            {
+                Screen.Note($"{file} is unchanged. If the cluster has moved for good, set its member \"hsms\" to [\"{string.Join("\", \"", present.Hsms)}\"].");
+            }
+
+            return;
+        }
+
         try
         {
             if (!Bundle.Read(file).Hsms.SequenceEqual(present.Hsms))
@@ -53,8 +63,8 @@ internal static class ConnectCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false)), parsed.GetValue(File)!);
-        var bundle = await BundleInstallation.RunAsync(layout, Bundle.Read(file), Addresses(parsed), cancel);
-        Update(file, bundle);
+        var bundle = await BundleInstallation.RunAsync(layout, Bundle.Read(file), parsed.GetValue(Address), cancel);
+        Update(parsed, file, bundle);
         Screen.Done(
             $"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.Pin.Split(':')[0]}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}"
         );

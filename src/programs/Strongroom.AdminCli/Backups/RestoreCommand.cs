@@ -48,7 +48,7 @@ internal static class RestoreCommand
     };
 
     private static readonly Option<IPAddress?> Address = AddressOption.Of(
-        "IP address of this machine for the new HSM. The AWS endpoint also uses it if this machine does not have the endpoint's old address (default: a loopback address, which only this machine reaches)"
+        "IP address of this machine for the new HSM. The AWS endpoint also uses it in a trial, or if this machine does not have the endpoint's old address (default: a loopback address, which only this machine reaches)"
     );
 
     private static readonly Option<bool> WithoutKms = new("--without-kms")

@@ -33,10 +33,9 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         }
 
         Item(
-            answers.Backups == InitAnswers.None
-                ? $"Backups: they are on this machine only. Copy {layout.Regions} to another one every day."
-                : $"Backups: they go to {answers.Backups}. Keep {ProductionSetup.BackupKeyFile(answers)} separate from them."
+            $"The admins' passwords: a restore needs those of {answers.Approvals} admins, as they were at the time of the backup. Their keys are not enough. After a change, keep the old password as long as its backups."
         );
+        ShowBackups();
         var secrets = answers.Kms == InitAnswers.None ? "PIN" : "PIN and its access key for the KMS";
         foreach (var application in answers.Applications!)
         {
@@ -46,6 +45,43 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         }
 
         ShowNext();
+    }
+
+    private void ShowBackups()
+    {
+        if (answers.Backups == InitAnswers.None)
+        {
+            Item($"Backups: they are on this machine only. Copy {layout.Regions} to another one every day.");
+        }
+        else
+        {
+            Item($"Backups: they go to {answers.Backups}. Keep {ProductionSetup.BackupKeyFile(answers)} separate from them.");
+            Item($"The options with which `strongroom restore` finds the backups: {string.Join(' ', RepositoryOptions().Select(ShellWord.Quote))}");
+        }
+
+        if (answers.S3Credentials is not null)
+        {
+            Item($"Access to S3: keep a copy of {answers.S3Credentials}{(answers.S3Ca is null ? "" : $" and of {answers.S3Ca}")} away from this machine.");
+        }
+
+        if (answers.FipsModule is not (null or InitAnswers.None))
+        {
+            Item($"The FIPS module: keep a copy of {answers.FipsModule} or of its package. The restored cluster requires a module too.");
+        }
+    }
+
+    private string[] RepositoryOptions()
+    {
+        (string Name, string? Value)[] options =
+        [
+            ("--from", answers.Backups),
+            ("--s3-endpoint", answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint),
+            ("--s3-region", answers.S3Credentials is null ? null : answers.S3Region),
+            ("--s3-credentials", answers.S3Credentials),
+            ("--s3-ca", answers.S3Ca),
+            ("--key", ProductionSetup.BackupKeyFile(answers)),
+        ];
+        return [.. options.Where(option => option.Value is not null).SelectMany(option => new[] { option.Name, option.Value! })];
     }
 
     private void ShowNext()

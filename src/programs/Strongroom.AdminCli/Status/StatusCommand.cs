@@ -145,6 +145,11 @@ internal static class StatusCommand
             Screen.Line($"{backups.Cluster}: {(backups.NewKeys == 1 ? "1 key is" : $"{backups.NewKeys} keys are")} newer than the last backup.");
         }
 
+        foreach (var backups in status.Backups.Where(backups => backups is { NewKeys: 0, MayLackChanges: true }))
+        {
+            Screen.Line($"{backups.Cluster}: the last backup may lack recent changes, such as passwords, settings or deletions.");
+        }
+
         BackupFindings.Warn(status.Directory, status.Backups, Screen.Progress);
         foreach (var hsm in status.WeakerRoots)
         {

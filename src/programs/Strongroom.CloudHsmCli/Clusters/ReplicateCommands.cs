@@ -2,6 +2,7 @@ using Strongroom.CloudHsmCli.Configuration;
 using Strongroom.CloudHsmCli.Keys;
 using Strongroom.CloudHsmCli.Logins;
 using Strongroom.CloudHsmCli.Quorum;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Clusters;
 
@@ -23,7 +24,13 @@ internal static class ReplicateCommands
         Required = true,
     };
     private static readonly Option<string?> Approval = ApprovalFile.Named("--approval", "sending");
-    private static readonly Option<string?> DestinationApproval = ApprovalFile.Named("--destination-approval", "taking");
+
+    // A token is valid only in the login that created it, and the command logs in to the destination itself. Scripts may still pass the option.
+    private static readonly Option<string?> DestinationApproval = new("--destination-approval")
+    {
+        Description = "ignored: if the destination has a quorum, its admins approve a request",
+        HelpName = "PATH",
+    };
 
     public static Command Key(CommandShell shell) =>
         shell.Define("replicate", "Copy a key to a clone of the cluster", KeyAsync, Filter, Destination, Approval, DestinationApproval);
@@ -64,10 +71,28 @@ internal static class ReplicateCommands
         {
             var there = await other.LoggedInAsync(null, call.Cancel);
             await ApprovalFile.ShowAsync(call, source, Approval);
-            var sent = await source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel);
-            await ApprovalFile.ShowAsync(call, there, DestinationApproval);
-            var taken = await there.Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel);
+            var sent = await ExplainAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel));
+            var taken = await ExplainAsync(
+                "destination",
+                there.Client.CallAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(new(sent.Path, sent.Content), call.Cancel)
+            );
             return await answer(there, taken.Key);
+        }
+    }
+
+    // Both clusters have the same id, so the HSM's own text can't say which of them waits.
+    private static async Task<T> ExplainAsync<T>(string cluster, Task<T> call)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected)
+        {
+            throw new CommandRefusedException(
+                $"{refused.Cause}. Admins approve this in the {cluster} cluster. Each runs: strongroom approve --key NAME.key --address IP-OF-THE-{cluster.ToUpperInvariant()}. Then repeat this command.",
+                refused
+            );
         }
     }
 }

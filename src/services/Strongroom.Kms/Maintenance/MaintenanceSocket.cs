@@ -62,6 +62,7 @@ public static class MaintenanceSocket
             return new(older.Found?.Encode(), found, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
             {
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
+                LastChange = kms.State?.LastChange.Sequence,
                 Sequence = kms.Sequence,
                 MissingHeads = Array.ConvertAll(fork.Missing, head => head.ToString()),
                 AbandonedHead = fork.Abandoned?.ToString(),

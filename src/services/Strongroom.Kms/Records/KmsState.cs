@@ -22,6 +22,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public KmipIndex Kmip { get; } = new();
 
+    public LastChange LastChange { get; } = new();
+
     /// <summary>All keys as they are stored, including imported material that has expired.</summary>
     public IEnumerable<KnownKey> Keys => _keys.Values;
 
@@ -85,6 +87,7 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
 
     public void Apply(IReadOnlyList<RecordChange> changes, HeadPosition position)
     {
+        LastChange.Follow(changes, position);
         Deployment = changes.Aggregate(Deployment, (deployment, change) => deployment.With(change.Path, change.Prepared));
         using var applying = Kmip.Applying.EnterScope();
         foreach (var change in changes)

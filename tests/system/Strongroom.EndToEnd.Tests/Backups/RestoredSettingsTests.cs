@@ -20,22 +20,16 @@ public sealed class RestoredSettingsTests : IDisposable
     {
         var (cluster, hsm) = (_old.OnlyHsm().GetProperty("cluster").GetString()!, _old.OnlyHsm().GetProperty("hsm").GetString()!);
         _old.WaitForKms();
-        File.WriteAllText(Path.Combine(_old.Dir, "key-rules.json"), "{}");
         Directory.CreateDirectory(_safe["store"]);
         _old.Strongroom("region", "store", "--region", "xx-central-1", "--store", _safe["store"], "--key", _safe["region.key"]).MustSucceed();
         Run($$"""api ModifyCluster '{"ClusterId": "{{cluster}}", "BackupRetentionPolicy": {"Type": "DAYS", "Value": "365"} }'""");
-        var common = Path.Combine(_old.Dir, "clusters", cluster, "common-settings");
-        Waiting.Until(() => File.Exists(common) && File.ReadAllText(common).Contains("key-rules.json", StringComparison.Ordinal), "the rules are committed");
+        File.WriteAllText(Path.Combine(_old.Dir, "key-rules.json"), "{}");
         _old.Strongroom("backup", "--out", _safe["backup"]).MustSucceed();
         _old.Strongroom("stop").MustSucceed();
 
         string[] secrets = ["--ceremony", Path.Combine(_old.Dir, "ceremony"), "--root-key", Path.Combine(_old.Dir, "hsms", hsm, "root.key")];
         _new.Strongroom(["restore", "--backup", _safe["backup"], "--without-region-store", .. secrets]).MustSucceed();
         _new.Strongroom("store", "accept", "--as-password-file", Path.Combine(_old.Dir, "customer", "admin.password")).MustSucceed();
-        Waiting.Until(
-            () => !new[] { _new.Dir, Path.Combine(_new.Dir, "clusters", cluster) }.Any(folder => File.Exists(Path.Combine(folder, "restored-settings"))),
-            "the restored settings are in use"
-        );
 
         Assert.Contains("\"365\"", Run("api DescribeClusters {}"), StringComparison.Ordinal);
         Assert.True(File.Exists(Path.Combine(_new.Dir, "key-rules.json")));

@@ -80,7 +80,7 @@ public sealed class PrintedCommandsTests : IDisposable
 
         // docs/operate/repair.md describes how to bring back one deleted key from the restored HSM.
         Run(environment + AsUser + "delete --filter attr.label=kept").MustSucceed();
-        var rescue = Assert.Single(ManualPage.Examples("operate/repair.md", "Restore one deleted key")).Text;
+        var rescue = Assert.Single(ManualPage.Examples("operate/repair.md", "Copy an extractable key as its owner")).Text;
         rescue = rescue
             .Replace("app:PASSWORD", "app:user-password", StringComparison.Ordinal)
             .Replace("/srv/strongroom", _deployment.Dir, StringComparison.Ordinal)

@@ -75,7 +75,7 @@ internal sealed class BackupRules(Site site)
         }
 
         var newest = (record.Find(site.ClusterId) is { } cluster ? record.BackupsOf(cluster) : [])
-            .Where(entry => entry.State == BackupState.Ready)
+            .Where(entry => entry is { State: BackupState.Ready, Position: not { UnusableKeys: > 0 } })
             .Select(entry => _known[entry.Backup])
             .LastOrDefault(backup => IsWhole(backup) && BackupFile.Read(FileOf(backup)).HasKms);
         if (newest is null)

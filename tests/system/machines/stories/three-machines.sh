@@ -110,9 +110,14 @@ shares | sr x unseal
 eventually sr x ready
 sr x machine invite | keep_token
 for name in alice bob; do sr $name approve --key $name.key --address "${ip[x]}"; done
+for bundle in {alice,bob}/cluster.bundle client/web.bundle; do
+    moved=$(jq --arg hsm "${ip[x]}:2223" '.hsms = [$hsm]' "$bundle")
+    echo "$moved" >"$bundle"
+done
 approved sr y join "${ip[x]}" --zone b --token "$(cat token)"
 sr y config haproxy >haproxy.cfg
 balance haproxy.cfg
+sr client connect web.bundle
 load once
 eventually vault_answers
 eventually sr x status

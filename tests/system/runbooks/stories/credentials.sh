@@ -1,8 +1,12 @@
 #!/usr/bin/env bash
-# One machine with a passphrase: routine tasks, and credentials that leak or expire.
+# One machine: routine tasks, and credentials that leak or expire.
 # shellcheck source=tests/system/runbooks/story.sh
 . "$(dirname "$0")/../story.sh"
-set_up passphrase
+set_up shares
+
+entry "Test a backup"
+strongroom backup --region "$AWS_REGION"
+block 1 2
 
 entry "Rotate keys"
 epoch=$(hsm epoch)
@@ -43,7 +47,7 @@ strongroom certificate list --json | jq -e --slurpfile old dates.old '[.[] | sel
 entry "An admin leaves"
 typed strongroom cluster create-user --name carol --role admin --as alice --approval carol.token
 strongroom iam user create --user carol
-strongroom iam key create --user carol >carol.keys
+approved strongroom iam key create --user carol >carol.keys
 block 1 2 3
 shows dave
 lacks carol
@@ -63,6 +67,7 @@ refused UnrecognizedClient with ./web.keys decrypts
 with ./new.keys decrypts
 
 entry "A passphrase leaks"
+typed strongroom hsm set-root-of-trust --root-of-trust passphrase
 echo hsm-secret-2 >secrets/hsm.new
 block 1
 replace_secret hsm

@@ -10,6 +10,10 @@ HSM=$stolen block 1 2
 lacks "$stolen"
 [ "$(hsm epoch)" -gt "$epoch" ]
 keys_work
+follow_hsm() { edit_json vault/admins/cluster.bundle ".hsms = [\"$(hsm address):2223\"]"; }
+admins_can_approve() { approved strongroom iam key create --user "$1" >/dev/null; } # IAM-USER
+follow_hsm
+admins_can_approve admin
 
 entry "A share leaks"
 block 1
@@ -27,7 +31,9 @@ old_hash=$(tls_key "$address" | openssl pkey -pubin -outform DER | sha256sum | c
 grep -qi "$old_hash" srv/a/client/*.json
 block 1 2
 [ "$(hsm epoch)" -gt "$epoch" ]
-HASH=$(grep -oE -m 1 '[0-9a-f]{64}' out) ADDRESS=$address block 3
+new_hash=$(grep -oE -m 1 '[0-9a-f]{64}' out)
+HASH=$new_hash ADDRESS=$address block 3
+edit_json vault/admins/cluster.bundle ".cluster_key = \"$new_hash\""
 diff <(tls_key "$address") <(openssl x509 -in next.crt -noout -pubkey)
 cat srv/a/client/*.json >out
 lacks "$old_hash"
@@ -47,3 +53,5 @@ block 1 2
 on strongroom
 keys_work
 with ./web.keys decrypts
+follow_hsm
+admins_can_approve web

@@ -262,11 +262,11 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
     /// <summary>The store in which all backups count as read back; null if they stay in DIR.</summary>
     public string? Store { get; set; }
 
-    public ulong NewKeys { get; set; }
+    public bool HasChanges { get; set; }
 
     public string? StoreOf(BackupEntry backup) => Store;
 
-    public Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel) => Task.FromResult(NewKeys);
+    public Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel) => Task.FromResult(HasChanges);
 
     public Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel) => Task.CompletedTask;
 

@@ -91,6 +91,7 @@ public sealed class BackupCheck
             .. StoreProblems(),
             .. ScheduledDeletions(),
             .. Outranking(),
+            .. UnusableKeys(),
             .. KmsProblem(last, manual.Select(file => file.Backup).MaxBy(backup => backup.Made)) is { } kms ? [kms] : Array.Empty<BackupProblem>(),
         ];
         if (_now - (last ?? _cluster.Created) > MaxAge && !problems.Any(problem => problem.IsFault))
@@ -181,7 +182,7 @@ public sealed class BackupCheck
             && backup.Content == _cluster.Cluster
             && _regions.StoreOf(backup) == _target
         );
-        if (_store is not null && stored.MaxBy(Rank) is { } highest && highest.Position!.Epoch > _epoch)
+        if (_store is not null && BackupOrder.Newest(stored) is { } highest && highest.Position!.Epoch > _epoch)
         {
             yield return new(
                 BackupProblemKind.Outranked,
@@ -197,8 +198,8 @@ public sealed class BackupCheck
             yield break;
         }
 
-        var (earlier, newest) = (stored[..last].MaxBy(Rank)!, stored[last..].Where(backup => !backup.IsForeign).Max(Rank));
-        if (Rank(earlier).CompareTo(newest) > 0)
+        var (earlier, newest) = (BackupOrder.Newest(stored[..last])!, BackupOrder.Newest(stored[last..].Where(backup => !backup.IsForeign))!);
+        if (earlier.Position != newest.Position && BackupOrder.IsNewer(earlier, newest))
         {
             yield return new(
                 BackupProblemKind.Outranked,
@@ -206,8 +207,15 @@ public sealed class BackupCheck
                 true
             );
         }
+    }
 
-        static (ulong, ulong) Rank(BackupEntry backup) => (backup.Position!.Epoch, backup.Position.Sequence);
+    private IEnumerable<BackupProblem> UnusableKeys()
+    {
+        if (_own.LastOrDefault() is { Position.UnusableKeys: > 0 } newest)
+        {
+            var text = $"the HSM can't decrypt {newest.Position.UnusableKeys} of the keys in {newest.Backup}, the newest backup of {_cluster.Cluster}";
+            yield return new(BackupProblemKind.UnusableKeys, text, true);
+        }
     }
 
     // Backups that simply expire are not worth a warning.

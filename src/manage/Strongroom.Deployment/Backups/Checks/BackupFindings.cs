@@ -8,6 +8,9 @@ namespace Strongroom.Deployment.Backups.Checks;
 /// <summary>Adds the next step to each result of <see cref="BackupCheck"/>.</summary>
 public static class BackupFindings
 {
+    internal const string ToRepairKeys =
+        "`strongroom logs` names the unusable keys. To keep them, restore a backup in which they work. Otherwise, delete them or schedule their deletion.";
+
     public static IEnumerable<DoctorFinding> Of(string directory, IEnumerable<BackupStatus> backups) =>
         backups.SelectMany(status =>
             status is { Problems: [], Last: { } last }
@@ -62,6 +65,7 @@ public static class BackupFindings
             BackupProblemKind.Missing => $"Backups of {cluster} have disappeared from their store.",
             BackupProblemKind.Damaged => $"Backups of {cluster} are damaged in their store.",
             BackupProblemKind.Outranked => $"A restore of {cluster} would not choose its newest backup.",
+            BackupProblemKind.UnusableKeys => $"The newest backup of {cluster} has unusable keys.",
             BackupProblemKind.Scheduled => $"Backups of {cluster} will be deleted early.",
             BackupProblemKind.KmsNotRestored => $"The restored KMS of {cluster} is not in use yet.",
             _ => $"The newest backup of {cluster} lacks the KMS.",
@@ -78,6 +82,7 @@ public static class BackupFindings
             BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{backup}",
             BackupProblemKind.Outranked =>
                 $"Stop any trial that writes to the store. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{backup}",
+            BackupProblemKind.UnusableKeys => $"{ToRepairKeys} Then run:\n{backup}",
             BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
             BackupProblemKind.KmsNotRestored => ToUseKms(layout),
             _ => $"This command makes a complete backup, or says what is wrong:\n{backup}",

@@ -29,4 +29,7 @@ public enum BackupProblemKind
 
     /// <summary>The store has backups of an abandoned history, which a restore would prefer to this cluster's newest.</summary>
     Outranked,
+
+    /// <summary>The newest backup has keys that the HSM can't decrypt.</summary>
+    UnusableKeys,
 }

@@ -13,6 +13,9 @@ public sealed record BackupStatus(string Cluster, string Region, string? Store, 
     /// <summary>How many keys were created or changed since the last backup, as far as the HSMs and the KMS answer.</summary>
     public ulong NewKeys { get; init; }
 
+    /// <summary>Whether the last backup may lack a change that a restore needs, such as a password or a deletion.</summary>
+    public bool MayLackChanges { get; init; }
+
     internal BackupPosition? Position { get; init; }
 
     /// <summary>Like <see cref="Last"/>, but backups of other machines count too. Null without a store.</summary>

@@ -2,6 +2,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Settings;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups.Creation;
@@ -9,6 +10,8 @@ namespace Strongroom.Deployment.Backups.Creation;
 /// <summary>Lets an HSM write the backup of a cluster.</summary>
 internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
 {
+    private const int MaxAttempts = 6;
+
     /// <param name="cluster">An initialized cluster.</param>
     /// <param name="file">The absolute path of the backup's file.</param>
     /// <param name="withKms">Whether to include the KMS whose keys the cluster makes, if the deployment has one.</param>
@@ -16,6 +19,7 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
     public async Task<BackupDescription> WriteAsync(DeployedCluster cluster, string file, bool withKms, Action<string>? report, CancellationToken cancel)
     {
         var hsm = await clusters.ServingHsmAsync(cluster, except: null, cancel);
+        new SharedSettings(layout).CommitEdits();
         await using var control = new ControlClient(clusters.ControlSocket(hsm));
         var backup = WriteBackupAsync(control, cluster, file, withKms, cancel);
         while (report is not null && await Task.WhenAny(backup, Task.Delay(TimeSpan.FromMilliseconds(500), cancel)) != backup)
@@ -35,8 +39,28 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
 
         return await backup with
         {
+
             Proof = await FindProofAsync(control, file, cancel),
+        
+            UnusableKeys = await CountUnusableKeysAsync(control, cancel),
         };
+    }
+
+    /// <summary>Counts the keys in an HSM's last backup that it could not decrypt. Before release 0.10, HSMs made no such backups.</summary>
+    public static async Task<ulong> CountUnusableKeysAsync(ControlClient control, CancellationToken cancel)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return (await control.DescribeAsync(cancel)).Counters.FirstOrDefault(counter => counter.Name == "strongroom_backup_unusable_keys").Value;
+            }
+            catch (HsmUnreachableException) when (attempt < MaxAttempts)
+            {
+                // One late answer of a busy HSM must not fail a finished backup.
+            }
+        }
+
     }
 
     private Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel) =>

@@ -24,8 +24,8 @@ public interface IBackupFiles
     /// <summary>The one of <see cref="StoredRegions"/> whose store has a backup, or will get it. Null if the backup stays in DIR.</summary>
     string? StoreOf(BackupEntry backup);
 
-    /// <summary>Counts the keys that were created or changed after a backup, as far as the HSMs and the KMS answer.</summary>
-    Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel);
+    /// <summary>Whether a restore needs changes that were made after a backup. See <see cref="Checks.BackupGap"/>.</summary>
+    Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel);
 
     /// <summary>Writes or reads the notice of a stored backup's deletion now. See <see cref="DeletionNotices"/>.</summary>
     Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel);

@@ -1,4 +1,5 @@
 using Strongroom.Client;
+using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Records;
@@ -158,11 +159,10 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public string? StoreOf(BackupEntry backup) => _regions.StoreOf(backup);
 
-    // Without its positions, a backup may lack any key.
-    public Task<ulong> CountNewKeysAsync(BackupEntry backup, CancellationToken cancel) =>
+    // Without its positions, a backup may lack any change.
+    public async Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel) =>
         backup is { Position: null } or { HasKms: true, Position.KmsSequence: null }
-            ? Task.FromResult(1ul)
-            : NewKeys.CountAsync(layout, backup.Content, backup.Position, cancel);
+        || (await BackupGap.FindAsync(layout, backup.Content, backup.Position, backup.Created, TimeSpan.FromSeconds(30), cancel)).Exists;
 
     public async Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel)
     {

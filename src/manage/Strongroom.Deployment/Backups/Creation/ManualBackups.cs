@@ -51,7 +51,13 @@ public sealed class ManualBackups(Layout layout)
             );
         }
 
-        return await (progress?.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe()) ?? RunAsync(null));
+        var result = await (progress?.StepAsync(time, "backing up", () => RunAsync(progress.Working), made => made.Backup.Describe()) ?? RunAsync(null));
+        if (result.Backup.UnusableKeys > 0)
+        {
+            progress?.Warning($"The backup can restore only the other keys, so keep the earlier backups. {BackupFindings.ToRepairKeys}");
+        }
+
+        return result;
 
         async Task<(BackupDescription Backup, string? Hsm)> RunAsync(Action<string>? report) =>
             options.Region is { } region

@@ -13,17 +13,23 @@ public sealed record BackupDescription(string Cluster, string File, ulong Bytes,
     /// <summary>The sequence number of the newest commit of the KMS in the backup. Null without the KMS, and for HSMs of release 0.1.</summary>
     public ulong? KmsSequence { get; init; }
 
+
     /// <inheritdoc cref="BackupPosition.Proof"/>
     internal string? Proof { get; init; }
 
-    public BackupPosition ToPosition() => new(Epoch, Sequence, KmsSequence) { Proof = Proof };
+    
+    /// <inheritdoc cref="BackupPosition.UnusableKeys"/>
+    public ulong UnusableKeys { get; init; }
+
+    public BackupPosition ToPosition() => new(Epoch, Sequence, KmsSequence) { UnusableKeys = UnusableKeys, Proof = Proof };
 
     public string Describe()
     {
         var kmsRecords = KmsRecords is { } kms ? $", and {kms} of the KMS" : "";
+        var check = UnusableKeys == 0 ? "verified" : $"but the HSM can't decrypt {UnusableKeys} of its keys";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{File}: {Records} records up to epoch {Epoch}, sequence {Sequence}{kmsRecords}, {Bytes / 1024} KiB, verified"
+            $"{File}: {Records} records up to epoch {Epoch}, sequence {Sequence}{kmsRecords}, {Bytes / 1024} KiB, {check}"
         );
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 
 namespace Strongroom.Deployment.Backups.Files;
 
@@ -9,7 +10,11 @@ namespace Strongroom.Deployment.Backups.Files;
 /// <param name="KmsSequence">Null without the KMS, and for backups of release 0.1.</param>
 public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSequence = null)
 {
-    /// <summary>Orders the states of one cluster from the oldest to the newest.</summary>
+    /// <summary>How many keys of that state the HSM could not decrypt. Only an earlier backup can bring them back.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong UnusableKeys { get; init; }
+
+    /// <summary>Orders the states of one cluster from the oldest to the newest. To choose between backups, use <see cref="Records.BackupOrder"/>.</summary>
     public static (ulong, ulong, ulong) Order(BackupPosition? position) => (position?.Epoch ?? 0, position?.Sequence ?? 0, position?.KmsSequence ?? 0);
 
     /// <summary>The same heads in a form that the cluster's HSMs can authenticate, in Base64. Null for backups of releases before 0.10.0.</summary>
@@ -26,10 +31,13 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     /// <returns>Null if the file is missing or damaged.</returns>
     internal static BackupPosition? Read(string file) =>
         File.Exists(file)
-        && File.ReadAllText(file).Trim().Split(' ') is [var first, var second, .. var third]
+        && File.ReadAllText(file).Trim().Split(' ') is [var first, var second, .. var rest]
         && ulong.TryParse(first, CultureInfo.InvariantCulture, out var epoch)
         && ulong.TryParse(second, CultureInfo.InvariantCulture, out var sequence)
-            ? new(epoch, sequence, ulong.TryParse(third.FirstOrDefault(), CultureInfo.InvariantCulture, out var ofKms) ? ofKms : null)
+            ? new(epoch, sequence, ulong.TryParse(rest.FirstOrDefault(), CultureInfo.InvariantCulture, out var ofKms) ? ofKms : null)
+            {
+                UnusableKeys = ulong.TryParse(rest.ElementAtOrDefault(1), CultureInfo.InvariantCulture, out var unusable) ? unusable : 0,
+            }
             : null;
 
     public void Record(Layout layout, string backup)
@@ -44,7 +52,8 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
         Write(file);
     }
 
-    internal void Write(string file) => PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence} {KmsSequence}\n"));
+    internal void Write(string file) =>
+        PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence} {KmsSequence} {UnusableKeys}\n"));
 
     private static string FileFor(Layout layout, string backup) => Path.Combine(layout.Root, "backup-positions", BackupFingerprint.Of(backup));
 }

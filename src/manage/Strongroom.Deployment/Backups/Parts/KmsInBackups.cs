@@ -23,6 +23,9 @@ public sealed class KmsInBackups(Layout layout)
 
     private static readonly string[] Folders = [.. ServerPart.All.Select(part => part.Folder)];
 
+    // The servers rewrite these files although nobody changes anything.
+    private static readonly string[] TracesOfUse = ["time.json", "key-uses.json"];
+
     private readonly KmsFiles _kms = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);
 
@@ -204,7 +207,7 @@ public sealed class KmsInBackups(Layout layout)
     /// <returns>The endpoint for AWS clients, and whether it has kept its address. Null if there is no restored KMS.</returns>
     /// <exception cref="DeploymentException">The deployment has its own endpoint or KMS. Nothing was moved, and the restored files are
     /// kept.</exception>
-    public (EndpointRecord Endpoint, bool IsWhereItWas)? Install(DeployedCluster cluster, IPAddress? address, TimeProvider time)
+    public (EndpointRecord Endpoint, bool IsWhereItWas)? Install(DeployedCluster cluster, IPAddress? address, TimeProvider time, bool isTrial = false)
     {
         if (!HasArrived || (WaitingCluster is { } waiting && waiting != cluster.Cluster))
         {
@@ -245,10 +248,17 @@ public sealed class KmsInBackups(Layout layout)
 
         DiskSync.Directory(layout.Root);
         _kms.SetShared(new ClusterStore(layout, cluster).IsEtcd);
-        var endpoint = new EndpointSetup(layout, time).Adopt(address, out var isWhereItWas);
+        var endpoint = new EndpointSetup(layout, time).Adopt(address, isTrial, out var isWhereItWas);
         Directory.Delete(Arrival, recursive: true);
         return (endpoint, isWhereItWas);
     }
+
+    /// <summary>The servers' files whose changes a restore needs. The copy of the records counts only while it has changes that the KMS lacks.</summary>
+    internal IEnumerable<string> FindSettingFiles() =>
+        from file in ServerPart.All.SelectMany(part => part.KeptIn(layout))
+        let name = Path.GetFileName(file)
+        where !TracesOfUse.Contains(name) && (name != DeploymentRecords.FileName || _endpoint.Records.Local is not { Revision: > 0, Queue: [] })
+        select file;
 
     private WireBackupFile[] FindSettings(DeployedCluster cluster) =>
         [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];

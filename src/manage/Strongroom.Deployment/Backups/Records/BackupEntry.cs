@@ -93,7 +93,7 @@ public sealed record BackupEntry(
     /// <summary>The damage that the last check found in the store; null if there was none.</summary>
     public string? Damage { get; init; }
 
-    /// <summary>Whether it was made only because of new keys. Newer backups soon replace it.</summary>
+    /// <summary>Whether it was made only because of changes since the last backup. Newer backups soon replace it.</summary>
     public bool IsExtra { get; init; }
 
     /// <summary>Whether it was made by another deployment that shares the region's store.</summary>
@@ -115,6 +115,9 @@ public sealed record BackupEntry(
     public string? KmsFault { get; init; }
 
     public string Arn => Arns.Of(Region, Account, $"backup/{Backup}");
+
+    /// <summary>Whether a key may work in an older backup, but not in this one. This one must then not replace it.</summary>
+    public bool HasMoreUnusableKeysThan(BackupEntry older) => Position?.UnusableKeys > (older.Position?.UnusableKeys ?? 0);
 
     public bool BelongsTo(AwsCall call) => Account == call.Caller.AccountId && Region == call.Region;
 }

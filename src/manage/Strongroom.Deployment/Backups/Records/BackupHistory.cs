@@ -1,8 +1,6 @@
-using Strongroom.Deployment.Backups.Files;
-
 namespace Strongroom.Deployment.Backups.Records;
 
-/// <summary>The only place that decides which of a cluster's backups is newer.</summary>
+/// <summary>Orders the backups that this machine has made or found.</summary>
 public static class BackupHistory
 {
     /// <summary>
@@ -26,8 +24,13 @@ public static class BackupHistory
         backup.ClusterMade is { } made ? made == cluster.Created : backup.Created >= cluster.Created;
 
     // A deleted cluster may have reached a higher epoch than its successor. Dates come last, because clocks can be wrong.
-    private static bool IsOlder(ClusterEntry cluster, BackupEntry backup, BackupEntry other) =>
-        IsSinceCreation(cluster, backup) != IsSinceCreation(cluster, other) ? IsSinceCreation(cluster, other)
-        : backup.Position is { } one && other.Position is { } two && one != two ? BackupPosition.Order(one).CompareTo(BackupPosition.Order(two)) < 0
-        : backup.Created < other.Created;
+    private static bool IsOlder(ClusterEntry cluster, BackupEntry backup, BackupEntry other)
+    {
+        if (IsSinceCreation(cluster, backup) != IsSinceCreation(cluster, other))
+        {
+            return IsSinceCreation(cluster, other);
+        }
+
+        return backup.Position is null || other.Position is null ? backup.Created < other.Created : BackupOrder.IsNewer(other, backup);
+    }
 }

@@ -98,12 +98,11 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
             return [];
         }
 
-        var parts = new RestoredParts(layout, _clusters.Find(waiting), progress, time);
-        new SharedSettings(layout).PrepareRestoreOfKms();
-        await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
-
         // A trial stays a trial, even if another command finishes it.
         var isTrial = options.WithoutRegionStore || new BegunRestore(layout, waiting).Options?.Contains("--without-region-store") == true;
+        var parts = new RestoredParts(layout, _clusters.Find(waiting), progress, time) { IsTrial = isTrial };
+        new SharedSettings(layout).PrepareRestoreOfKms();
+        await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
         await parts.InstallStoresAsync(!isTrial, cancel);
         return parts.Missing;
     }
@@ -245,7 +244,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
     private async Task<IReadOnlyList<RefusalException>> CompleteAsync(DeployedCluster cluster, HsmRecord hsm, BackupFile backup, CancellationToken cancel)
     {
         var withKms = !options.WithoutKms;
-        var parts = new RestoredParts(layout, cluster, progress, time);
+        var parts = new RestoredParts(layout, cluster, progress, time) { IsTrial = options.WithoutRegionStore };
         new SharedSettings(layout).PrepareRestore(cluster.Cluster, isTrial: options.WithoutRegionStore || options.WithoutKms);
         _clusters.KeepTrust(cluster, (await _clusters.GetCertificatesAsync(cluster, cancel)).TrustAnchor);
         progress.Done($"{cluster.Cluster} is restored into {hsm.Hsm}, which will serve on {hsm.Address}");

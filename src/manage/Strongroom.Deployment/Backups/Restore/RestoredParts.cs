@@ -22,6 +22,9 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
 
     public List<RefusalException> Missing { get; } = [];
 
+    /// <summary>Whether the original cluster may still run.</summary>
+    public bool IsTrial { get; init; }
+
     /// <summary>Whether the KMS came without a server, so that admins must enrol the new one.</summary>
     public bool NeedsEnrolment { get; private set; }
 
@@ -61,7 +64,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         try
         {
             NeedsEnrolment = _kms.LacksServer;
-            if (_kms.Install(cluster, address ?? (replaced is null ? null : IPAddress.Parse(replaced.Address)), time) is var (endpoint, isWhereItWas))
+            if (_kms.Install(cluster, address ?? (replaced is null ? null : IPAddress.Parse(replaced.Address)), time, IsTrial) is var (endpoint, isWhereItWas))
             {
                 await new SupervisorControl(layout, time).StartAsync(cancel);
                 var addressNote = isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}";

@@ -83,6 +83,8 @@ public sealed partial class StoreAcceptance(
         {
             throw new RefusalException($"{first.Hsm} does not serve.", NextCommand.For(layout.Root, first) is { Length: > 0 } next ? next : null);
         }
+
+        await RestoredSettings.ApplyAsync(layout, cluster, time, cancel);
     }
 
     // Admins can always overrule a stop, so a missing backup only causes a warning. The machine keeps its database, and tries again.

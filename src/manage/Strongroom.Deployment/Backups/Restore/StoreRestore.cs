@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Hsms;
@@ -87,6 +88,7 @@ public sealed class StoreRestore(
             try
             {
                 Require(backup, needsKms, skipped);
+                WarnOfGaps(backup, [.. candidates.SkipWhile(other => other != backup).Where(other => other.Fault is null)]);
                 var later = candidates
                     .SkipWhile(other => other != backup)
                     .Where(other => other.Arrived - backup.Arrived > MaxDelay)
@@ -103,6 +105,28 @@ public sealed class StoreRestore(
             ? $"no backup{(Backup is null ? "" : $" {Backup}")}{(Cluster is null ? "" : $" of {Cluster}")}"
             : "no such backup that is whole";
         throw new RefusalException($"{settings.Store} has {sought}.", "`strongroom backup list` shows its backups. It takes the same options for the store.");
+    }
+
+    private void WarnOfGaps(ListedBackup chosen, ListedBackup[] older)
+    {
+        if (chosen.Entry is not { } entry)
+        {
+            return;
+        }
+
+        if (Array.Find(older, other => BackupOrder.HasMoreThan(other.Entry!, entry)) is { } overlapping)
+        {
+            progress.Warning(
+                $"{overlapping.Id} has commits that {chosen.Id} lacks. If a key or user is missing afterwards, look for it there: docs/operate/repair.md."
+            );
+        }
+
+        if (entry.Position is { UnusableKeys: > 0 } position)
+        {
+            var better = Array.Find(older, other => other.Entry!.HasKms == entry.HasKms && entry.HasMoreUnusableKeysThan(other.Entry));
+            var advice = better is null ? "" : $" They may work in an older backup. To restore it, use an empty --dir, and add --backup {better.Id}.";
+            progress.Warning($"The HSM could not decrypt {position.UnusableKeys} of the keys in {chosen.Id}.{advice}");
+        }
     }
 
     private void Require(ListedBackup backup, bool needsKms, string[] skipped)

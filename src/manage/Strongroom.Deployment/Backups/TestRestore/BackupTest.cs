@@ -1,5 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Restore;
@@ -144,6 +146,12 @@ public sealed class BackupTest(
         try
         {
             await control.BackupAsync(file, backup.HasKms ? _restoredKms.Store : "", [], cancel);
+            var unusable = await ClusterBackup.CountUnusableKeysAsync(control, cancel);
+            if (unusable > 0)
+            {
+                throw new RefusalException($"The temporary HSM can't decrypt {unusable} of the backup's keys.", BackupFindings.ToRepairKeys);
+            }
+
             progress.Done("the temporary HSM has opened every key");
         }
         catch (HsmRefusedException refused)

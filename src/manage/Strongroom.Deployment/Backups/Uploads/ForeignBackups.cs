@@ -21,14 +21,18 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
 
     public bool IsSilent(DateTimeOffset now) => now - Newest.Created > SilentAfter;
 
-    /// <summary>Whether a backup is the newest, or the newest with the KMS, and no stored backup of this deployment replaces it.</summary>
+    /// <summary>Whether a backup is the newest, or the newest with the KMS and only usable keys, and no stored backup of this deployment replaces it.</summary>
     public bool IsLastWayBack(BackupEntry backup, ApiRecord record, RegionFiles regions) =>
-        (backup == Backups.LastOrDefault(IsReady) || backup == Backups.LastOrDefault(other => IsReady(other) && other.HasKms != false))
+        (
+            backup == Backups.LastOrDefault(IsReady)
+            || backup == Backups.LastOrDefault(other => IsReady(other) && other.HasKms != false && other.Position is not { UnusableKeys: > 0 })
+        )
         && !record.Backups.Any(own =>
             own is { IsForeign: false, State: BackupState.Ready, IsMissing: false, IsDeleted: false, Damage: null }
             && own.Content == backup.Content
             && own.Created > backup.Created
             && (own.HasKms == true || backup.HasKms == false)
+            && !own.HasMoreUnusableKeysThan(backup)
             && regions.StoreOf(own) is not null
             && !regions.IsWaiting(own)
         );

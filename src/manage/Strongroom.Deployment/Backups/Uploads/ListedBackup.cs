@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 
@@ -44,7 +43,7 @@ public sealed class ListedBackup
     /// <summary>The versions of its file that have the right size, the oldest first.</summary>
     internal StoredFile[] Files { get; }
 
-    /// <summary>Returns the backups of a store, by cluster and then the newest first. Epoch and sequences decide. Dates only order equal states.</summary>
+    /// <summary>Returns the backups of a store, by cluster and then in the <see cref="BackupOrder"/>.</summary>
     /// <exception cref="DeploymentException">The store can't be read.</exception>
     public static async Task<ListedBackup[]> ListAsync(RegionRecord settings, CancellationToken cancel)
     {
@@ -85,10 +84,11 @@ public sealed class ListedBackup
         return
         [
             .. listed
-                .OrderBy(backup => backup.Entry is null)
-                .ThenBy(backup => backup.Entry?.Content, StringComparer.Ordinal)
-                .ThenByDescending(backup => BackupPosition.Order(backup.Entry?.Position))
-                .ThenByDescending(backup => backup.Entry?.Created),
+                .Where(backup => backup.Entry is not null)
+                .GroupBy(backup => backup.Entry!.Content)
+                .OrderBy(cluster => cluster.Key, StringComparer.Ordinal)
+                .SelectMany(cluster => BackupOrder.NewestFirst(cluster, backup => backup.Entry!)),
+            .. listed.Where(backup => backup.Entry is null),
         ];
     }
 

@@ -131,7 +131,11 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         var last = new HashSet<ListedBackup>();
         foreach (var backup in listed.Where(backup => backup.Fault is null))
         {
-            var isReplaced = last.Any(newer => newer.Entry!.Content == backup.Entry!.Content && (newer.Entry.HasKms == true || backup.Entry.HasKms == false));
+            var isReplaced = last.Any(newer =>
+                newer.Entry!.Content == backup.Entry!.Content
+                && (newer.Entry.HasKms == true || backup.Entry.HasKms == false)
+                && !newer.Entry.HasMoreUnusableKeysThan(backup.Entry)
+            );
             if (
                 !isReplaced
                 && await store.HashAsync(backup.Files[0].Name, backup.Files[0].Version, Stream.Null, cancel) is var hash

@@ -130,6 +130,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
             .Any(newer =>
                 newer is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null }
                 && (files.StoreOf(newer) is null || (files.IsWaiting(newer) ? files.IsWaiting(backup) : IsReadBack(newer)))
+                && !newer.HasMoreUnusableKeysThan(backup)
                 && (newer.HasKms == true || !(backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content))))
             );
 

@@ -29,17 +29,17 @@ internal sealed class BackupSteps(
     // The KMS may have been unreadable only for a moment, for example while it started.
     private static readonly TimeSpan RetryKmsAfter = TimeSpan.FromMinutes(1);
 
-    // With this pause and a count every minute, a new key is in the store within 15 minutes.
+    // With this pause and a check every minute, a change is in the store within 15 minutes.
     private static readonly TimeSpan ExtraAfter = TimeSpan.FromMinutes(10),
-        CountEvery = TimeSpan.FromMinutes(1);
+        CheckEvery = TimeSpan.FromMinutes(1);
 
     // A store that damages every backup must not be filled with new ones.
     private static readonly TimeSpan ReplaceDamagedAfter = TimeSpan.FromHours(1);
 
     private readonly BackupExpiry _expiry = new(records, files, regions, time, passed, log);
 
-    // When the new keys of each cluster were last counted.
-    private readonly ConcurrentDictionary<string, long> _counted = new(StringComparer.Ordinal);
+    // When each cluster was last checked for changes.
+    private readonly ConcurrentDictionary<string, long> _checked = new(StringComparer.Ordinal);
 
     // The backups that this process is writing. If the record lists another backup as being written, that backup was interrupted.
     private readonly HashSet<string> _writing = new(StringComparer.Ordinal);
@@ -65,12 +65,12 @@ internal sealed class BackupSteps(
                     || MayHaveLostKms(cluster, last)
         );
 
-    /// <summary>Returns the step that makes an extra backup if the cluster has new keys. Returns null if it is too early, or if backups stay in DIR.</summary>
+    /// <summary>Returns the step that makes an extra backup if the cluster has changed. Returns null if it is too early, or if backups stay in DIR.</summary>
     public Func<CancellationToken, Task>? NextExtra(ClusterEntry cluster)
     {
         if (
             cluster is not { IsDeployed: true, Stage: ClusterStage.Active }
-            || (_counted.TryGetValue(cluster.Cluster, out var counted) && time.GetElapsedTime(counted) < CountEvery)
+            || (_checked.TryGetValue(cluster.Cluster, out var lastCheck) && time.GetElapsedTime(lastCheck) < CheckEvery)
             || records.Current.LastBackupOf(cluster) is not { } last
             || !IsPast(last.Created, ExtraAfter)
             || files.StoreOf(last) is null
@@ -82,11 +82,11 @@ internal sealed class BackupSteps(
 
         return async cancel =>
         {
-            _counted[cluster.Cluster] = time.GetTimestamp();
+            _checked[cluster.Cluster] = time.GetTimestamp();
             var whole = records
                 .Current.BackupsOf(cluster)
                 .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null });
-            await (whole is null || await files.CountNewKeysAsync(whole, cancel) > 0 ? MakeAsync(cluster, cancel, isExtra: true) : Task.CompletedTask);
+            await (whole is null || await files.LacksChangesAsync(whole, cancel) ? MakeAsync(cluster, cancel, isExtra: true) : Task.CompletedTask);
         };
     }
 

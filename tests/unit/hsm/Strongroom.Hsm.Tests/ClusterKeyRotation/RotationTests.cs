@@ -30,7 +30,7 @@ public sealed class RotationTests
         ObjectHandle key = await hsm.AesAsync(alice, AttributeType.Token.Is(true), AttributeType.Encrypt.Is(true));
         ObjectHandle sessionKey = await hsm.AesAsync(alice, AttributeType.Encrypt.Is(true));
         byte[] ciphertext = Encrypt(hsm, alice, key);
-        Replica exported = hsm.Module.Replicas.SendKey(admin.Caller, key).Value;
+        Replica exported = (await hsm.Module.Replicas.SendKeyAsync(admin.Caller, key, Cancel)).Value;
         using ClusterKeys stolen = CopyFirstKey(hsm);
 
         await hsm.Module.Rotation.ScheduleAsync(admin.Caller, 365, Cancel);

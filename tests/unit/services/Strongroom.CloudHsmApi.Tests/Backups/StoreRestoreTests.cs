@@ -71,6 +71,39 @@ public sealed class StoreRestoreTests : IProgress<ProgressReport>
         );
     }
 
+    // The first backup is at epoch 2, sequence 11, and sequence 5 of the KMS.
+    [Theory]
+    [InlineData(2ul, 10ul, 7ul, 1, true, true)]
+    [InlineData(2ul, 10ul, 7ul, -1, true, true)] // a clock is behind
+    [InlineData(2ul, 10ul, 7ul, -600, false, true)] // of an earlier KMS
+    [InlineData(2ul, 10ul, 5ul, 1, false, false)]
+    [InlineData(1ul, 99ul, 99ul, 1, false, false)]
+    [InlineData(2ul, 12ul, 5ul, -600, true, false)]
+    public async Task Newer_KMS_decides_when_backups_overlap(ulong epoch, ulong sequence, ulong ofKms, int minutesLater, bool isChosen, bool warns)
+    {
+        using var lost = new BackupWorld();
+        await lost.SetStoreAsync("store");
+        var first = lost.Make(change: backup => backup with { Position = new(2, 11, 5) });
+        var second = lost.Make(change: backup =>
+            backup with
+            {
+                Position = new(epoch, sequence, ofKms),
+                Hsm = "hsm-bbbbbbbbbbb",
+                Created = backup.Created.AddMinutes(minutesLater),
+            }
+        );
+        await lost.SettleAsync();
+
+        var store = new RegionRecord(RegionRecord.CurrentFormat, lost.PathOf("store"));
+        await new StoreRestore(lost.Layout, store, null, new(null, null, false, false, false), this, lost.Clock).RunAsync(
+            null,
+            TestContext.Current.CancellationToken
+        );
+
+        Assert.Contains($"from {(isChosen ? second : first)} into", _reported, StringComparison.Ordinal);
+        Assert.Equal(warns, _reported.Contains("has commits that", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Failed_restore_leaves_no_root_key()
     {

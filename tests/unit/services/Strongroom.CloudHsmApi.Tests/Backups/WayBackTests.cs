@@ -207,15 +207,15 @@ public sealed class WayBackTests : IDisposable
     }
 
     [Theory]
-    [InlineData(null, 5ul, 0)]
-    [InlineData("xx-central-1", 0ul, 0)]
-    [InlineData("xx-central-1", 5ul, 6)]
-    public async Task New_keys_cause_a_backup_within_15_minutes_and_the_extra_backups_stay_bounded(string? store, ulong keys, int extras)
+    [InlineData(null, true, 0)]
+    [InlineData("xx-central-1", false, 0)]
+    [InlineData("xx-central-1", true, 6)]
+    public async Task Changes_cause_a_backup_within_15_minutes_and_the_extra_backups_stay_bounded(string? store, bool hasChanges, int extras)
     {
         using var world = new ApiWorld();
         await world.ActiveClusterAsync();
         await world.SettleAsync();
-        (world.Fleet.Store, world.Fleet.NewKeys) = (store, keys);
+        (world.Fleet.Store, world.Fleet.HasChanges) = (store, hasChanges);
         var regular = world.Fleet.Files.ToArray();
         for (var quarter = 0; quarter < 12; quarter++)
         {
@@ -227,6 +227,22 @@ public sealed class WayBackTests : IDisposable
 
         Assert.Equal(extras, world.Fleet.Files.Except(regular).Count());
         Assert.Subset(world.Fleet.Files, regular.ToHashSet());
+    }
+
+    [Theory]
+    [InlineData(0ul, 0ul, false)]
+    [InlineData(0ul, 1ul, true)]
+    [InlineData(1ul, 1ul, false)]
+    [InlineData(1ul, 0ul, false)]
+    public async Task Backup_with_unusable_keys_is_reported_and_replaces_no_better_one(ulong before, ulong after, bool isKept)
+    {
+        var older = _world.Make(change: backup => backup with { Position = new(1, 1, 1) { UnusableKeys = before } });
+        await _world.SettleAsync(100 * Day);
+        _world.Put(position: new(1, 2, 2) { UnusableKeys = after });
+        await _world.SettleAsync();
+
+        Assert.Equal(isKept, Ready().Contains(older));
+        Assert.Equal(after > 0, _world.Status.Problems.Any(problem => problem is { Kind: BackupProblemKind.UnusableKeys, IsFault: true }));
     }
 
     private string[] Ready() => [.. _world.Records.Current.Backups.Where(backup => backup.State == BackupState.Ready).Select(backup => backup.Backup)];

@@ -69,7 +69,7 @@ public sealed class EpochTests : IAsyncLifetime
             ).Result
         );
 
-        Assert.True((await BackUpAsync("good")).KmsRecords > 0);
+        Assert.Equal(0ul, await CountUnusableInBackupAsync("good"));
 
         // The old records, restored with their anchor, still contain the key, but nothing can decrypt it.
         await _world.RestartAsync(() =>
@@ -91,16 +91,19 @@ public sealed class EpochTests : IAsyncLifetime
         Assert.False((await _world.Kms.LookAsync(TestContext.Current.CancellationToken)).IsServing);
         Assert.Equal("kms-test", (await EpochsAsync())[0].WaitsFor);
 
-        // A backup with such keys is not verified. Keys that are scheduled for deletion do not count.
-        Assert.Contains("3 of the KMS's keys", (await Assert.ThrowsAsync<HsmRefusedException>(() => BackUpAsync("bad"))).Cause, StringComparison.Ordinal);
-        Assert.False(File.Exists(_folder.File("bad")));
+        // Such keys don't prevent a backup. Keys that are scheduled for deletion do not count.
+        Assert.Equal(3ul, await CountUnusableInBackupAsync("three"));
         Assert.Equal("OK", (await _world.CallAsync("ScheduleKeyDeletion", new JsonObject { ["KeyId"] = signer })).Result);
-        Assert.Contains("2 of the KMS's keys", (await Assert.ThrowsAsync<HsmRefusedException>(() => BackUpAsync("bad"))).Cause, StringComparison.Ordinal);
+        Assert.Equal(2ul, await CountUnusableInBackupAsync("two"));
 
-        async Task<Wire.BackupWithKmsReply> BackUpAsync(string name)
+        async Task<ulong> CountUnusableInBackupAsync(string name)
         {
             await using var control = new ControlClient(Path.Combine(_world.Hsm.State, "control.sock"));
-            return await control.BackupAsync(_folder.File(name), Path.Combine(records, "kms.db"), [], TestContext.Current.CancellationToken);
+            var made = await control.BackupAsync(_folder.File(name), Path.Combine(records, "kms.db"), [], TestContext.Current.CancellationToken);
+            Assert.True(made.KmsRecords > 0 && File.Exists(_folder.File(name)));
+            return (await control.DescribeAsync(TestContext.Current.CancellationToken))
+                .Counters.Single(counter => counter.Name == "strongroom_backup_unusable_keys")
+                .Value;
         }
     }
 

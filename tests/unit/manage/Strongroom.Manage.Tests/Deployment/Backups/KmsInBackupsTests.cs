@@ -157,6 +157,20 @@ public sealed class KmsInBackupsTests : IDisposable
         Assert.Empty(new EndpointFiles(Layout).Records.Read().Folders);
     }
 
+    [Theory]
+    [InlineData(false, "0.0.0.0")]
+    [InlineData(true, "127.0.0.77")]
+    public void Trial_does_not_take_the_address_of_the_original_endpoint(bool isTrial, string expected)
+    {
+        Assert.True(Kms.TryReserve(Cluster));
+        CreateKms(Kms.Arrival, Cluster.Cluster);
+        var restored = new EndpointFiles(Layout.RestoredKms);
+        Directory.CreateDirectory(restored.Folder);
+        restored.Write(new(EndpointRecord.CurrentFormat, "0.0.0.0", 22260, EndpointRecord.DefaultRegion, PlainHttp: false));
+
+        Assert.Equal(expected, Kms.Install(Cluster, System.Net.IPAddress.Parse("127.0.0.77"), TimeProvider.System, isTrial)?.Endpoint.Address);
+    }
+
     public void Dispose() => _folder.Dispose();
 
     private static void CreateKms(string root, string cluster) =>

@@ -1,0 +1,43 @@
+using System.Text;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Users;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>
+/// Names a user or key for the admins who approve its copy. The fingerprint covers the record and the key's material, so an approval is not valid for
+/// a record that was changed in the other cluster afterwards.
+/// </summary>
+internal sealed class ReplicaNames(UserTable users, LastingKeys keys)
+{
+    private const int MaxLabelLength = 64,
+        FingerprintLength = 16;
+
+    public string Of(UserRecord user) => $"the {RoleNames.Of(user.Role)} {user.Name} (fingerprint {Fingerprint(user.WriteWithoutLogins(), [])})";
+
+    /// <param name="components">The encoded secret of the key. Empty if the object has none.</param>
+    public string Of(HsmObject item, ReadOnlySpan<byte> components)
+    {
+        // The owner chooses the label. A line feed in it would add an act to the request.
+        string label = string.Concat(
+            Encoding
+                .UTF8.GetString(item.Attributes.Get(AttributeType.Label))
+                .Take(MaxLabelLength)
+                .Select(letter => letter is >= ' ' and <= '~' and not '"' ? letter : '?')
+        );
+        string kind = item.Has(ObjectFlags.Trusted) ? "trusted key" : "key";
+        string fingerprint = Fingerprint(ObjectRecord.Write(item with { Sealed = null }), components);
+        return $"the {kind} 0x{item.Handle.Value:x16} \"{label}\" of {users.Find(item.Owner)?.Name ?? "a deleted user"} (fingerprint {fingerprint})";
+    }
+
+    // Requests can be listed without a login. A plain hash would let anybody test guesses of a short secret.
+    private string Fingerprint(ReadOnlySpan<byte> record, ReadOnlySpan<byte> secret)
+    {
+        using SecretBuffer shared = keys.Open(LastingKeys.Replica);
+        using SecretBuffer key = SecretBuffer.Allocate(HmacSha256.Size);
+        HmacSha256.Compute(shared.Span, "replica fingerprint"u8, key.Span);
+        Span<byte> code = stackalloc byte[HmacSha256.Size];
+        HmacSha256.Compute(key.Span, record, code, secret);
+        return Convert.ToHexStringLower(code[..FingerprintLength]);
+    }
+}

@@ -1,0 +1,92 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Kms;
+using Strongroom.Kms.Maintenance;
+
+namespace Strongroom.Deployment.Backups.Checks;
+
+/// <summary>The only place that decides whether a backup lacks a change that a restore needs: in the cluster, in its KMS, or in the servers' files.</summary>
+/// <param name="Exists">Also true if such a change can't be ruled out, as after a restart. One more backup ends that.</param>
+/// <param name="Keys">How many keys were created or changed after the backup.</param>
+internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
+{
+    /// <param name="began">When the backup began.</param>
+    /// <param name="within">How long to wait for the HSMs and the KMS.</param>
+    public static async Task<BackupGap> FindAsync(
+        Layout layout,
+        string cluster,
+        BackupPosition backup,
+        DateTimeOffset began,
+        TimeSpan within,
+        CancellationToken cancel
+    )
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(within);
+        var ofKms = OrDefaultAsync(OfKmsAsync);
+        var hsms = await Task.WhenAll(
+            DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster).Select(hsm => OrDefaultAsync(() => OfHsmAsync(hsm)))
+        );
+        var kms = await ofKms;
+        return new(kms.Exists || hsms.Any(hsm => hsm.Exists), kms.Keys + hsms.DefaultIfEmpty().Max(hsm => hsm.Keys));
+
+        // HSMs before release 0.10 report only their keys.
+        async Task<BackupGap> OfHsmAsync(HsmRecord record)
+        {
+            await using var control = new ControlClient(layout.ControlSocket(record.Id));
+            var keys = await control.CountNewKeysAsync(backup.Sequence, deadline.Token);
+            var hsm = await control.DescribeAsync(deadline.Token);
+            var isChanged =
+                hsm.Epoch == backup.Epoch && hsm.Counters.Any(counter => counter.Name == "strongroom_last_change" && counter.Value > backup.Sequence);
+            return new(keys > 0 || isChanged || hsm.Epoch > backup.Epoch, keys);
+        }
+
+        async Task<BackupGap> OfKmsAsync()
+        {
+            var files = new KmsFiles(layout);
+            if (files.Read()?.Cluster != cluster)
+            {
+                return default;
+            }
+
+            var report = await OrDefaultAsync(() =>
+                MaintenanceSocket.AskAsync(layout.KmsSocket, new() { CountKeysAfter = backup.KmsSequence }, deadline.Token)
+            );
+
+            // The KMS writes its anchor at each commit. So the anchor's date shows a change if there are no sequences to compare.
+            var isChanged = report?.LastChange is { } last && backup.KmsSequence is { } copied ? last > copied : IsWrittenSince(files.Anchor, began);
+            return new(isChanged || new KmsInBackups(layout).FindSettingFiles().Any(file => IsWrittenSince(file, began)), report?.NewKeys ?? 0);
+        }
+
+        // The schedule asks again a minute later, and `status` names the server that does not answer.
+        async Task<T?> OrDefaultAsync<T>(Func<Task<T>> ask)
+        {
+            try
+            {
+                return await ask();
+            }
+            catch (Exception silent)
+                when (silent
+                        is HsmRefusedException
+                            or HsmUnreachableException
+                            or DeploymentException
+                            or OperationCanceledException
+                            or IOException
+                            or UnauthorizedAccessException
+                            or Aws.Identities.IdentityException
+                    && !cancel.IsCancellationRequested
+                )
+            {
+                return default;
+            }
+        }
+    }
+
+    // A date in the future comes from a wrong clock, and would cause endless backups.
+    private static bool IsWrittenSince(string file, DateTimeOffset since)
+    {
+        var written = File.GetLastWriteTimeUtc(file);
+        return written >= since && written <= TimeProvider.System.GetUtcNow();
+    }
+}

@@ -1,0 +1,44 @@
+using System.Text.Json;
+using Strongroom.Kms.Kmip;
+using Strongroom.Store.Commits;
+using Strongroom.Store.Heads;
+
+namespace Strongroom.Kms.Records;
+
+/// <summary>Finds the newest commit that a restore needs. That is every commit, unless it only records when a key or a certificate was used.</summary>
+internal sealed class LastChange
+{
+    // The KMIP clients by path, without the times of use. Only the thread that applies commits uses this.
+    private readonly Dictionary<string, string> _clients = new(StringComparer.Ordinal);
+
+    /// <summary>After a start it is the sequence of the store's head, because deletions leave no record.</summary>
+    public ulong Sequence { get; private set; }
+
+    public void Follow(IReadOnlyList<RecordChange> changes, HeadPosition position)
+    {
+        foreach (var change in changes)
+        {
+            var isUse = change.Prepared is LastUse;
+            _clients.Remove(change.Path, out var before);
+            if (change.Prepared is KmipClient client)
+            {
+                _clients[change.Path] = WithoutUses(client);
+                isUse = before == _clients[change.Path];
+            }
+
+            if (!isUse)
+            {
+                Sequence = position.Sequence;
+            }
+        }
+    }
+
+    private static string WithoutUses(KmipClient client) =>
+        JsonSerializer.Serialize(
+            client with
+            {
+                Certificates = Array.ConvertAll(client.Certificates, one => one with { LastUsed = null }),
+            },
+            RecordJson.Default.KmipClient
+        );
+}
