@@ -15,7 +15,10 @@ internal sealed class SideBackup(Layout layout, DeployedCluster cluster)
     public async Task<string> WriteAsync(StorePair side, string name, CancellationToken cancel)
     {
         var state = await SideComparison.FingerprintAsync(side, cancel);
-        var file = Path.Combine(layout.Backups, string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-fork-{name}-{state:x8}.backup"));
+        var file = Path.Combine(
+            layout.Backups,
+            string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}{BackupFile.ForkInfix}{name}-{state:x8}.backup")
+        );
         if (!File.Exists(file))
         {
             var clusters = new ClusterControl(layout);

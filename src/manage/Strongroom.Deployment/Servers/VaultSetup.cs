@@ -77,8 +77,15 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         );
 
     /// <summary>Adds a secret. Its data key is generated when a program reads it for the first time.</summary>
-    public void AddSecret(string mount, string id, string kmsKey) =>
+    public void AddSecret(string mount, string id, string kmsKey)
+    {
+        if (mount == VaultSecret.RetiredMount)
+        {
+            throw new RefusalException($"The mount {mount} is for secrets that no data needs, so their KMS keys can be deleted.", "Choose another --mount.");
+        }
+
         Change(all => Add(all, new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow(), Records.Machine)));
+    }
 
     /// <summary>Gives a secret another path. Its data key stays the same.</summary>
     /// <param name="machine">Chooses among several secrets at the path. Null: the only one, or else this machine's.</param>

@@ -58,10 +58,13 @@ internal static class BackupCommand
         };
         var isJson = parsed.GetValue(CommandLineOptions.Json);
         var (made, maker) = await new ManualBackups(layout).MakeAsync(cluster, options, isJson ? null : Screen.Progress, TimeProvider.System, cancel);
+
+        // A script must not delete an earlier backup that can still restore these keys.
+        var code = made.UnusableKeys > 0 ? 1 : 0;
         if (isJson)
         {
             Screen.Line(JsonSerializer.Serialize(made, PrintedJson.Default.BackupDescription));
-            return 0;
+            return code;
         }
 
         if (region is null)
@@ -75,7 +78,7 @@ internal static class BackupCommand
             Screen.Command($"aws cloudhsmv2 describe-backups --region {region}");
         }
 
-        return 0;
+        return code;
     }
 
     // Shows how to try a restore on this machine.

@@ -25,10 +25,10 @@ internal static class ReplicateCommands
     };
     private static readonly Option<string?> Approval = ApprovalFile.Named("--approval", "sending");
 
-    // A token is valid only in the login that created it, and the command logs in to the destination itself. Scripts may still pass the option.
+    // A token is valid only in the login that created it, and the command logs in to the destination itself.
     private static readonly Option<string?> DestinationApproval = new("--destination-approval")
     {
-        Description = "ignored: if the destination has a quorum, its admins approve a request",
+        Description = "refused: if the destination has a quorum, its admins approve a request",
         HelpName = "PATH",
     };
 
@@ -63,6 +63,13 @@ internal static class ReplicateCommands
 
     private static async Task<JsonNode> CopyAsync(Call call, ClusterLink source, SendReplicaRequest wanted, Func<ClusterLink, ulong, Task<JsonObject>> answer)
     {
+        if (call.Get(DestinationApproval) is not null)
+        {
+            throw new CommandRefusedException(
+                "--destination-approval can't work, because a token is valid only in the login that created it. Repeat the command without it. The destination then opens a request for its admins."
+            );
+        }
+
         var path = call.Need(Destination);
         var other = new CommandShell(call.Prompt, call.Shell.Output, name =>
             name == CliConfiguration.Variable ? path : call.Shell.Variable(OfDestination + name) ?? call.Shell.Variable(name)

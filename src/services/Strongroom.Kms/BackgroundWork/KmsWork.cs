@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
 using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.Databases;
 using Strongroom.Kms.Deletion;
 using Strongroom.Kms.ImportAndRotation;
 using Strongroom.Kms.Kmip;
@@ -141,6 +142,16 @@ internal sealed class KmsWork(
 
     private async Task EndAsync(KeyRecord key, CancellationToken cancel)
     {
+        if (NeededKeys.IsEndingTooEarly(state, key) && !KeyDeletion.IsOver(key, passed))
+        {
+            await events.RunAsync("CancelKeyDeletion", key, async () =>
+            {
+                await ends.CancelAsync(key, cancel);
+                return [];
+            });
+            return;
+        }
+
         await ends.TellAsync(key, cancel);
         if (KeyDeletion.IsOver(key, passed))
         {

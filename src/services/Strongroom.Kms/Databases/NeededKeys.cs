@@ -16,6 +16,10 @@ internal sealed class NeededKeys(MissingObjects missing)
         }
     }
 
+    /// <summary>Whether a key that has encrypted a secret is pending deletion. Servers before 0.10.0 have accepted that.</summary>
+    public static bool IsEndingTooEarly(KmsState state, KeyRecord key) =>
+        key.DeletionWait is not null && SecretKeyUse.In(state.Deployment.Records).Any(use => use.Secret.Ciphertext is not null && use.Keys.Contains(key.Name));
+
     private static bool Destroys(KeyRecord before, KeyRecord after)
     {
         var isScheduled = before.DeletionWait is null && after.DeletionWait is not null;

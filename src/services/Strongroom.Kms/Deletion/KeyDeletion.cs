@@ -76,9 +76,16 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
             throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist");
         }
 
-        if (IsLast(key, kmsState))
+        await CancelAsync(key, call.RequestId, kmsState, changes, fleet, cancel);
+        return new JsonObject { ["KeyId"] = key.Arn };
+    }
+
+    /// <summary>Cancels a deletion, first in the HSMs. As in AWS, the key is disabled afterwards.</summary>
+    public static async Task CancelAsync(KeyRecord key, string request, KmsState state, KeyChange changes, KeyFleet fleet, CancellationToken cancel)
+    {
+        if (IsLast(key, state))
         {
-            await fleet.SetEndAsync(call.RequestId, key.Id, 0, key.Decisions + 1, cancel);
+            await fleet.SetEndAsync(request, key.Id, 0, key.Decisions + 1, cancel);
         }
 
         await changes.ChangeAsync(
@@ -87,7 +94,6 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
             old => old.DeletionWait is null ? old : old with { Decisions = old.Decisions + 1, DeletionWait = null, Deletion = null, IsDisabled = true },
             cancel
         );
-        return new JsonObject { ["KeyId"] = key.Arn };
     }
 
     /// <summary>Whether a key's waiting period is over. Then its deletion can no longer be cancelled.</summary>

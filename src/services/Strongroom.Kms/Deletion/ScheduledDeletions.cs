@@ -25,6 +25,8 @@ internal sealed class ScheduledDeletions(KmsState state, KeyChange changes, KeyF
         }
     }
 
+    public Task CancelAsync(KeyRecord key, CancellationToken cancel) => KeyDeletion.CancelAsync(key, Guid.NewGuid().ToString(), state, changes, fleet, cancel);
+
     /// <summary>Compares the HSMs' knowledge with the records once an hour, and corrects it.</summary>
     /// <param name="isAsked">Whether to compare now, even if the hour is not over.</param>
     public async Task CompareAsync(bool isAsked, CancellationToken cancel)

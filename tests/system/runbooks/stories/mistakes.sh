@@ -28,7 +28,9 @@ BACKUP=$backup block 1 2
 shows 'Admins approve this in the source cluster'
 shows 'Admins approve this in the destination cluster'
 keys_work
-(on rescue && approved cloudhsm-cli key replicate --filter attr.label=forked --destination-config production/client/strongroom-pkcs11.json --destination-approval unused)
+replicate=(cloudhsm-cli key replicate --filter attr.label=forked --destination-config production/client/strongroom-pkcs11.json)
+(on rescue && refused 'Repeat the command without it' "${replicate[@]}" --destination-approval token)
+(on rescue && approved "${replicate[@]}")
 as web key list | grep '"forked"'
 block 3
 

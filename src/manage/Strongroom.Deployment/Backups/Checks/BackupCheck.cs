@@ -274,7 +274,7 @@ public sealed class BackupCheck
         [
             .. from file in Directory.Exists(_layout.Backups) ? Directory.GetFiles(_layout.Backups, "*.backup") : []
             let backup = BackupFile.ReadOrNull(file)
-            where backup?.Cluster == _cluster.Cluster
+            where backup?.Cluster == _cluster.Cluster && !Path.GetFileName(file).Contains(BackupFile.ForkInfix, StringComparison.Ordinal)
             select (file, backup),
         ];
 }

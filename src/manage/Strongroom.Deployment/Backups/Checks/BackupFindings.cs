@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Backups.Checks;
 public static class BackupFindings
 {
     internal const string ToRepairKeys =
-        "`strongroom logs` names the unusable keys. To keep them, restore a backup in which they work. Otherwise, delete them or schedule their deletion.";
+        "`strongroom logs` names the unusable keys. To keep them, take them from a backup in which they work: docs/operate/repair.md. Otherwise, delete them or schedule their deletion.";
 
     public static IEnumerable<DoctorFinding> Of(string directory, IEnumerable<BackupStatus> backups) =>
         backups.SelectMany(status =>

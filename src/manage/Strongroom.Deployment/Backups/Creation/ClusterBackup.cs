@@ -39,9 +39,8 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
 
         return await backup with
         {
-
             Proof = await FindProofAsync(control, file, cancel),
-        
+
             UnusableKeys = await CountUnusableKeysAsync(control, cancel),
         };
     }
@@ -60,7 +59,6 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
                 // One late answer of a busy HSM must not fail a finished backup.
             }
         }
-
     }
 
     private Task<BackupDescription> WriteBackupAsync(ControlClient control, DeployedCluster cluster, string file, bool withKms, CancellationToken cancel) =>

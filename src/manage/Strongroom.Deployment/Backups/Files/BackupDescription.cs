@@ -13,11 +13,9 @@ public sealed record BackupDescription(string Cluster, string File, ulong Bytes,
     /// <summary>The sequence number of the newest commit of the KMS in the backup. Null without the KMS, and for HSMs of release 0.1.</summary>
     public ulong? KmsSequence { get; init; }
 
-
     /// <inheritdoc cref="BackupPosition.Proof"/>
     internal string? Proof { get; init; }
 
-    
     /// <inheritdoc cref="BackupPosition.UnusableKeys"/>
     public ulong UnusableKeys { get; init; }
 

@@ -13,6 +13,9 @@ namespace Strongroom.Deployment.Backups.Files;
 /// <param name="RootOfTrust">The root of trust that opens the backup: file or passphrase.</param>
 public sealed record BackupFile(string Cluster, string Hsm, string Mode, string RootOfTrust)
 {
+    /// <summary>Marks the name of a backup that has one side of a fork. It says nothing about how well the cluster is backed up.</summary>
+    internal const string ForkInfix = "-fork-";
+
     internal const string WithKms = "3";
     private const int MaxLineLength = 256;
 

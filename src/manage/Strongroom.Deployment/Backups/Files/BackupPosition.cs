@@ -21,12 +21,7 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     public string? Proof { get; init; }
 
     /// <returns>Null if no command of this deployment has made the backup.</returns>
-    public static BackupPosition? Find(Layout layout, string backup)
-    {
-        var file = FileFor(layout, backup);
-        var position = Read(file);
-        return position is not null && File.Exists(file + ".proof") ? position with { Proof = File.ReadAllText(file + ".proof") } : position;
-    }
+    public static BackupPosition? Find(Layout layout, string backup) => Read(FileFor(layout, backup));
 
     /// <returns>Null if the file is missing or damaged.</returns>
     internal static BackupPosition? Read(string file) =>
@@ -37,6 +32,7 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
             ? new(epoch, sequence, ulong.TryParse(rest.FirstOrDefault(), CultureInfo.InvariantCulture, out var ofKms) ? ofKms : null)
             {
                 UnusableKeys = ulong.TryParse(rest.ElementAtOrDefault(1), CultureInfo.InvariantCulture, out var unusable) ? unusable : 0,
+                Proof = rest.ElementAtOrDefault(2),
             }
             : null;
 
@@ -44,16 +40,12 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     {
         var file = FileFor(layout, backup);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
-        if (Proof is not null)
-        {
-            PrivateFile.Write(file + ".proof", Proof);
-        }
 
         Write(file);
     }
 
     internal void Write(string file) =>
-        PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence} {KmsSequence} {UnusableKeys}\n"));
+        PrivateFile.Write(file, string.Create(CultureInfo.InvariantCulture, $"{Epoch} {Sequence} {KmsSequence} {UnusableKeys} {Proof}\n"));
 
     private static string FileFor(Layout layout, string backup) => Path.Combine(layout.Root, "backup-positions", BackupFingerprint.Of(backup));
 }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 
@@ -24,7 +25,9 @@ internal static class ReadBack
         {
             var card = StoredBackupCard.Parse(text, backup.Backup);
             card.OpenRootKey(regionKey);
-            return hash == (card.Backup.Sha256 ?? hash) && card.Backup.Position == backup.Position ? null : "its card describes other content";
+            return hash == (card.Backup.Sha256 ?? hash) && BackupPosition.Order(card.Backup.Position) == BackupPosition.Order(backup.Position)
+                ? null
+                : "its card describes other content";
         }
         catch (IOException damaged)
         {

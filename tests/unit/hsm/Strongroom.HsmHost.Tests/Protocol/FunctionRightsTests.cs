@@ -31,14 +31,19 @@ public sealed class FunctionRightsTests
         await using var owner = await cluster.UserAsync(cluster.Nodes[0]);
         await using var session = await owner.OpenSessionAsync(readWrite: true, Cancel);
         var key = await session.GenerateKeyAsync(new(0x1080, 0), [new(0x161, BitConverter.GetBytes(32UL)), new(0x1, new byte[] { 1 })], Cancel);
+        var deleted = await session.GenerateKeyAsync(new(0x1080, 0), [new(0x161, BitConverter.GetBytes(32UL)), new(0x1, new byte[] { 1 })], Cancel);
+        ReceiveReplicaRequest replica;
         await using (var admin = await cluster.AdminAsync(cluster.Nodes[0]))
         {
+            var sent = await admin.CallAsync<SendReplicaRequest, SendReplicaReply>(new(deleted, 0, ""), Cancel);
+            replica = new(sent.Path, sent.Content.ToArray());
+            await session.DestroyObjectAsync(deleted, Cancel);
             await admin.RegisterTrustAnchorAsync(clients.Pem, Cancel);
             await admin.EnrolKmsServerAsync("kms-test", HsmClient.PublicKeyOf(new byte[32]), Cancel);
         }
 
         await RequireTwoAdminsAsync(cluster);
-        var asked = await AskOverTlsAsync(cluster, key);
+        var asked = await AskOverTlsAsync(cluster, key, replica);
         cluster.ClientCertificate = clients.Issue();
         await using (var admin = await cluster.AdminAsync(cluster.Nodes[0]))
         {
@@ -92,7 +97,7 @@ public sealed class FunctionRightsTests
         key.SignData(data.Span, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
 
     // Returns for each function whether the HSM has asked for approvals.
-    private static async Task<Dictionary<Function, bool>> AskOverTlsAsync(TestCluster cluster, ulong key)
+    private static async Task<Dictionary<Function, bool>> AskOverTlsAsync(TestCluster cluster, ulong key, ReceiveReplicaRequest replica)
     {
         using var hsm = await RawConnection.AttachedAsync(cluster.Nodes[0].EndPoint);
         var (id, asked) = (1UL << 40, new Dictionary<Function, bool>());
@@ -110,12 +115,14 @@ public sealed class FunctionRightsTests
             ),
             (Function.ChangeMfa, () => hsm.SendAsync<ChangeMfaRequest, ChangeMfaReply>(++id, new("second", (ulong)Role.Admin, false))),
             (Function.ZeroizeAsAdmin, () => hsm.SendAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(++id, new(cluster.Nodes[0].Hsm))),
+            (Function.ReceiveReplica, () => hsm.SendAsync<ReceiveReplicaRequest, ReceiveReplicaReply>(++id, replica)),
             (Function.EndLogins, () => hsm.SendAsync<EndLoginsRequest, EndLoginsReply>(++id, new())),
         ];
         foreach (var (function, ask) in valid.Concat(EveryFunctionTests.Table.Select(row => (row.Function, (Func<Task>)(() => row.AskAsync(hsm, key, ++id))))))
         {
             await ask();
-            var isAsked = (await hsm.ReceiveAsync()).Rv != 0 && hsm.Reader.Cause() == Refusals.QuorumNeeded.Text;
+            var cause = (await hsm.ReceiveAsync()).Rv == 0 ? "" : hsm.Reader.Cause();
+            var isAsked = cause == Refusals.QuorumNeeded.Text || cause.StartsWith("Quorum Failed: request", StringComparison.Ordinal);
             asked[function] = asked.GetValueOrDefault(function) || isAsked;
         }
 

@@ -46,6 +46,12 @@ public sealed class SecretKeyTests : IAsyncLifetime
         _vault.Records.Change(all => all.WithOnly(VaultSecret.Kind, [retired]));
         await ExpectAsync("OK", "ScheduleKeyDeletion", _vault.Key);
         Assert.Null(World.Kms.FindTroubleOfSecrets(null));
+
+        // An older server can leave the key of a secret pending deletion.
+        _vault.Records.Change(all => all.WithOnly(VaultSecret.Kind, [retired with { Mount = "db" }]));
+        await World.Kms.DoDueAsync(TestContext.Current.CancellationToken);
+        await ExpectAsync("OK", "EnableKey", _vault.Key);
+        await ExpectReadableAsync(true);
     }
 
     [Fact]
