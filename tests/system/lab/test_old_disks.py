@@ -104,6 +104,8 @@ def test_longer_fork_stops_and_the_recovery_keeps_both_sides(lab: Lab, snapshots
     assert probe(lab, ours) == {"refused"}
     assert follow(lab, status, "b") == "a"
     assert probe(lab, ours, "a") == {"right"}
+    # The backup has the server of a, which repeats the withdrawal that it has seen.
+    theirs.access_keys, theirs.withdrawn = {}, ours.withdrawn
     assert_in_backup(lab, find(r"(cluster-\w+-fork-store-\w+\.backup)", status), theirs)
 
 
