@@ -13,7 +13,7 @@ internal sealed class SmallDisk : IDisposable
         _folder = folder;
         var aside = folder + ".aside";
         Directory.Move(folder, aside);
-        Directory.CreateDirectory(folder, File.GetUnixFileMode(aside));
+        Directory.CreateDirectory(folder);
         Run("mount", "-t", "tmpfs", "-o", $"size={mebibytes}m,mode=700", "tmpfs", folder);
         Run("cp", "-a", aside + "/.", folder);
         Directory.Delete(aside, recursive: true);

@@ -1,4 +1,3 @@
-using Strongroom.Hsm.Cluster;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Quorum;

@@ -1,5 +1,4 @@
 using Strongroom.Files;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Machines;
 

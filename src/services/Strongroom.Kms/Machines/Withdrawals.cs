@@ -1,9 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Records;
 using Strongroom.Files;
-using Strongroom.Kms.Records;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.Kms.Machines;

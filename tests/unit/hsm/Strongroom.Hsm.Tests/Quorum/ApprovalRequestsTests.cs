@@ -72,20 +72,20 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-public async Task Accepted_store_has_no_open_request()
-{
-await using KmsKeys.EpochCluster cluster = await KmsKeys.EpochCluster.StartAsync();
-RequestInfo before = (await cluster.Any.Approvals.OpenAsync(Enrolment, "", QuorumService.Cluster, TestHsm.Cancel)).Value;
-Assert.Single(cluster.Any.Approvals.Open);
+    public async Task Accepted_store_has_no_open_request()
+    {
+        await using KmsKeys.EpochCluster cluster = await KmsKeys.EpochCluster.StartAsync();
+        RequestInfo before = (await cluster.Any.Approvals.OpenAsync(Enrolment, "", QuorumService.Cluster, TestHsm.Cancel)).Value;
+        Assert.Single(cluster.Any.Approvals.Open);
 
-await cluster.StopAsync();
-await cluster.AcceptAsync(cluster.Members[0]);
+        await cluster.StopAsync();
+        await cluster.AcceptAsync(cluster.Members[0]);
 
-Assert.Empty(cluster.Any.Approvals.Open);
-Assert.NotEqual(before.Id, (await cluster.Any.Approvals.OpenAsync(Enrolment, "", QuorumService.Cluster, TestHsm.Cancel)).Value.Id);
-}
+        Assert.Empty(cluster.Any.Approvals.Open);
+        Assert.NotEqual(before.Id, (await cluster.Any.Approvals.OpenAsync(Enrolment, "", QuorumService.Cluster, TestHsm.Cancel)).Value.Id);
+    }
 
-[Fact]
+    [Fact]
     public async Task Rejected_request_loses_its_approvals()
     {
         RequestInfo request = await OpenAsync(Enrolment);

@@ -28,13 +28,13 @@ public sealed class InterruptedCreationTests
 
         // With an older anchor, the HSM also checks the store's history.
         var anchor = await File.ReadAllBytesAsync(hsm.State.File(AnchoredStore.AnchorItem), Cancel);
-        await using (var opened = await hsm.Opener.OpenAsync(Cancel))
+        await using (var opened = await hsm.Opener.OpenAsync(new(hsm.State, TimeProvider.System), Cancel))
         {
             Assert.True((await opened.Module.Cluster.LetHsmsJoinAsync(Cancel)).IsOk);
         }
 
         await File.WriteAllBytesAsync(hsm.State.File(AnchoredStore.AnchorItem), anchor, Cancel);
-        await using (var opened = await hsm.Opener.OpenAsync(Cancel))
+        await using (var opened = await hsm.Opener.OpenAsync(new(hsm.State, TimeProvider.System), Cancel))
         {
             Assert.True((await opened.Module.Membership.ReplaceCertificateAsync(null, "certificate", "CA", null, Cancel)).IsOk);
         }
