@@ -4,6 +4,7 @@ using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Cluster;
 
@@ -75,6 +76,12 @@ public sealed class ApprovalRequestsTests : IAsyncLifetime
     public async Task Accepted_store_has_no_open_request()
     {
         await using KmsKeys.EpochCluster cluster = await KmsKeys.EpochCluster.StartAsync();
+        var admin = new TestInstance();
+        admin.Attach(cluster.Any);
+        await cluster.Any.Logins.LoginAsync(admin.Caller, LoginType.SecurityOfficer, TestHsm.Bytes($"admin:{TestHsm.AdminPassword}"), TestHsm.Cancel);
+        TestSigner signer = _world.Signer("admin");
+        ReadOnlyMemory<byte> challenge = cluster.Any.Quorum.BeginKeyRegistration(admin.Caller).Value;
+        await cluster.Any.Quorum.RegisterKeyAsync(admin.Caller, signer.PublicKey, challenge, signer.Approve(challenge), TestHsm.Cancel);
         RequestInfo before = (await cluster.Any.Approvals.OpenAsync(Enrolment, "", QuorumService.Cluster, TestHsm.Cancel)).Value;
         Assert.Single(cluster.Any.Approvals.Open);
 

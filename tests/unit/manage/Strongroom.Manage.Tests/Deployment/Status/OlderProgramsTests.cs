@@ -18,8 +18,8 @@ public sealed class OlderProgramsTests
         Assert.Collection(
             Find("0.10.0", hsm: "0.9.0", servers: "0.9.0", remote: "0.9.0"),
             servers => Assert.EndsWith(" up --dir /srv", servers.Remedy, StringComparison.Ordinal),
-            hsm => Assert.EndsWith(" hsm restart --dir /srv --cluster cluster-a --hsm hsm-a", hsm.Remedy, StringComparison.Ordinal),
-            remote => Assert.Equal("hsm-b (10.0.0.2) runs version 0.9.0, which is older than 0.10.0", remote.Text)
+            hsm => Assert.EndsWith(" hsm restart --dir /srv --cluster cluster-a --hsm hsm-aaaaaaaaaaa", hsm.Remedy, StringComparison.Ordinal),
+            remote => Assert.Equal("hsm-bbbbbbbbbbb (10.0.0.2) runs version 0.9.0, which is older than 0.10.0", remote.Text)
         );
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class OlderProgramsTests
     {
         var finding = Assert.Single(Find("0.2.0", hsm: "0.2.0", servers: null, remote: "0.3.0"));
 
-        Assert.Equal("hsm-a runs version 0.2.0, which is older than 0.3.0", finding.Text);
+        Assert.Equal("hsm-aaaaaaaaaaa runs version 0.2.0, which is older than 0.3.0", finding.Text);
         Assert.StartsWith("Install 0.3.0 on this machine.", finding.Remedy, StringComparison.Ordinal);
     }
 
@@ -36,7 +36,7 @@ public sealed class OlderProgramsTests
         Assert.Equal("0.1.0", HsmMetrics.Version(new Dictionary<string, ulong> { ["strongroom_up"] = 1 }));
 
     [Theory]
-    [InlineData("strongroom_info{version=\"0.2.0\"}", "hsm-a runs version 0.2.0")]
+    [InlineData("strongroom_info{version=\"0.2.0\"}", "hsm-aaaaaaaaaaa runs version 0.2.0")]
     [InlineData("strongroom_audit_forward_failing{receiver=\"siem\"}", "to the receiver siem,")]
     public void Status_and_doctor_print_the_same_warning(string counter, string text)
     {
@@ -44,7 +44,7 @@ public sealed class OlderProgramsTests
         var status = new DeploymentStatus(
             "/srv",
             1,
-            [new("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]
+            [new("hsm-aaaaaaaaaaa", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]
         );
 
         var warning = Assert.Single(StatusWarnings.Find(status), finding => finding.Text.Contains(text, StringComparison.Ordinal));
@@ -57,11 +57,11 @@ public sealed class OlderProgramsTests
         var status = new DeploymentStatus(
             "/srv",
             1,
-            [new("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]
+            [new("hsm-aaaaaaaaaaa", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]
         )
         {
             ServersVersion = servers,
-            Elsewhere = [new HsmDescription("hsm-b", CloudHsmState.Active, "", "10.0.0.2", "b") { Version = remote }],
+            Elsewhere = [new HsmDescription("hsm-bbbbbbbbbbb", CloudHsmState.Active, "", "10.0.0.2", "b") { Version = remote }],
         };
         return OlderPrograms.Find(status, installed);
     }

@@ -11,11 +11,15 @@ public sealed class WeakerRootTests
     [Fact]
     public void Doctor_reports_an_HSM_whose_root_of_trust_is_weaker_than_the_others()
     {
-        var status = new DeploymentStatus("/srv/strongroom", 1, [Hsm("hsm-a", "one", "passphrase"), Hsm("hsm-b", "one", "file"), Hsm("hsm-c", "two", "file")]);
+        var status = new DeploymentStatus(
+            "/srv/strongroom",
+            1,
+            [Hsm("hsm-aaaaaaaaaaa", "one", "passphrase"), Hsm("hsm-bbbbbbbbbbb", "one", "file"), Hsm("hsm-ccccccccccc", "two", "file")]
+        );
 
-        Assert.Equal("hsm-b", Assert.Single(status.WeakerRoots).Hsm);
+        Assert.Equal("hsm-bbbbbbbbbbb", Assert.Single(status.WeakerRoots).Hsm);
         var finding = Assert.Single(Doctor.Check(status), finding => finding.Remedy is not null);
-        Assert.Contains("hsm-b has its root of trust in a file", finding.Text, StringComparison.Ordinal);
+        Assert.Contains("hsm-bbbbbbbbbbb has its root of trust in a file", finding.Text, StringComparison.Ordinal);
         Assert.Contains("--root-of-trust passphrase", finding.Remedy, StringComparison.Ordinal);
     }
 
