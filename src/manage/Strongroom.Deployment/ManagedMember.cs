@@ -17,6 +17,9 @@ public sealed record ManagedMember(string Name, string Address, string Store)
     /// <summary>Whether admins still have to accept a recovery.</summary>
     public bool IsRecovering { get; init; }
 
+    /// <summary>The command that was interrupted or is running; null if there is none.</summary>
+    internal string? Unfinished => IsRecovering ? Recovery : Transfer;
+
     /// <summary>After this time without a leader, the members elect a new one. The value suits a round trip below 10 ms between the machines.</summary>
     public int ElectionTimeoutMs { get; set; } = 500;
 }

@@ -1,6 +1,6 @@
 """Builds the lab once, and takes the snapshots from which the tests start. Needs root, and a network namespace of its own.
 
-To keep the snapshots between runs, set STRONGROOM_LAB to a folder.
+To keep the snapshots between runs, set STRONGROOM_LAB to a folder. The snapshots link to the programs that made them.
 """
 
 import json

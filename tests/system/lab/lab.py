@@ -101,6 +101,12 @@ class Lab:
             key = f"--key {VAULT}/admins/{admin}.key --key-passphrase-file {VAULT}/{admin}.password"
             self.client.run(f"strongroom approve {key} {options} --request {code} --address {address}")
 
+    def run_with_token(self, name: str, command: str) -> None:
+        """Runs a command of alice that writes a quorum token, and waits for Enter while two admins sign it."""
+        sign = f"strongroom approve token --yes --key {VAULT}/admins/$admin.key --key-passphrase-file {VAULT}/$admin.password >&2"
+        admins = f"until [ -s token ]; do sleep 1; done; for admin in alice bob; do {sign}; done; echo"
+        self[name].run(f"rm -f token; ({admins}) | {command} --as alice --as-password-file {VAULT}/alice.password --approval token")
+
     def etcdctl(self, names: str, arguments: str) -> str:
         """Runs on the first of these machines, and asks the members of all of them."""
         endpoints = ",".join(f"https://{self[name].address}:2379" for name in names)

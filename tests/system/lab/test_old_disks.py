@@ -125,6 +125,28 @@ def test_admins_overrule_the_stop_and_the_intact_side_stays_as_a_backup(lab: Lab
     assert_in_backup(lab, backup, ours)
 
 
+def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, snapshots: Snapshots) -> None:
+    promises = snapshots.promises(snapshots.new)
+    lab.load(snapshots.new)
+    lab.start("abc")
+    lab.wait_until_healthy()
+    lab.run_with_token("a", "strongroom cluster rotate-key")
+    promises.add_hsm_key(lab, "rotated")
+    lab["a"].run('strongroom backup --region "$AWS_REGION"')
+    for machine in lab.machines.values():
+        machine.cut_power()
+    for name in "bc":
+        shutil.rmtree(lab[name].disk)
+        copy(snapshots.new / name, lab.folder)
+
+    lab.start("bc")
+    wait_for("the later backup", lambda: "its disks went back" in lab["b"].attempt("strongroom status").text)
+    assert "machine remove" not in lab["b"].attempt("strongroom status").text
+    lab.start("a")
+    assert probe(lab, promises, follow(lab, read_status(lab, "b"), "b")) == {"right"}
+    assert json.loads(lab["a"].attempt("strongroom status --json").text)["hsms"][0]["epoch"] == 103, "the recovery skips 100 epochs after epoch 2"
+
+
 @pytest.mark.parametrize("fault", ["old", "damaged"])
 def test_member_copies_the_store_again(lab: Lab, snapshots: Snapshots, fault: str) -> None:
     promises, machine = snapshots.promises(snapshots.new), lab["c"]

@@ -18,7 +18,7 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     /// <summary>Returns the heads of others that have stopped this HSM before.</summary>
     public WitnessedHead[] Remembered => Array.FindAll(_files.Missing, seen => !seen.IsOwn && Counts(seen));
 
-    /// <summary>Also tells the members this HSM's own head, so that they stop if their store lacks it.</summary>
+    /// <summary>Also sends the members this HSM's own head, so that they stop if their store lacks it.</summary>
     public async Task<WitnessedHead[]> CollectAsync(IStore store, HeadId own, ReportedBackups backups, CancellationToken cancel)
     {
         // A restored backup needs an acceptance anyway, and a drill must not reach production.
@@ -40,7 +40,7 @@ internal sealed class Witnesses(StateDirectory state, RootKey root, HardwareIden
     }
 
     /// <summary>
-    /// For a store that can't be decrypted. If both sides of a fork have replaced the cluster key, only the members can tell the fork from damage.
+    /// For a store that can't be decrypted. If both sides of a fork have replaced the cluster key, only the members can distinguish the fork from damage.
     /// </summary>
     public async Task ReportAsync(HeadId own, CancellationToken cancel)
     {

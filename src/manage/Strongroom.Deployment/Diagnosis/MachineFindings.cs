@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
@@ -36,11 +37,13 @@ public static class MachineFindings
             yield break;
         }
 
+        var mayBeOld = status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem.Kind == BackupProblemKind.Outranked);
         foreach (var machine in all.Machines)
         {
+            var remedy = mayBeOld ? "Start and unseal it. Don't remove it, because its disk may have keys that the others lack." : machine.Remedy;
             yield return machine.Trouble is null
                 ? new DoctorFinding($"the machine {machine.Name} serves at {machine.Address}")
-                : new DoctorFinding($"the machine {machine.Name}: {machine.Trouble}", machine.Remedy, IsFault: true)
+                : new DoctorFinding($"the machine {machine.Name}: {machine.Trouble}", remedy, IsFault: true)
                 {
                     Summary = $"The machine {machine.Name} does not work.",
                 };

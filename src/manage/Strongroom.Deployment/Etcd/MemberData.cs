@@ -8,6 +8,9 @@ internal sealed class MemberData(MemberFiles files, string store)
     // etcd needs room for its log, and for a second database when it gets a snapshot.
     private const long ReserveBytes = 512 << 20;
 
+    // A new etcd allocates two log files of 64 MB.
+    private const long NewLogBytes = 128 << 20;
+
     private readonly string _folder = files.DataOf(store);
 
     public string Database => Path.Combine(_folder, "member", "snap", "db");
@@ -50,6 +53,18 @@ internal sealed class MemberData(MemberFiles files, string store)
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or OperationCanceledException)
         {
             // The copy is a precaution. A disk without room for it must not cost the member's vote.
+        }
+    }
+
+    /// <summary>Refuses if the disk has no room for another etcd with these records. etcd itself would only crash.</summary>
+    public void RequireRoomForCopy(string database)
+    {
+        var (needed, free) = ((4 * new FileInfo(database).Length) + NewLogBytes, new DriveInfo(files.Folder).AvailableFreeSpace);
+        if (free < needed)
+        {
+            throw new DeploymentException(
+                $"The disk of {files.Folder} has {free >> 20} MiB free, but a copy of the store needs {needed >> 20} MiB. Make room, and try again."
+            );
         }
     }
 

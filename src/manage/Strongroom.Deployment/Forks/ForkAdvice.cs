@@ -109,7 +109,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
                 $"To lose least, continue from {holder}. Add --as for each admin of the quorum to the last command:",
                 .. others.Select(other => On(other, "stop")),
                 On(holder, "machine recover", others.SelectMany(other => new[] { "--off", other })),
-                $"Then let {Names(others)} join again, and take their keys from the backup: {Page}",
+                $"Then let {Names(others)} join again, and copy their HSM keys from the backup. Their KMS keys work only in a restored copy of it: {Page}",
             ]
         );
     }

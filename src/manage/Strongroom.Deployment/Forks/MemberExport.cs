@@ -35,6 +35,7 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
 
         Delete(_data);
         Delete(folder);
+        list.Data.RequireRoomForCopy(database);
         Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
         try
         {

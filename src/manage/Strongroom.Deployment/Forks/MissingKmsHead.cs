@@ -4,7 +4,7 @@ using Strongroom.Aws.Records;
 namespace Strongroom.Deployment.Forks;
 
 /// <summary>
-/// A record in the cluster's store, with which a KMS server tells the others that the KMS's records lack its head. Only a present member's HSM can write it.
+/// A record in the cluster's store, with which a KMS server reports that the KMS's records lack its head. Only a present member's HSM can write it.
 /// </summary>
 internal sealed record MissingKmsHead(string Server, string Head)
 {

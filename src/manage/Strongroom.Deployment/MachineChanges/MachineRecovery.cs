@@ -10,6 +10,7 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Provisioning;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Store;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.MachineChanges;
@@ -114,6 +115,7 @@ public sealed class MachineRecovery(
             throw new RefusalException($"This machine has no copy of the store: {list.Data.Database} is missing.", "Use another machine, or restore a backup.");
         }
 
+        list.Data.RequireRoomForCopy(list.Data.Database);
         var names = others.Select(other => other.Name).ToArray();
         if (!lost.ToHashSet().SetEquals(names))
         {
@@ -177,14 +179,26 @@ public sealed class MachineRecovery(
         }
     }
 
+    // The HSM reports no epoch for a store that it treats as a backup.
+    private async Task<ulong> ReadEpochAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        try
+        {
+            return (await StorePair.InEtcd(layout, cluster, new MachineList(layout, cluster).LocationWith([])).ReadPositionAsync(cancel)).Epoch;
+        }
+        catch (StoreException failed)
+        {
+            throw new RefusalException(failed.Message, "Correct that, and repeat the command.", failed);
+        }
+    }
+
     private async Task AcceptAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var hsm = _clusters.Hsms(cluster)[0];
         await new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, "and repeat this command", cancel, unsealsFromPipe: true);
         await using (var control = new ControlClient(_clusters.ControlSocket(hsm)))
         {
-            var epoch = (await control.DescribeAsync(cancel)).Counters.FirstOrDefault(counter => counter.Name == "strongroom_anchor_epoch").Value;
-            await control.SkipEpochsAsync(epoch + SkippedEpochs, cancel);
+            await control.SkipEpochsAsync(await ReadEpochAsync(cluster, cancel) + SkippedEpochs, cancel);
         }
 
         await new StoreAcceptance(layout, cluster, askAdmins, progress, time).RunAsync(cancel);

@@ -21,7 +21,9 @@ public static class NextCommand
             HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. Ceremony(hsm)]),
             HsmRunState.Uninitialized => In(directory, "cluster csr", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
             HsmRunState.Initialized => In(directory, "cluster activate", "--cluster", hsm.Cluster),
-            HsmRunState.Unaccepted when MayHaveNewerCopy(new Layout(directory), hsm) => In(directory, "status"),
+            HsmRunState.Unaccepted when FindMember(directory, hsm)?.Unfinished is { } command => In(directory, command),
+            HsmRunState.Down when FindMember(directory, hsm)?.Transfer is { } command => In(directory, command),
+            HsmRunState.Unaccepted when MayHaveNewerCopy(directory, hsm) => In(directory, "status"),
             HsmRunState.Unaccepted => In(directory, "store accept", "--cluster", hsm.Cluster),
             HsmRunState.Down when !hsm.IsSupervised => OwnService.StartCommand(directory),
             HsmRunState.Down or HsmRunState.Failed => In(directory, "logs", "--hsm", hsm.Hsm),
@@ -37,8 +39,11 @@ public static class NextCommand
         );
 
     // Only the status of all machines shows whether an acceptance would give up keys that still exist.
-    private static bool MayHaveNewerCopy(Layout layout, HsmStatus hsm) =>
-        new ForkFiles(layout.Hsm(hsm.Id)).Missing.Any(seen => !seen.IsOwn || MachineList.Find(layout)?.Cluster.Cluster == hsm.Cluster);
+    private static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
+        new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(seen => !seen.IsOwn || FindMember(directory, hsm) is not null);
+
+    private static ManagedMember? FindMember(string directory, HsmStatus hsm) =>
+        MachineList.Find(new Layout(directory)) is { } list && list.Cluster.Cluster == hsm.Cluster ? list.Member : null;
 
     private static string[] Ceremony(HsmStatus hsm) => hsm.Ceremony is { } roots ? ["--ceremony", roots] : [];
 

@@ -2,6 +2,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Supervision;
 
 namespace Strongroom.Deployment.Status;
@@ -57,6 +58,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
     private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, string? only, CancellationToken cancel)
     {
         var startsBefore = new Dictionary<string, int>();
+        var paused = MachineList.Find(layout) is { Member.Transfer: not null } list ? list.Cluster.Cluster : null;
         for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
         {
             var status = await reader.ReadHsmsAsync(only, cancel);
@@ -68,6 +70,7 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
             if (
                 status.Hsms.All(hsm =>
                     hsm.State is not (HsmRunState.Down or HsmRunState.Starting)
+                    || hsm.Cluster == paused
                     || ((only is null || GivesUp) && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)
                 ) || poll.IsOver
             )

@@ -52,7 +52,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Elsewhere = await elsewhere,
             Machines = machines is null ? null : await machines,
             Forks = await forks,
-            Unfinished = list?.Member.IsRecovering == true ? ManagedMember.Recovery : list?.Member.Transfer,
+            Unfinished = list?.Member.Unfinished,
         };
     }
 

@@ -186,7 +186,7 @@ public sealed class BackupCheck
         {
             yield return new(
                 BackupProblemKind.Outranked,
-                $"a restore of {_cluster.Cluster} would choose {highest.Backup} of epoch {highest.Position.Epoch}, which is from a copy of the cluster. The cluster itself has epoch {_epoch}",
+                $"a restore of {_cluster.Cluster} would choose {highest.Backup} of epoch {highest.Position.Epoch}, but the cluster has only epoch {_epoch}. Either its disks went back, or that backup is from a copy of the cluster",
                 true
             );
             yield break;

@@ -81,7 +81,8 @@ public static class BackupFindings
             BackupProblemKind.Missing => $"Check that the store is mounted, and that nothing else deletes its files. To make a new backup:\n{backup}",
             BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{backup}",
             BackupProblemKind.Outranked =>
-                $"Stop any trial that writes to the store. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{backup}",
+                "If a disk or a snapshot was put back, that backup has keys that the cluster lacks. Start and unseal all machines, and follow docs/operate/old-disks.md.\n"
+                    + $"Only if you want to give that backup up, stop any trial that writes to the store. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{backup}",
             BackupProblemKind.UnusableKeys => $"{ToRepairKeys} Then run:\n{backup}",
             BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
             BackupProblemKind.KmsNotRestored => ToUseKms(layout),

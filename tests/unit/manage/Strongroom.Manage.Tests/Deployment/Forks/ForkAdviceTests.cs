@@ -1,5 +1,8 @@
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Diagnosis;
 using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Status;
 using Strongroom.Store.Anchors;
 
 namespace Strongroom.Manage.Tests.Deployment.Forks;
@@ -46,6 +49,20 @@ public sealed class ForkAdviceTests
     [InlineData("overwritten", "hsm-a", "store accept")]
     public void Advice_names_the_way_that_loses_least(string state, string witness, string step) =>
         Assert.Contains(step, Advise(state, witness), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(BackupProblemKind.Overdue, true)]
+    [InlineData(BackupProblemKind.Outranked, false)]
+    public void Removal_is_not_advised_while_a_backup_is_ahead_of_the_cluster(BackupProblemKind kind, bool isAdvised)
+    {
+        var status = new DeploymentStatus("/srv/strongroom", 1, [])
+        {
+            Backups = [new("cluster-x", "", "/offsite", null, [new(kind, "", true)])],
+            Machines = new([new("a", "", "", "", "", "", "it does not answer", "strongroom machine remove a")], 0, null, null),
+        };
+
+        Assert.Equal(isAdvised, MachineFindings.Of(status).Any(finding => finding.Remedy!.Contains("machine remove", StringComparison.Ordinal)));
+    }
 
     private static string Advise(string state, string witness)
     {
