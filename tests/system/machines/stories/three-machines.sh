@@ -116,8 +116,8 @@ for bundle in {alice,bob}/cluster.bundle client/web.bundle; do
 done
 approved sr y join "${ip[x]}" --zone b --token "$(cat token)"
 sr y config haproxy >haproxy.cfg
-balance haproxy.cfg
 sr client connect web.bundle
+balance haproxy.cfg
 load once
 eventually vault_answers
 eventually sr x status

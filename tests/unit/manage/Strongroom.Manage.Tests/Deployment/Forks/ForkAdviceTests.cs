@@ -24,6 +24,7 @@ public sealed class ForkAdviceTests
         ["sealed"] = ("sealed", null, true),
         ["reading"] = ("unaccepted", new("1/9"), true),
         ["failing"] = ("unaccepted", new("1/9") { HasFailed = true }, true),
+        ["rotated"] = ("sealed", Saved with { OwnBackup = null, StoreBackup = null, HasFailed = true }, true),
         ["saved"] = ("unaccepted", Saved, true),
         ["outdated"] = ("unaccepted", Saved with { NewerBackup = "backup-x" }, true),
         ["overwritten"] = ("unaccepted", new("1/9") { HasHistory = false }, false),
@@ -44,6 +45,7 @@ public sealed class ForkAdviceTests
     [InlineData("off", "backup-x", "Start and unseal a")]
     [InlineData("saved", "backup-x", "a$ strongroom machine recover")]
     [InlineData("saved", "hsm-a", "Only a has: 2 HSM keys. Only the cluster's store has: nothing.")]
+    [InlineData("rotated", WitnessedHead.Own, "run `strongroom backup` on a machine that serves")]
     [InlineData("outdated", "hsm-a", "--from /offsite --backup backup-x")]
     [InlineData("old", "backup-x", "--from /offsite --backup backup-x")]
     [InlineData("overwritten", "hsm-a", "store accept")]
