@@ -309,7 +309,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
         var enrolment = new Enrolment(fleet, records.IsShared);
         records.RequirePermission = enrolment.RequireAsync;
-        var forks = new ForkWatch(records, known.Machine);
+        var forks = new ForkWatch(records, known.Machine, known.Machine is not null && await known.Machine.HasForkedHsmAsync(stop));
         var sync = Records is null
             ? null
             : new RecordSync(

@@ -17,7 +17,7 @@ import pytest
 
 from lab import Lab
 from machine import BRIDGE, ip
-from probe import Promises, probe
+from probe import Promises, assert_kept
 
 
 @dataclass(frozen=True)
@@ -50,7 +50,7 @@ def take(lab: Lab, snapshots: Snapshots) -> None:
     promises.add_access_key(lab["b"], "newcomer")
     promises.withdraw(lab["c"], "leaver")
     lab["a"].run('strongroom backup --region "$AWS_REGION"')
-    assert probe(lab, promises) == {"right"}
+    assert_kept(lab, promises)
     save(snapshots.new)
 
     for name in "abcabc":

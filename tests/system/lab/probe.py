@@ -5,7 +5,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from lab import Lab
-from machine import Machine
+from machine import Machine, wait_for
 
 CALLS = f"/usr/bin/python3 -B {Path(__file__).resolve().with_name('calls.py')}"
 
@@ -42,3 +42,14 @@ def probe(lab: Lab, promises: Promises, names: str = "abc") -> set[str]:
     hosts = [lab[name].address for name in names] + (["keys.example.com"] if len(names) == 3 else [])
     answers = lab.client.run(f"{CALLS} probe {' '.join(hosts)}", json.dumps(asdict(promises)))
     return {line.split()[0] for line in answers.splitlines()}
+
+
+def assert_kept(lab: Lab, promises: Promises, names: str = "abc") -> None:
+    """A server that is just starting may refuse, but no answer may be wrong."""
+
+    def is_right() -> bool:
+        answers = probe(lab, promises, names)
+        assert "wrong" not in answers
+        return answers == {"right"}
+
+    wait_for("only right answers", is_right, seconds=60)

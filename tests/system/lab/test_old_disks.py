@@ -10,7 +10,7 @@ import pytest
 from conftest import Snapshots
 from lab import ADMINS, ROOTS, VAULT, Lab, copy, find
 from machine import wait_for
-from probe import Promises, probe
+from probe import Promises, assert_kept, probe
 
 SUBSETS = ["".join(names) for size in (1, 2, 3) for names in itertools.combinations("abc", size)]
 ORDERS = ["".join(names) for names in itertools.permutations("abc")]
@@ -70,7 +70,7 @@ def assert_in_backup(lab: Lab, backup: str, promises: Promises) -> None:
     lab["c"].run("strongroom stop")
     lab["c"].dir = "/srv/rescue"
     lab["c"].run(f"strongroom restore --backup {backup} --address {lab['c'].address} --without-region-store {ROOTS} {ADMINS}", lab.shares * 2)
-    assert probe(lab, promises, "c") == {"right"}
+    assert_kept(lab, promises, "c")
 
 
 @pytest.mark.parametrize("order", ORDERS)
@@ -91,7 +91,7 @@ def test_no_key_is_lost(lab: Lab, snapshots: Snapshots, old: str, order: str) ->
         assert set(order[:2]) <= set(old), "one intact disk in the first majority is enough"
         assert ("machine recover" in status) == (old != "abc")
         serving = follow(lab, status, order[0])
-    assert probe(lab, promises, serving) == {"right"}
+    assert_kept(lab, promises, serving)
 
 
 def test_longer_fork_stops_and_the_recovery_keeps_both_sides(lab: Lab, snapshots: Snapshots) -> None:
@@ -101,9 +101,9 @@ def test_longer_fork_stops_and_the_recovery_keeps_both_sides(lab: Lab, snapshots
 
     assert "Only a has: 2 HSM keys, 1 KMS key, 1 IAM user" in status
     assert "Only the cluster's store has: 42 HSM keys" in status
-    assert probe(lab, ours) == {"refused"}
+    wait_for("the servers to stop after their HSMs", lambda: probe(lab, ours) == {"refused"})
     assert follow(lab, status, "b") == "a"
-    assert probe(lab, ours, "a") == {"right"}
+    assert_kept(lab, ours, "a")
     # The backup has the server of a, which repeats the withdrawal that it has seen.
     theirs.access_keys, theirs.withdrawn = {}, ours.withdrawn
     assert_in_backup(lab, find(r"(cluster-\w+-fork-store-\w+\.backup)", status), theirs)
@@ -120,7 +120,7 @@ def test_admins_overrule_the_stop_and_the_intact_side_stays_as_a_backup(lab: Lab
     lab.wait_until_healthy()
 
     theirs.access_keys, theirs.withdrawn = {}, ours.withdrawn
-    assert probe(lab, theirs) == {"right"}
+    assert_kept(lab, theirs)
     assert lab["a"].files("clusters/*/machine/old-data-*/member/snap/db")
     assert_in_backup(lab, backup, ours)
 
@@ -143,7 +143,7 @@ def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, sn
     wait_for("the later backup", lambda: "its disks went back" in lab["b"].attempt("strongroom status").text)
     assert "machine remove" not in lab["b"].attempt("strongroom status").text
     lab.start("a")
-    assert probe(lab, promises, follow(lab, read_status(lab, "b"), "b")) == {"right"}
+    assert_kept(lab, promises, follow(lab, read_status(lab, "b"), "b"))
     assert json.loads(lab["a"].attempt("strongroom status --json").text)["hsms"][0]["epoch"] == 103, "the recovery skips 100 epochs after epoch 2"
 
 
@@ -164,7 +164,7 @@ def test_member_copies_the_store_again(lab: Lab, snapshots: Snapshots, fault: st
     lab.start("c")
     lab.wait_until_healthy()
 
-    assert probe(lab, promises) == {"right"}
+    assert_kept(lab, promises)
     assert machine.files("clusters/*/machine/old-data-*/member/snap/db")
     promises.add_access_key(machine, "later")
     for name in "ac":
@@ -187,5 +187,5 @@ def test_repository_cannot_stop_the_cluster(lab: Lab, snapshots: Snapshots, faul
 
     lab.start("ab")
     wait_for("both machines to serve", lambda: is_ready(lab, "a") and is_ready(lab, "b"))
-    assert probe(lab, snapshots.promises(snapshots.new), "ab") == {"right"}
+    assert_kept(lab, snapshots.promises(snapshots.new), "ab")
     assert ("not compared with the newest backup" if fault == "unreachable" else "can't authenticate it") in lab["a"].attempt("strongroom status").text

@@ -46,6 +46,9 @@ public static class ControlRequests
     /// <summary>Returns the heads that the KMS's records must contain.</summary>
     public static ControlRequest<string, string[]> ListKmsHeads { get; } = new(nameof(ListKmsHeads));
 
+    /// <summary>Returns the HSMs of this machine and of the KMS's cluster that a fork has stopped.</summary>
+    public static ControlRequest<string, string[]> ListForkedHsms { get; } = new(nameof(ListForkedHsms));
+
     public static ControlRequest<string, string?> BackUpBeforeImport { get; } = new(nameof(BackUpBeforeImport));
 
     /// <summary>Takes an account.</summary>

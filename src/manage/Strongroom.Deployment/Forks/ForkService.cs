@@ -7,6 +7,7 @@ using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Sharing;
 using Strongroom.Store;
+using Strongroom.Store.Anchors;
 
 namespace Strongroom.Deployment.Forks;
 
@@ -50,6 +51,16 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
         var ofBackups = await Task.WhenAll(hsms.Select(hsm => CheckOf(hsm).ListKmsHeadsAsync(cancel)));
         var ofServers = kms.IsShared ? records.Read()?.Records.All(MissingKmsHead.Kind) : null;
         return [.. ofBackups.SelectMany(lines => lines), .. (ofServers ?? []).Where(one => one.Server != kms.Server).Select(one => $"{one.Head} {one.Server}")];
+    }
+
+    /// <summary>Returns the HSMs of the KMS's cluster that a fork has stopped on this machine, even if they are sealed now.</summary>
+    public string[] ListForkedHsms()
+    {
+        var cluster = new KmsFiles(layout).Require().Cluster;
+        return
+        [
+            .. from hsm in DeploymentFile.Read(layout).Hsms where hsm.Cluster == cluster && new ForkFiles(layout.Hsm(hsm.Id)).Missing is not [] select hsm.Hsm,
+        ];
     }
 
     public void Dispose() => _repair?.Dispose();

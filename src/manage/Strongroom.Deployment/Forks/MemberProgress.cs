@@ -5,11 +5,12 @@ namespace Strongroom.Deployment.Forks;
 
 /// <summary>
 /// Finds a member of etcd whose database does not fit those of the majority. Raft assumes that disks never go back, so etcd reports no error then.
-/// Such a member keeps crashing, or answers with its own data and stops following the leader. Not thread-safe.
+/// Such a member keeps crashing, never answers, or answers with its own data and stops following the leader. Not thread-safe.
 /// </summary>
 internal sealed class MemberProgress(TimeProvider time)
 {
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(30);
 
     // Members with equal numbers can still have different logs, and then no read succeeds. Stalled disks look the same for a while.
     private static readonly TimeSpan MaxStall = TimeSpan.FromMinutes(1);
@@ -18,6 +19,8 @@ internal sealed class MemberProgress(TimeProvider time)
     private Dictionary<string, (ulong Applied, long Since)> _behind = [];
     private long? _silentSince;
     private long? _unreadSince;
+    private long? _muteSince;
+    private bool _hasAnswered;
 
     /// <summary>Takes the next observation. Returns whether this machine's member must stop, and the others are a majority without it.</summary>
     /// <param name="voters">The number of voters in etcd.</param>
@@ -33,12 +36,21 @@ internal sealed class MemberProgress(TimeProvider time)
         _silentSince = status is { Leader: not 0 } ? null : _silentSince ?? time.GetTimestamp();
 
         string[] others = [.. view.Answers.Where(one => one.Key != own && one.Value is { IsLearner: false, Leader: not 0 }).Select(one => one.Key)];
+        // A voter whose log contradicts the others' never finishes its start, and so never answers. If it leads, its heartbeats still prevent an election.
+        _hasAnswered = status is not null || (_hasAnswered && !isCrashing);
+        _muteSince = !_hasAnswered && others.Length > voters / 2 && others.Length < voters ? _muteSince ?? time.GetTimestamp() : null;
+        var isMute = _muteSince is { } began && time.GetElapsedTime(began) >= StartWithin + view.CopyTime;
+        if (isMute && leader is null)
+        {
+            return true;
+        }
+
         if (status is { IsLeader: true })
         {
             return others.Count(name => IsStuck(name, Grace + view.CopyTime)) > voters / 2;
         }
 
-        var hasFailed = IsStuck(own, Grace + view.CopyTime) || (isCrashing && _silentSince is { } since && time.GetElapsedTime(since) >= Grace);
+        var hasFailed = isMute || IsStuck(own, Grace + view.CopyTime) || (isCrashing && _silentSince is { } since && time.GetElapsedTime(since) >= Grace);
         return hasFailed && view.Voter is not null && others.Count(name => !IsStuck(name, Grace / 4)) > voters / 2;
     }
 

@@ -26,8 +26,8 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
     private static readonly TimeSpan TrustedAfter = TimeSpan.FromSeconds(20);
 
     private readonly EtcdAdministrator _etcd = MemberView.Connect(list.Files);
-    private readonly MemberProgress _progress = new(time);
     private readonly SupervisorControl _supervisor = new(layout, time);
+    private MemberProgress _progress = new(time);
 
     // The last time at which this machine may have read from its own unfit member, or from no member.
     private long _doubted = time.GetTimestamp();
@@ -76,6 +76,7 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         {
             log.MachineStep("this machine's member of etcd can't be repaired now, so it starts again with its data");
             _doubted = time.GetTimestamp();
+            _progress = new(time);
             list.Data.Resume();
             await _supervisor.ReloadAsync(cancel);
         }

@@ -2,12 +2,14 @@ using Strongroom.Files;
 
 namespace Strongroom.Kms.Machines;
 
-/// <summary>Notices when another server or a backup has a commit that the records of a serving KMS lack.</summary>
-internal sealed class ForkWatch(RecordStore records, IMachine? machine)
+/// <summary>Notices when another server or a backup has a commit that the records of a serving KMS lack, or when a fork stops this machine's HSM.</summary>
+/// <param name="wasForked">Whether the HSM was already stopped when the KMS opened its records, with the help of another HSM.</param>
+internal sealed class ForkWatch(RecordStore records, IMachine? machine, bool wasForked)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource _found = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _wasForked = wasForked;
 
     /// <summary>Completes when the KMS must open its records again. The opening then refuses them.</summary>
     public Task Found => _found.Task;
@@ -16,6 +18,14 @@ internal sealed class ForkWatch(RecordStore records, IMachine? machine)
 
     private async Task CheckAsync(CancellationToken cancel)
     {
+        // Access keys are checked without an HSM. So the KMS starts again, which needs an HSM that serves.
+        var isForked = machine is not null && await machine.HasForkedHsmAsync(cancel);
+        if (isForked && !_wasForked)
+        {
+            _found.TrySetResult();
+        }
+
+        _wasForked = isForked;
         var heads = machine is null ? [] : await machine.ListHeadsAsync(cancel);
         if (!heads.Any(records.Lacks))
         {

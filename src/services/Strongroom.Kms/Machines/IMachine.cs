@@ -18,6 +18,9 @@ public interface IMachine
     /// <summary>Returns the heads that the records must contain: those of the newest backups, and those that other servers miss.</summary>
     Task<WitnessedHead[]> ListHeadsAsync(CancellationToken cancel);
 
+    /// <summary>Whether a fork of the cluster's store has stopped an HSM of this machine.</summary>
+    Task<bool> HasForkedHsmAsync(CancellationToken cancel);
+
     /// <summary>Makes a backup that release 0.1 can restore, and retires that release's files. Does nothing if there are none.</summary>
     /// <returns>Null if the import can begin; otherwise why there is no backup.</returns>
     Task<string?> BackUpAsync(CancellationToken cancel);

@@ -47,6 +47,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         var machines = new MachineServer(layout, member, ReportAsync, loggers, time);
         using var forks = new ForkService(layout, loggers.CreateLogger("forks"));
         answers.Add(ControlRequests.ListKmsHeads, (_, cancel) => forks.ListKmsHeadsAsync(cancel));
+        answers.Add(ControlRequests.ListForkedHsms, (_, _) => Task.FromResult(forks.ListForkedHsms()));
         AddAnswers(machines);
         using var ended = new CancellationTokenSource();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, ended.Token);

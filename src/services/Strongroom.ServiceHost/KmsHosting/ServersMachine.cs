@@ -19,17 +19,10 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
 
     public Task<string[]?> ListServersAsync(CancellationToken cancel) => control.AskAsync(ControlRequests.ListKmsServers, cancel);
 
-    public async Task<WitnessedHead[]> ListHeadsAsync(CancellationToken cancel)
-    {
-        try
-        {
-            return WitnessedHead.Parse(await control.AskAsync(ControlRequests.ListKmsHeads, cancel));
-        }
-        catch (Deployment.DeploymentException)
-        {
-            return []; // The KMS serves without the control plane, and soon asks again.
-        }
-    }
+    public async Task<WitnessedHead[]> ListHeadsAsync(CancellationToken cancel) =>
+        WitnessedHead.Parse(await TryListAsync(ControlRequests.ListKmsHeads, cancel));
+
+    public async Task<bool> HasForkedHsmAsync(CancellationToken cancel) => await TryListAsync(ControlRequests.ListForkedHsms, cancel) is not [];
 
     public Task<string?> BackUpAsync(CancellationToken cancel) => control.AskAsync(ControlRequests.BackUpBeforeImport, cancel);
 
@@ -54,4 +47,16 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
         own.Identities() is { Accounts: [var account], Users: [{ Name: EndpointFiles.Administrator }] }
         && own.Folders.All(KindsOfNewEndpoint.Contains)
         && !control.Ask(ControlRequests.OwnsClusters, account);
+
+    private async Task<string[]> TryListAsync(ControlRequest<string, string[]> request, CancellationToken cancel)
+    {
+        try
+        {
+            return await control.AskAsync(request, cancel);
+        }
+        catch (Deployment.DeploymentException)
+        {
+            return []; // The KMS serves without the control plane, and soon asks again.
+        }
+    }
 }

@@ -21,6 +21,8 @@ internal sealed class TestMachine(string server) : IMachine
 
     public Task<WitnessedHead[]> ListHeadsAsync(CancellationToken cancel) => Task.FromResult(Heads);
 
+    public Task<bool> HasForkedHsmAsync(CancellationToken cancel) => Task.FromResult(false);
+
     public Task<string?> BackUpAsync(CancellationToken cancel) => Task.FromResult(BackupFault);
 
     public RecordSet KeepSecrets(RecordSet stored, RecordSet copy) => stored;

@@ -10,7 +10,8 @@ public sealed class MemberProgressTests
     [Theory]
     [InlineData("sound sound sound", "")]
     [InlineData("sound sound slow", "")]
-    [InlineData("sound sound silent", "")]
+    [InlineData("sound sound paused", "")]
+    [InlineData("sound sound silent", "c")]
     [InlineData("sound sound crashing", "c")]
     [InlineData("sound sound behind", "c")]
     [InlineData("sound sound ahead", "c")]
@@ -19,6 +20,8 @@ public sealed class MemberProgressTests
     [InlineData("sound ahead ahead", "a")]
     [InlineData("sound silent behind", "")]
     [InlineData("sound crashing crashing", "")]
+    [InlineData("silent behind behind", "a")]
+    [InlineData("silent silent behind", "")]
     public void Only_the_member_that_differs_from_a_majority_stops(string states, string stopping)
     {
         var (clock, stopped) = (new TestClock(), new SortedSet<string>(StringComparer.Ordinal));
@@ -26,12 +29,12 @@ public sealed class MemberProgressTests
             .Split(' ')
             .Select((state, at) => (Name: "abc".Substring(at, 1), Id: (ulong)at + 1, State: state, Progress: new MemberProgress(clock)))
             .ToArray();
-        for (var second = 0u; second < 30; second++)
+        for (var second = 0u; second < 40; second++)
         {
             var answers = members
-                .Where(one => one.State is not ("silent" or "crashing"))
+                .Where(one => one.State is not ("silent" or "crashing") && (one.State != "paused" || second == 0))
                 .ToDictionary(one => one.Name, one => StatusOf(one.Id, one.State, second));
-            var view = new MemberView("a:2379", [], answers);
+            var view = new MemberView(states.Contains("sound", StringComparison.Ordinal) ? "voter:2379" : null, [], answers);
             stopped.UnionWith(members.Where(one => one.Progress.IsUnfit(view, one.Name, 3, one.State == "crashing")).Select(one => one.Name));
             Assert.True(second > 5 || stopped.Count == 0, "a short stall has stopped a member");
             clock.Advance(TimeSpan.FromSeconds(1));
