@@ -75,7 +75,7 @@ mc cp damaged "s3/vault/site/$whole.backup"
 echo "== the thief also forges cards that make an old backup the newest, under its own name and under a new one"
 forged=backup-forgedforged
 mc cp "s3/vault/site/$of_b.backup" "s3/vault/site/$forged.backup"
-mc cat "s3/vault/site/$of_b.json" | jq '.backup.position.sequence = 999999' >card
+mc cat "s3/vault/site/$of_b.json" | jq '.backup.position += {sequence: 999999, kms_sequence: 999999}' >card
 mc rm --versions --force "s3/vault/site/$of_b.json"
 mc cp card "s3/vault/site/$of_b.json"
 jq --arg id $forged '.backup.backup = $id' card | mc pipe "s3/vault/site/$forged.json"

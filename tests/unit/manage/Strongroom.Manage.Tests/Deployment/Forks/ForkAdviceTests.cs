@@ -60,10 +60,10 @@ public sealed class ForkAdviceTests
         var status = new DeploymentStatus("/srv/strongroom", 1, [])
         {
             Backups = [new("cluster-x", "", "/offsite", null, [new(kind, "", true)])],
-            Machines = new([new("a", "", "", "", "", "", "it does not answer", "strongroom machine remove a")], 0, null, null),
+            Machines = new([new("a", "", "", "", "", "", null, "it does not answer") { Remedy = "strongroom machine remove a" }], 0, null, null),
         };
 
-        Assert.Equal(isAdvised, MachineFindings.Of(status).Any(finding => finding.Remedy!.Contains("machine remove", StringComparison.Ordinal)));
+        Assert.Equal(isAdvised, MachineFindings.Of(status).Any(finding => finding.Remedy == "strongroom machine remove a"));
     }
 
     private static string Advise(string state, string witness)
