@@ -126,7 +126,15 @@ internal static class VaultCommand
     {
         var layout = parsed.Layout();
         var address = await Setup(parsed).ServeAsync(parsed.GetValue(Port), cancel);
-        Screen.Done($"Vault's clients reach the KMS at https://{address}; {layout.Client}/endpoint-ca.crt certifies it");
+        if (await Setup(parsed).AwaitListenerAsync(address, cancel))
+        {
+            Screen.Done($"Vault's clients reach the KMS at https://{address}; {layout.Client}/endpoint-ca.crt certifies it");
+        }
+        else
+        {
+            Screen.Warning($"The setting is stored, but nothing listens at https://{address} yet. Run: {OwnCommand.In(layout, "status")}");
+        }
+
         Screen.Line("Next:");
         Screen.Command(OwnCommand.In(layout, "vault create-token --user admin --name test"));
         return 0;
