@@ -138,6 +138,11 @@ def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, sn
     for name in "bc":
         shutil.rmtree(lab[name].disk)
         copy(snapshots.new / name, lab.folder)
+    # An automatic backup from just before the rotation would stop the old disks.
+    for card in lab.folder.glob("media/offsite/backup-*.json"):
+        if json.loads(card.read_text())["backup"]["position"]["epoch"] == 1:
+            card.with_suffix(".backup").unlink()
+            card.unlink()
 
     lab.start("bc")
     wait_for("the later backup", lambda: "its disks went back" in lab["b"].attempt("strongroom status").text)
