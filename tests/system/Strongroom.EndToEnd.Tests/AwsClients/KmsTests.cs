@@ -100,7 +100,8 @@ public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
                 .Output
         );
 
-    // A garbage collection during a call can leave a copy. So the test has five attempts. As a control, the scan must find the key's description.
+    // As a control, the same scan must find the key's description. A garbage collection can erase that control, or leave a copy of the plaintext.
+    // So the test has five attempts.
     [Theory]
     [InlineData(64, false)]
     [InlineData(4096, false)]
@@ -128,10 +129,10 @@ public sealed class KmsTests(QuickstartDeployment deployment) : IDisposable
                 .MustSucceed();
 
             var found = ProcessMemory.Look(server, scan).ConvertAll(find => find.Secret);
-            Assert.Contains("description in UTF-16", found);
 
             // The HSM's last reply remains in .NET's TLS, but not as text.
-            return !found.Exists(name => name.StartsWith(decrypts ? "plaintext in" : "plaintext", StringComparison.Ordinal));
+            return found.Contains("description in UTF-16")
+                && !found.Exists(name => name.StartsWith(decrypts ? "plaintext in" : "plaintext", StringComparison.Ordinal));
         });
     }
 
