@@ -147,6 +147,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                     )
                     .Concat(_running.Cluster is { UsesFormerMemberKey: true } ? [new Counter("strongroom_former_root_opens_store", 1, IsGauge: true)] : [])
                     .Concat(_running.Cluster is { Module.KmsServers.IsHolder: false } ? [new Counter("strongroom_kms_keys_missing", 1, IsGauge: true)] : [])
+                    .Concat(_running.Cluster is { Module.Audit.Admits: false } ? [new Counter("strongroom_audit_refusing", 1, IsGauge: true)] : [])
                     .Concat(FipsSettings.LoadedMark is { } mark ? [new Counter(Files.FipsMark.Counter, mark, IsGauge: true)] : [])
                     .Concat(_running.Service?.Receivers?.Failing ?? [])
                     .Concat(AnchorCounters(_running.Unaccepted))

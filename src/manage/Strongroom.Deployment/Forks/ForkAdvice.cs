@@ -13,6 +13,15 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
     /// <returns>Null if there is no fork, or if the state of an HSM says all that is known.</returns>
     public ForkStatus? Find()
     {
+        if (Array.Find(machines, machine => machine.IsAccepting) is { } deciding)
+        {
+            return Status(
+                $"admins have accepted the store of {cluster} on {deciding.Name}, but the command has not finished",
+                $"Unseal {deciding.Name} if it is sealed, and repeat the command with --as for each admin:",
+                On(deciding.Name, "store accept")
+            );
+        }
+
         var holder = machines
             .Where(machine => machine.Fork is { HasHistory: not false })
             .MaxBy(machine => machine.Fork is { HasHistory: null, HasFailed: false } ? ulong.MaxValue : machine.Fork!.Commits);
@@ -78,11 +87,12 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
             return ForBackup($"{text}, and {backup} is even newer", backup);
         }
 
-        if (report.StoreBackup is null && machines.Any(machine => machine.Name == holder && machine.Hsm == "sealed") && facts.OfHsms is [])
+        // A sealed machine does not know yet whether admins have decided.
+        if (machines.Any(machine => machine.Name == holder && machine.Hsm == "sealed") && facts.OfHsms is [])
         {
             return Status(
                 text,
-                $"Unseal {holder}, so that it can save both sides, and repeat this command:",
+                $"Unseal {holder}, so that it can compare and save both sides, and repeat this command:",
                 On(holder, "unseal"),
                 $"If it can't decrypt the store, run `strongroom status` on {holder}."
             );

@@ -2,6 +2,7 @@ using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Kms;
 using Strongroom.Kms.Maintenance;
+using Strongroom.Kms.Records;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Heads;
 
@@ -31,6 +32,11 @@ internal sealed record ForkFacts(WitnessedHead[] OfHsms, WitnessedHead[] OfKms)
 
     /// <summary>Returns the id of the newest backup with commits that both the store and a copy with these heads lack; null if there is none.</summary>
     public string? FindBackupAfter((HeadId Cluster, HeadId Kms) copy) => FindBackup(OfHsms, copy.Cluster.Position) ?? FindBackup(OfKms, copy.Kms.Position);
+
+    /// <inheritdoc cref="Machines.MachineState.IsAccepting"/>
+    public static bool IsAccepting(Layout layout, DeployedCluster cluster) =>
+        new OlderRecords(new KmsFiles(layout).Folder).IsUndecided
+        && new ClusterControl(layout).Hsms(cluster).Any(hsm => new ForkFiles(layout.Hsm(hsm.Id)).Missing is []);
 
     public static async Task<ForkFacts> ReadAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {

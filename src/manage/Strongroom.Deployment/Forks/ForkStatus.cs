@@ -17,7 +17,7 @@ public sealed record ForkStatus(string Cluster, string Text, string[] Steps)
             var all = cluster.Member is null || machines is null ? null : await machines;
             if (all is not { IsRemoved: true })
             {
-                var isForked = facts.Missing is not [] || all?.Machines.Any(machine => machine.Fork is not null) == true;
+                var isForked = facts.Missing is not [] || all?.Machines.Any(machine => machine.Fork is not null || machine.IsAccepting) == true;
                 found.Add(isForked ? new ForkAdvice(layout.Root, cluster.Cluster, facts, all?.Machines ?? [], FindRepository(layout, cluster)).Find() : null);
             }
         }

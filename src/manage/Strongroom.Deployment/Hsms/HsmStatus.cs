@@ -49,4 +49,8 @@ public sealed record HsmStatus(
     /// Whether applications can use it. Without its store, it refuses logins and changes. If the cluster has other HSMs, it soon refuses everything.
     /// </summary>
     public bool IsServing => State == HsmRunState.Active && Cause.Length == 0;
+
+    /// <summary>Whether it refuses every use of a key, because it can't log that. Admins can still use it.</summary>
+    [JsonIgnore]
+    public bool HasFullLog => Counters.ContainsKey("strongroom_audit_refusing");
 }

@@ -95,6 +95,7 @@ public sealed class MachineServer(
                             IsBusy = keeper.IsBusy,
                             IsMemberSuspended = list.Data.IsSuspended,
                             Fork = ForkReport.FindOpen(list),
+                            IsAccepting = Forks.ForkFacts.IsAccepting(layout, list.Cluster),
                             IsDiskFull = DiskRoom.IsFull(layout.Root),
                             Trusts =
                             [
@@ -173,10 +174,12 @@ public sealed class MachineServer(
     private async Task<MachineState?> ReadStateAsync(CancellationToken cancel)
     {
         var (cluster, asked) = (MachineList.Require(layout).Cluster.Cluster, servers(cancel));
-        var hsm = MachineState.WithoutStore; // An HSM without its store can take seconds to answer.
+        var (hsm, hasFullLog) = (MachineState.WithoutStore, false); // An HSM without its store can take seconds to answer.
         try
         {
-            hsm = (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.FirstOrDefault(one => one.Cluster == cluster && !one.IsServing) switch
+            var hsms = Array.FindAll((await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms, one => one.Cluster == cluster);
+            hasFullLog = hsms.Any(one => one.HasFullLog);
+            hsm = hsms.FirstOrDefault(one => !one.IsServing) switch
             {
                 null => MachineState.Active,
                 { State: HsmRunState.Active } => MachineState.WithoutStore,
@@ -191,6 +194,6 @@ public sealed class MachineServer(
             : asked.IsCompletedSuccessfully && (await asked).All(server => server.State == ChildState.Running) ? "ok"
             : MachineState.Failing;
         var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), one => one.Cluster == cluster);
-        return new(InstalledPrograms.Version, hsm, apis, "", false, backups?.LastOfAnyMachine, backups?.IsFailing == true);
+        return new(InstalledPrograms.Version, hsm, apis, "", false, backups?.LastOfAnyMachine, backups?.IsFailing == true) { HasFullLog = hasFullLog };
     }
 }

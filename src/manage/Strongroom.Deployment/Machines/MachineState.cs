@@ -19,6 +19,12 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
 
     public bool IsDiskFull { get; init; }
 
+    /// <inheritdoc cref="Hsms.HsmStatus.HasFullLog"/>
+    public bool HasFullLog { get; init; }
+
+    /// <summary>Whether its HSM has accepted a side of a fork, and its KMS server still waits for that decision.</summary>
+    public bool IsAccepting { get; init; }
+
     /// <summary>Whether its member of etcd is stopped, because its database is old or damaged.</summary>
     public bool IsMemberSuspended { get; init; }
 

@@ -11,6 +11,9 @@ public sealed record MachineStatus(string Name, string Zone, string Address, str
     /// <inheritdoc cref="MachineState.Fork"/>
     public ForkReport? Fork { get; init; }
 
+    /// <inheritdoc cref="MachineState.IsAccepting"/>
+    internal bool IsAccepting { get; init; }
+
     /// <summary>The next step for the operator.</summary>
     public string? Remedy { get; init; }
 }

@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Etcd;
 using Strongroom.Store;
+using Strongroom.Store.Etcd.Administration;
 
 namespace Strongroom.Deployment.Machines;
 
@@ -30,8 +31,20 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         : $"The loss of {(Machines is [_] ? "this" : "either")} machine stops the service. Add machines with `strongroom machine invite`, until there are three.";
 
     /// <summary>Asks a second time before it reports a fault, because a busy machine can miss one deadline.</summary>
-    public static async Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel) =>
-        await ReadOnceAsync(list, cancel) is { IsHealthy: true } first ? first : await ReadOnceAsync(list, cancel);
+    public static async Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel)
+    {
+        using var etcd = MemberView.Connect(list.Files);
+        var first = await ReadOnceAsync(list, etcd, cancel);
+        if (first.IsHealthy)
+        {
+            return first;
+        }
+
+        // An HSM that serves has just read the store. If most members have not answered all the same, this process was too slow.
+        var isSlow = first.SpareMachines < 0 && first.Machines.Any(machine => machine is { Hsm: MachineState.Active, Store: MachineStatus.Silent });
+        using var patient = new EtcdAdministrator(list.Files.Trusted, list.Files.Certificate, list.Files.Key) { AnswerWithin = TimeSpan.FromSeconds(15) };
+        return await ReadOnceAsync(list, isSlow ? patient : etcd, cancel);
+    }
 
     /// <summary>Refuses a change of the machines that would fail on one of these. Each must restart its member, and store new keys.</summary>
     internal static Task RequireDiskRoomAsync(IEnumerable<Machine> machines, CancellationToken cancel) =>
@@ -45,12 +58,11 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             })
         );
 
-    private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, CancellationToken cancel)
+    private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, EtcdAdministrator etcd, CancellationToken cancel)
     {
         var machines = list.Known;
         var asked = Task.WhenAll(machines.Select(machine => MachinePort.FindStateAsync(machine, cancel)));
         var clocks = MachineClocks.ReadAsync(list, cancel);
-        using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         var (states, times) = (await asked, await clocks);
         if (Array.Find(machines, machine => machine.Name == list.Member.Name) is { } own && IsUnknown(own, states.Where((_, at) => machines[at] != own)))
@@ -84,7 +96,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             // The next look shows the member as lost.
         }
 
-        var serving = rows.Count(row => row is { Hsm: MachineState.Active, Apis: not MachineState.Failing });
+        var serving = states.Count(state => state is { Hsm: MachineState.Active, Apis: not MachineState.Failing, HasFullLog: false });
         return new(rows, machines is [] ? 0 : Math.Min(view.Spare, serving - 1), states.Max(state => state?.OffSiteBackup), alarm)
         {
             Hsms = [.. machines.SelectMany(machine => machine.Hsms)],
@@ -114,6 +126,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             (_, null, MachineStatus.Silent) => ("it does not answer", view.Voter is null ? "Start it, or repair the network." : $"Repair it, or run: {remove}"),
             (_, null, _) => ($"its servers don't answer on port {MachinePort.Port}", look),
             (_, { IsDiskFull: true }, _) => ("its disk is full", $"Free some space on {machine.Name}."),
+            (_, { HasFullLog: true }, _) => ("its HSM uses no key, because its audit log is full or can't be written", look),
             _ when clock is not null => (clock, "Correct the wrong clock, for example with NTP."),
             (_, { Hsm: "sealed" }, _) => ("its HSM is sealed", $"On {machine.Name}, run: strongroom unseal"),
             (_, _, "no majority") => ("its member of etcd does not reach a majority", "Start the other machines, or repair the network."),
@@ -143,6 +156,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         {
             Remedy = remedy,
             Fork = state?.Fork,
+            IsAccepting = state?.IsAccepting == true,
         };
     }
 }

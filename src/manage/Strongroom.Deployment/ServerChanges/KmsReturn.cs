@@ -14,7 +14,8 @@ namespace Strongroom.Deployment.ServerChanges;
 /// <summary>Waits until the KMS serves after a recovery, and until it has checked that the HSMs can use all its keys.</summary>
 internal static class KmsReturn
 {
-    private const int MaxKeysShown = 10;
+    private const int MaxKeysShown = 10,
+        MaxApprovals = 2;
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(90);
 
     // The KMS tries to start every 5 seconds. After this time, its status is not from before the recovery any more.
@@ -48,16 +49,19 @@ internal static class KmsReturn
         var (kms, supervisor) = (new KmsMaintenance(layout, time), new SupervisorControl(layout, time));
         await supervisor.StartAsync(cancel);
         await kms.AskAsync(new() { Check = true }, cancel);
+
+        // The question changes if another server reports newer records meanwhile.
+        HashSet<Acceptance> approved = [];
         for (var (poll, retry) = (new PollTimer(MaxWait, time), new PollTimer(MaxRetry, time)); ; await poll.PauseAsync(cancel))
         {
             var report = await kms.ReadAsync(cancel);
-            if (approve is not null && report.Older is { } older)
+            var asked = report.Older is { } older ? Acceptance.Parse(older) : null;
+            if (approve is not null && asked is not null && approved.Count < MaxApprovals && approved.Add(asked))
             {
-                var asked = Acceptance.Parse(older);
                 progress.Line($"The KMS does not serve: {OlderRecords.Describe(asked)}.");
                 await kms.AskAsync(new() { AcceptOlder = (await approve(OlderRecords.StatementOf(asked))).ToArray() }, cancel);
                 progress.Done($"the KMS's records are accepted as they were at sequence {asked.Head.Sequence}");
-                (approve, poll, retry) = (null, new PollTimer(MaxWait, time), new PollTimer(MaxRetry, time));
+                (poll, retry) = (new PollTimer(MaxWait, time), new PollTimer(MaxRetry, time));
             }
 
             var isChecked = !report.IsChecking;
@@ -80,8 +84,7 @@ internal static class KmsReturn
                 return;
             }
 
-            var needsAdmins =
-                status.Text is KmsServer.NotEnrolled or KmsServer.KeyMissing || report.Damaged is not null || (approve is null && report.Older is not null);
+            var needsAdmins = status.Text is KmsServer.NotEnrolled or KmsServer.KeyMissing || report.Damaged is not null || asked is not null;
             if (poll.IsOver || (retry.IsOver && needsAdmins))
             {
                 throw status.IsServing

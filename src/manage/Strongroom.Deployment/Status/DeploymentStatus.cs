@@ -90,6 +90,7 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>Whether <c>strongroom status</c> exits with 0.</summary>
     public bool IsHealthy(IEnumerable<DatedCertificate> certificates, DateTimeOffset now) =>
         IsServing
+        && !Hsms.Any(hsm => hsm.HasFullLog)
         && ServersServe
         && SupervisorPid != 0
         && Unfinished is null

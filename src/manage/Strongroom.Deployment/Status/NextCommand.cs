@@ -39,7 +39,7 @@ public static class NextCommand
         );
 
     // Only the status of all machines shows whether an acceptance would give up keys that still exist.
-    private static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
+    internal static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
         new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(seen => !seen.IsOwn || FindMember(directory, hsm) is not null);
 
     private static ManagedMember? FindMember(string directory, HsmStatus hsm) =>

@@ -88,11 +88,27 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     {
         var (hsms, servers) = (ReadHsmsAsync(cancel), ServersAsync(cancel));
         var (status, (reports, trouble)) = (await hsms, await servers);
-        return status.Hsms is [] ? "there is no HSM"
-            : Array.Find(status.Hsms, hsm => !hsm.IsServing) is { } hsm ? $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}"
-            : ReadEndpoint(reports, trouble) is { IsServing: false } endpoint ? $"the endpoint does not serve: {endpoint.Cause}"
-            : ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble) is { IsServing: false } kms ? $"the KMS does not serve: {kms.Text}"
-            : null;
+        if (status.Hsms is [])
+        {
+            return "there is no HSM";
+        }
+
+        if (Array.Find(status.Hsms, one => !one.IsServing) is { } hsm)
+        {
+            return $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}";
+        }
+
+        if (StatusWarnings.OfFullLogs(status).FirstOrDefault() is { } full)
+        {
+            return full.Text;
+        }
+
+        if (ReadEndpoint(reports, trouble) is { IsServing: false } endpoint)
+        {
+            return $"the endpoint does not serve: {endpoint.Cause}";
+        }
+
+        return ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble) is { IsServing: false } kms ? $"the KMS does not serve: {kms.Text}" : null;
     }
 
     /// <summary>Adds the endpoint, the KMS, the other servers and the backups that they make.</summary>

@@ -9,6 +9,7 @@ public static class StatusWarnings
 {
     public static IEnumerable<DoctorFinding> Find(DeploymentStatus status) =>
         [
+            .. OfFullLogs(status),
             .. OlderPrograms.Find(status, InstalledPrograms.Version),
             .. LaggingKmsServers.Find(status),
             .. NearLimits.Find(status),
@@ -16,6 +17,18 @@ public static class StatusWarnings
             .. OfAuditReceivers(status),
             .. status.Settings,
         ];
+
+    internal static IEnumerable<DoctorFinding> OfFullLogs(DeploymentStatus status) =>
+        from hsm in status.Hsms
+        where hsm.HasFullLog
+        select new DoctorFinding(
+            $"{hsm.Hsm} uses no key, because its audit log is full or can't be written",
+            "Check the log's disk. If it has space, raise capacityMiB, or make room as docs/operate/audit.md describes.",
+            IsFault: true
+        )
+        {
+            Summary = $"The audit log of {hsm.Hsm} is full.",
+        };
 
     public static IEnumerable<DoctorFinding> OfAuditReceivers(DeploymentStatus status) =>
         from hsm in status.Hsms

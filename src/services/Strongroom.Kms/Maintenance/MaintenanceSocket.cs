@@ -35,6 +35,10 @@ public static class MaintenanceSocket
             {
                 older.Forget();
                 check.Ask();
+                if (older.IsUndecided)
+                {
+                    kms.Restart();
+                }
             }
 
             if (request.AcceptOlder is { } ofOlder && older.Found is not null)
@@ -58,7 +62,7 @@ public static class MaintenanceSocket
             }
 
             // The KMS writes a result before it deletes its request, so the request is read first.
-            var (found, isChecking) = (damaged.Found, check.IsAsked);
+            var (found, isChecking) = (damaged.Found, older.IsUndecided || check.IsAsked);
             return new(older.Found?.Encode(), found, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
             {
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,

@@ -16,6 +16,13 @@ public sealed class OlderRecords(string folder)
     private readonly string _found = Path.Combine(folder, "records", "older");
     private readonly string _approval = Path.Combine(folder, "records", "older.approval");
     private readonly string _wentBack = Path.Combine(folder, "went-back");
+    private readonly string _undecided = Path.Combine(folder, "undecided");
+
+    /// <summary>
+    /// Whether admins have chosen a side of a fork in the cluster's store, but not yet in these records. A server with newer records would then stop the
+    /// KMS as soon as it starts.
+    /// </summary>
+    public bool IsUndecided => File.Exists(_undecided);
 
     /// <summary>Whether the records may be an older copy although their anchor agrees with them.</summary>
     internal bool WentBack => File.Exists(_wentBack);
@@ -44,12 +51,26 @@ public sealed class OlderRecords(string folder)
     }
 
     /// <summary>Explains why the KMS does not serve these records.</summary>
-    public static string Describe(Acceptance asked) =>
-        asked is { IsOfBackup: false } && asked.Head.Epoch < asked.Anchor.Epoch
-            ? $"its records are an older copy, or a withdrawn server has written them: their metadata key {asked.Head.Epoch} was replaced"
-        : asked is { IsOfBackup: false }
-            ? $"its records are older than it remembers, or another copy: they are at sequence {asked.Head.Sequence}, and it has seen sequence {asked.Anchor.Sequence}"
-        : "the anchor is missing or can't be decrypted, so its records may be an older copy";
+    public static string Describe(Acceptance asked)
+    {
+        ArgumentNullException.ThrowIfNull(asked);
+        if (asked.IsOfBackup)
+        {
+            return "the anchor is missing or can't be decrypted, so its records may be an older copy";
+        }
+
+        if ((asked.Anchor, asked.AnchorHash) == (asked.Head, asked.HeadHash))
+        {
+            return "admins have accepted an older store of the cluster, but not yet the KMS's records";
+        }
+
+        if (asked.Head.Epoch < asked.Anchor.Epoch)
+        {
+            return $"its records are an older copy, or a withdrawn server has written them: their metadata key {asked.Head.Epoch} was replaced";
+        }
+
+        return $"its records are older than it remembers, or another copy: they are at sequence {asked.Head.Sequence}, and it has seen sequence {asked.Anchor.Sequence}";
+    }
 
     /// <summary>Stores the admins' approval. The KMS reads it the next time that it tries to start.</summary>
     public void Approve(ReadOnlySpan<byte> approval) => DurableFile.Replace(_approval, approval, OwnerOnly);
@@ -69,6 +90,12 @@ public sealed class OlderRecords(string folder)
     /// </summary>
     public void NoteGoingBack() => DurableFile.Replace(_wentBack, [], OwnerOnly);
 
+    /// <summary>Makes the KMS ask for an acceptance, even if no witness of newer records is known yet.</summary>
+    public void RequireDecision() => DurableFile.Replace(_undecided, [], OwnerOnly);
+
+    /// <summary>Undoes <see cref="RequireDecision"/>.</summary>
+    public void RequireNoDecision() => File.Delete(_undecided);
+
     internal void Note(Acceptance asked) => DurableFile.Replace(_found, asked.Encode(), OwnerOnly);
 
     /// <summary>Returns the decision that admins have approved; null if there is none.</summary>
@@ -78,6 +105,7 @@ public sealed class OlderRecords(string folder)
     /// <summary>Ends an acceptance: it was carried out, or the records need none.</summary>
     internal void End()
     {
+        RequireNoDecision();
         File.Delete(_wentBack);
         File.Delete(_approval);
         File.Delete(_found);

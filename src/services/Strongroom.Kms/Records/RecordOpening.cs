@@ -45,9 +45,20 @@ internal sealed class RecordOpening(
         var opened = await VerifyAsync(state, accepted, cancel);
         try
         {
+            var isUndecided = _older.IsUndecided;
+            if (isUndecided && accepted is null)
+            {
+                var (position, hash) = opened.Newest;
+                var asked = _older.Found ?? new(position, hash, position, hash);
+                _older.Note(asked);
+                throw new StoreException($"{OlderRecords.Describe(asked)}. Repeat: strongroom store accept");
+            }
+
             // After a crash, the names of these objects must not count as free.
             _damaged.Begin([.. opened.Damaged.Where(MissingObjects.Covers)]);
-            if (accepted is not null && (!accepted.IsOfBackup || accepted.Head.Epoch < reachedEpoch) && opened.Newest == (accepted.Head, accepted.HeadHash))
+
+            // Other servers may have continued undecided records since the approval. They have passed the check against the anchor.
+            if (accepted is not null && (isUndecided || IsDue(accepted, opened)))
             {
                 opened.SkipPast(accepted.IsOfBackup ? default : accepted.Anchor);
                 await CommitAsync(opened, state, set => GoOn(set, opened.Damaged, isOlder: true), cancel);
@@ -112,6 +123,9 @@ internal sealed class RecordOpening(
             set.Delete(path);
         }
     }
+
+    private bool IsDue(Acceptance accepted, SealedStore opened) =>
+        (!accepted.IsOfBackup || accepted.Head.Epoch < reachedEpoch) && opened.Newest == (accepted.Head, accepted.HeadHash);
 
     private void RequireNew(string place)
     {

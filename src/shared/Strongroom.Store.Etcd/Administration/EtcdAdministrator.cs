@@ -14,12 +14,14 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     private const int Deactivate = 2,
         NoSpace = 1;
 
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1.5),
-        ChangeWithin = TimeSpan.FromSeconds(10),
+    private static readonly TimeSpan ChangeWithin = TimeSpan.FromSeconds(10),
         DefragmentWithin = TimeSpan.FromMinutes(10);
 
     private readonly EtcdLocation _location = new([], "", ca, certificate, key);
     private readonly ConcurrentDictionary<string, MemberConnection> _connections = new(StringComparer.Ordinal);
+
+    /// <summary>How long a member may need for a question, including the handshake.</summary>
+    public TimeSpan AnswerWithin { get; init; } = TimeSpan.FromSeconds(1.5);
 
     /// <returns>Null if the member does not answer.</returns>
     public async Task<MemberStatus?> FindStatusAsync(string member, CancellationToken cancel)

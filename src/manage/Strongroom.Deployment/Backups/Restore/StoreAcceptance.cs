@@ -13,6 +13,7 @@ using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.ServerChanges;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
+using Strongroom.Kms.Records;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups.Restore;
@@ -156,7 +157,7 @@ public sealed partial class StoreAcceptance(
             if (IsUnaccepted(hsm))
             {
                 progress.Line($"{id}: {hsm.Cause}");
-                await AcceptAtAsync(id, cancel);
+                await AcceptAtAsync(id, NextCommand.MayHaveNewerCopy(layout.Root, hsm), cancel);
                 isDecided = true;
             }
             else if (Serves(hsm))
@@ -168,12 +169,14 @@ public sealed partial class StoreAcceptance(
         return isDecided;
     }
 
-    private async Task AcceptAtAsync(string id, CancellationToken cancel)
+    private async Task AcceptAtAsync(string id, bool isFork, CancellationToken cancel)
     {
         var credentials = askAdmins();
 
         // The KMS opens its records as soon as an HSM serves, so it must be told first.
         KmsReturn.Announce(layout, cluster);
+        var shared = isFork && cluster.Member is not { IsRecovering: true } ? FindSharedRecords() : null;
+        shared?.RequireDecision();
         var hsm = _clusters.Hsms(cluster).First(one => one.Hsm == id);
         try
         {
@@ -184,11 +187,18 @@ public sealed partial class StoreAcceptance(
         {
             if ((HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State is not (HsmState.Active or HsmState.Initialized))
             {
+                shared?.RequireNoDecision();
                 throw;
             }
 
             progress.Line($"{id}: was accepted meanwhile, by another command.");
         }
+    }
+
+    private OlderRecords? FindSharedRecords()
+    {
+        var files = new KmsFiles(layout);
+        return files.Read() is { IsShared: true } kms && kms.Cluster == cluster.Cluster ? new(files.Folder) : null;
     }
 
     // Returns the cluster's HSMs of this machine. Waits for some time while one of them is about to change its state.

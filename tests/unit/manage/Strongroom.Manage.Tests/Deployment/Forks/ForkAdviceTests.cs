@@ -66,6 +66,20 @@ public sealed class ForkAdviceTests
         Assert.Equal(isAdvised, MachineFindings.Of(status).Any(finding => finding.Remedy == "strongroom machine remove a"));
     }
 
+    [Theory]
+    [InlineData(true, "b$ strongroom store accept")]
+    [InlineData(false, "a$ strongroom unseal")]
+    public void Recovery_is_not_advised_after_admins_have_accepted_the_store(bool isInterrupted, string step)
+    {
+        var serving = new MachineStatus("b", "", "", "voter", "active", "ok", null, null);
+        MachineStatus[] machines = [serving with { Name = "a", Hsm = "sealed", Fork = Saved }, serving with { IsAccepting = isInterrupted }];
+
+        var advice = string.Join('\n', new ForkAdvice("/srv/strongroom", "cluster-x", new([], []), machines, "/offsite").Find()!.Steps);
+
+        Assert.Contains(step, advice, StringComparison.Ordinal);
+        Assert.DoesNotContain("machine recover", advice, StringComparison.Ordinal);
+    }
+
     private static string Advise(string state, string witness)
     {
         var stopped = new MachineStatus("b", "", "", "voter", "unaccepted", "ok", null, null);
