@@ -46,7 +46,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
             {
                 var connected = await connections.OfAsync(store.Place, store.Id, cancel);
                 await connected.CheckHealthAsync(cancel);
-                return null;
+                return connected is ClusterKeyStore cluster ? await FindLostKeyAsync(store, cluster, cancel) : null;
             }
             catch (OperationCanceledException)
             {
@@ -62,6 +62,20 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
                 return state.Store(store.Place)?.State == KeyStoreRecord.Connected ? failed.Message : null;
             }
         }
+    }
+
+    // The cluster's admins can delete a key without asking the KMS. A database would notice that only at its next start.
+    private async Task<string?> FindLostKeyAsync(KeyStoreRecord store, ClusterKeyStore cluster, CancellationToken cancel)
+    {
+        foreach (var key in Databases.NeededKeys.In(state).Where(key => key.Store == store.Id))
+        {
+            if (!await cluster.HasKeyAsync(key, cancel))
+            {
+                return $"a database needs {key.Arn}, but its key was deleted in the cluster. Restore that key: docs/operate/repair.md";
+            }
+        }
+
+        return null;
     }
 
     // Checks whether the disk has space, and whether the newest part can be written.

@@ -73,6 +73,9 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
 
     public Task<ReadOnlyMemory<byte>> DrawAsync(int length, CancellationToken cancel) => AskAsync("The key store", hsms.GenerateRandomAsync(length, cancel));
 
+    public async Task<bool> HasKeyAsync(KeyRecord key, CancellationToken cancel) =>
+        await AskAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)) is not [];
+
     public async Task EndKeyAsync(KeyRecord key, CancellationToken cancel)
     {
         foreach (var handle in await AskAsync(key.Arn, hsms.FindOwnAsync(LabelOf(key.Current!), cancel)))

@@ -16,6 +16,14 @@ internal sealed class NeededKeys(MissingObjects missing)
         }
     }
 
+    /// <summary>Returns the keys that databases are known to need.</summary>
+    public static KeyRecord[] In(KmsState state)
+    {
+        var ofSecrets = SecretKeyUse.In(state.Deployment.Records).SelectMany(use => use.Keys);
+        var ofClients = state.Kmip.Clients.Select(client => new KeyName(client.Region, client.Key));
+        return [.. ofSecrets.Union(ofClients).Select(state.Key).OfType<KnownKey>().Select(key => key.Record)];
+    }
+
     /// <summary>Whether a key that has encrypted a secret is pending deletion. Servers before 0.10.0 have accepted that.</summary>
     public static bool IsEndingTooEarly(KmsState state, KeyRecord key) =>
         key.DeletionWait is not null && SecretKeyUse.In(state.Deployment.Records).Any(use => use.Secret.Ciphertext is not null && use.Keys.Contains(key.Name));

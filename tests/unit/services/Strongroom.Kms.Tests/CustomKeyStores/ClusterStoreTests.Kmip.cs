@@ -21,4 +21,32 @@ public sealed partial class ClusterStoreTests
         Assert.Equal("OK", (await world.CallAsync("DisconnectCustomKeyStore", new() { ["CustomKeyStoreId"] = store })).Result);
         await user.ExpectAsync("PermissionDenied", Operation.Get, id);
     }
+
+    [Fact]
+    public async Task Status_names_a_database_key_that_was_deleted_in_the_cluster()
+    {
+        var (store, cancel) = (await StoreAsync(), TestContext.Current.CancellationToken);
+        await ConnectAsync(store);
+        var key = await KeyAsync(store);
+        using var user = await KmipUser.CreateAsync(world, key: key);
+        Assert.False(await IsNamedAsync());
+
+        Assert.Equal("OK", (await world.CallAsync("DisconnectCustomKeyStore", Named(store))).Result);
+        await SetPasswordAsync();
+        await using (var client = await LogInAsync(Password))
+        await using (var session = await client.OpenSessionAsync(readWrite: true, cancel))
+        {
+            await session.DestroyObjectAsync(
+                Assert.Single(await session.FindAsync([new(3, System.Text.Encoding.UTF8.GetBytes(world.Arn(key)))], cancel)),
+                cancel
+            );
+        }
+
+        Assert.Equal("OK", (await world.CallAsync("UpdateCustomKeyStore", new() { ["CustomKeyStoreId"] = store, ["KeyStorePassword"] = Password })).Result);
+        await ConnectAsync(store);
+        Assert.True(await IsNamedAsync());
+        Assert.Equal("OK", (await world.CallAsync("DisconnectCustomKeyStore", Named(store))).Result);
+
+        async Task<bool> IsNamedAsync() => (await world.Kms.FindStoreTroublesAsync(cancel)).Any(one => one.Cause.Contains(key, StringComparison.Ordinal));
+    }
 }
