@@ -40,7 +40,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     /// <summary>When `strongroom app` created the credentials. Null for the first ones, from `init`.</summary>
     public DateTimeOffset? Issued { get; init; }
 
-    /// <summary>Describes a deployment. If its endpoint has a name, that is taken for a load balancer's.</summary>
+    /// <summary>Describes a deployment.</summary>
     public static async Task<Bundle> OfAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
         var (clusters, files) = (new ClusterControl(layout), new EndpointFiles(layout));
@@ -52,9 +52,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
             .Concat(KnownCluster.Find(layout, clusters.Hsms(cluster))?.EndPoints ?? []);
         return new(CurrentFormat, cluster.Cluster, ClusterTrust.KeySha256(certificate), certificates.TrustAnchor, [.. hsms.Select(hsm => hsm.ToString())])
         {
-            Endpoint = endpoint is null
-                ? null
-                : (endpoint with { Address = endpoint.AllNames.FirstOrDefault(name => !name.StartsWith('*')) ?? endpoint.Address }).Url,
+            Endpoint = endpoint is null ? null : UrlOf(endpoint),
             Region = endpoint?.Region,
             EndpointCa = endpoint is not null && File.Exists(files.Authority) ? await File.ReadAllTextAsync(files.Authority, cancel) : null,
         };
@@ -123,6 +121,13 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
 
     // The default implementation would print the credentials.
     public override string ToString() => Cluster;
+
+    // An endpoint's first name is taken for that of its load balancer.
+    private static string UrlOf(EndpointRecord endpoint)
+    {
+        var balancer = endpoint.IsOfDrill ? null : endpoint.AllNames.FirstOrDefault(name => !name.StartsWith('*'));
+        return (endpoint with { Address = balancer ?? endpoint.Address }).Url;
+    }
 
     private static X509Certificate2Collection Parse(string pem)
     {

@@ -34,6 +34,10 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AwaitsCertificate { get; init; }
 
+    /// <summary>Whether a drill has restored it. Its names then lead to production, until somebody gives it others.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOfDrill { get; init; }
+
     /// <summary>
     /// A region that AWS does not have. A client that does not know this deployment's endpoint finds no server for this region, so it sends nothing to AWS.
     /// </summary>

@@ -41,7 +41,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         Require();
         Share(Setting.EndpointNames, names);
         Authority.Prepare(time.GetUtcNow());
-        return Change(record => Issue(record with { Names = names ?? record.Names }));
+        return Change(record => Issue(names is null ? record : record with { Names = names, IsOfDrill = false }));
     }
 
     /// <summary>Sets the web pages that may call the endpoint. They replace those that were allowed before.</summary>
@@ -124,7 +124,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         // If the backup has no copy of the records, the right certificate must wait for the KMS.
         Directory.CreateDirectory(_files.Folder, PrivateFile.OwnerOnlyDirectory);
         var hasAuthority = Authority.Text is not null;
-        moved = hasAuthority ? moved : moved with { AwaitsCertificate = true };
+        moved = moved with { AwaitsCertificate = moved.AwaitsCertificate || !hasAuthority, IsOfDrill = isTrial };
         using var turn = _files.TakeTurn();
         _files.Write(record is null || (hasAuthority && !isWhereItWas) ? Issue(moved) : moved);
         EndpointEnvironment.Write(layout);
