@@ -150,7 +150,7 @@ CK_RV sr_dispatch(struct sr_caller *caller, struct sr_call *call, enum sr_lane l
       return sr_refuse(CKR_DEVICE_ERROR, "the reply was lost, and the request can't be repeated: %s", call->cause);
     // The HSM did not execute the request, so any request may be sent again. The home gets a second chance.
     if (call->outcome == SR_ANSWERED && (!lease.is_home || (++behind % 2 == 0 && may_leave_home(cluster))))
-      sr_avoid(cluster, lease.hsm, "it does not have the newest changes that this client has seen");
+      sr_avoid(cluster, lease.hsm, call->cause);
     if (!may_try_again(cluster, call, failures, failed_at)) {
       // Spreading must not make a call fail that the home would have answered.
       if (where == SR_HOME || call->outcome == SR_UNREACHABLE || lease.is_home)

@@ -121,6 +121,15 @@ public sealed record InitAnswers
         }
     }
 
+    /// <summary>Call this before the answers are stored, because later runs keep a stored name.</summary>
+    public void RequireValidName()
+    {
+        if (Name is not null && (Kms == None || Uri.CheckHostName(Name) == UriHostNameType.Unknown))
+        {
+            throw new RefusalException($"'{Name}' can't be the name of the KMS: it must be a DNS name or an IP address, and there must be a KMS.");
+        }
+    }
+
     public void Write(string path) => PrivateFile.Write(path, JsonSerializer.Serialize(this, InitJson.Default.InitAnswers) + "\n");
 
     // Makes the paths absolute. In the file, they are relative to the file's folder.

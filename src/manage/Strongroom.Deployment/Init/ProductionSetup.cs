@@ -51,10 +51,7 @@ public sealed class ProductionSetup(
             );
         }
 
-        if (answers.Name is { } name && (answers.Kms == InitAnswers.None || Uri.CheckHostName(name) == UriHostNameType.Unknown))
-        {
-            throw new RefusalException($"'{name}' can't be the name of the KMS: it must be a DNS name or an IP address, and there must be a KMS.");
-        }
+        answers.RequireValidName();
 
         if (answers.FipsModule is null or InitAnswers.None ? answers.FipsConfig is not null : answers.Mode != "FIPS")
         {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
@@ -160,7 +159,9 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
             : kill(Id, signal);
         if (result != 0 && Marshal.GetLastPInvokeError() is var error and not NoSuchProcess)
         {
-            throw new Win32Exception(error);
+            throw new UnauthorizedAccessException(
+                $"Cannot signal process {Id}: {Marshal.GetPInvokeErrorMessage(error)}. Run the command as the deployment's user, or as root."
+            );
         }
     }
 

@@ -39,6 +39,12 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
             throw new RefusalException($"'{address}' is not an IP address.");
         }
 
+        // With plain HTTP, the setup refuses everything except loopback.
+        if (ip is not null && !plainHttp)
+        {
+            ListenAddress.RequireOwn(ip);
+        }
+
         new EndpointSetup(layout, time).Run(ip, port, region, plainHttp, JoinNames(names));
         await new SupervisorControl(layout, time).StartAsync(cancel);
         await EndpointStart.WaitAsync(layout, progress, time, cancel);

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -15,7 +14,6 @@ namespace Strongroom.Deployment.Servers;
 public sealed partial class VaultSetup(Layout layout, TimeProvider time)
 {
     private const int MaxTokens = 1000;
-    private static readonly TimeSpan ListenWithin = TimeSpan.FromSeconds(10);
 
     private readonly EndpointFiles _endpoint = new(layout);
 
@@ -55,26 +53,6 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         Records.Change(all => all.With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Vault, Records.Machine, port) { Region = endpoint.Region }));
         await new SupervisorControl(layout, time).StartAsync(cancel);
         return listens.ToString();
-    }
-
-    /// <summary>Waits until the servers have noticed the new setting. Returns false if nothing listens at the address in time.</summary>
-    public async Task<bool> AwaitListenerAsync(string address, CancellationToken cancel)
-    {
-        var listens = IPEndPoint.Parse(address);
-        for (var poll = new PollTimer(ListenWithin, time); !poll.IsOver; await poll.PauseAsync(cancel))
-        {
-            try
-            {
-                await using var stream = await new Outgoing().ConnectAsync(new(listens.Address.ToString(), listens.Port), cancel);
-                return true;
-            }
-            catch (SocketException)
-            {
-                // The servers have not opened the port yet.
-            }
-        }
-
-        return false;
     }
 
     /// <summary>Returns a new token with the permissions of an IAM user. Only its hash is stored.</summary>

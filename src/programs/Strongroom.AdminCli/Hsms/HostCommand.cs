@@ -229,6 +229,11 @@ internal static class HostCommand
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == parsed.GetValue(Hsm))
             ?? throw new RefusalException($"{layout.Root} has no HSM {parsed.GetValue(Hsm)}.", OwnCommand.In(layout, "status"));
         var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.receipt";
+        if (!Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(file))))
+        {
+            throw new RefusalException($"The folder of {file} does not exist, so {hsm.Hsm} keeps its keys.", "Name another file with --out.");
+        }
+
         DurableFile.WriteOutput(Path.GetFullPath(file), (await new HsmMembership(layout, TimeProvider.System).LeaveAsync(hsm, cancel)).Span);
         Screen.Done($"{hsm.Hsm} has destroyed its keys: {file}");
         Screen.Line("Next, copy that file to another machine of the cluster, and there:");

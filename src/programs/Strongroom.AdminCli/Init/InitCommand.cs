@@ -45,6 +45,7 @@ internal static class InitCommand
             : new InitAnswers();
         RefuseDevelopment(layout, kept);
         begun = ChooseStore(parsed, begun, kept);
+        begun.RequireValidName();
         RefuseOtherStore(parsed, layout);
         Screen.Heading($"A production cluster in {layout.Root}");
         layout.Create();

@@ -126,14 +126,12 @@ internal static class VaultCommand
     {
         var layout = parsed.Layout();
         var address = await Setup(parsed).ServeAsync(parsed.GetValue(Port), cancel);
-        if (await Setup(parsed).AwaitListenerAsync(address, cancel))
-        {
-            Screen.Done($"Vault's clients reach the KMS at https://{address}; {layout.Client}/endpoint-ca.crt certifies it");
-        }
-        else
-        {
-            Screen.Warning($"The setting is stored, but nothing listens at https://{address} yet. Run: {OwnCommand.In(layout, "status")}");
-        }
+        await StartedServer.ReportAsync(
+            layout,
+            address,
+            $"Vault's clients reach the KMS at https://{address}; {layout.Client}/endpoint-ca.crt certifies it",
+            cancel
+        );
 
         Screen.Line("Next:");
         Screen.Command(OwnCommand.In(layout, "vault create-token --user admin --name test"));
@@ -182,6 +180,11 @@ internal static class VaultCommand
                 ? "The secret is retired, so it no longer keeps its KMS key from being deleted."
                 : "Give the new path to the programs that use this data key, before they get a new token."
         );
+        if (mount == VaultSecret.RetiredMount && newMount != mount)
+        {
+            Screen.Warning("If the deletion of its KMS key was scheduled, run `aws kms cancel-key-deletion` and `aws kms enable-key`.");
+        }
+
         return Task.FromResult(0);
     }
 

@@ -160,7 +160,7 @@ internal static class XksCommand
             () => SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}"),
             cancel
         );
-        Screen.Done($"keys of {user} in {served.Cluster} are served at https://{served.Listens}");
+        await StartedServer.ReportAsync(layout, served.Listens, $"keys of {user} in {served.Cluster} are served at https://{served.Listens}", cancel);
         Screen.Line("Next:");
         Screen.Command(OwnCommand.In(layout, "xks add-store --key LABEL"));
         return 0;

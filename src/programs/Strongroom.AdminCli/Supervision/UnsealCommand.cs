@@ -27,6 +27,11 @@ internal static class UnsealCommand
         var layout = parsed.Layout();
         var reader = new StatusReader(layout) { WaitsForBusyHsms = true };
         var before = await reader.ReadAsync(cancel);
+        if (before.Hsms is [])
+        {
+            throw new RefusalException($"There is no HSM in {layout.Root}.", "Name the deployment's folder with --dir.");
+        }
+
         var zeroized = before.Hsms.Where(hsm => RootsOfTrust.IsZeroized(layout.Hsm(hsm.Id))).ToArray();
         foreach (var hsm in zeroized)
         {

@@ -16,13 +16,19 @@ internal static class CalledCommand
     /// <summary>Returns the command that the user typed, with its options and additional ones.</summary>
     public static string Again(ParseResult parsed, params IEnumerable<string> more)
     {
-        var given = parsed.CommandResult.Children.OfType<OptionResult>().Where(option => !option.Implicit && option.Option != CommandLineOptions.Directory);
-        return OwnCommand.In(
-            parsed.Layout(),
-            NameOf(parsed.CommandResult),
-            [.. given.SelectMany(option => option.Tokens.SelectMany(value => new[] { option.Option.Name, value.Value })), .. more]
-        );
+        var given = parsed.CommandResult.Children.Where(child => (child as OptionResult)?.Option != CommandLineOptions.Directory);
+        return OwnCommand.In(parsed.Layout(), NameOf(parsed.CommandResult), [.. given.SelectMany(WordsOf), .. more]);
     }
+
+    /// <summary>Returns an option or an argument as the user typed it.</summary>
+    public static IEnumerable<string> WordsOf(SymbolResult given) =>
+        given switch
+        {
+            OptionResult { Implicit: true } => [],
+            OptionResult { Tokens.Count: 0 } flag => [flag.Option.Name],
+            OptionResult option => option.Tokens.SelectMany(value => new[] { option.Option.Name, value.Value }),
+            _ => given.Tokens.Select(value => value.Value),
+        };
 
     /// <summary>Returns the full name of a command, such as <c>user create</c>. Returns an empty text for the program itself.</summary>
     public static string NameOf(CommandResult command) =>

@@ -118,14 +118,7 @@ internal sealed partial class CommandLog : IDisposable
 
     private static IEnumerable<string> WordsOf(CommandResult command) =>
         command.Children.SelectMany(child =>
-            child switch
-            {
-                OptionResult { Implicit: true } => [],
-                OptionResult { Option.Name: Token } => [Token, "…"],
-                OptionResult { Tokens.Count: 0 } flag => [flag.Option.Name],
-                OptionResult option => option.Tokens.SelectMany(value => new[] { option.Option.Name, ShellWord.Quote(value.Value) }),
-                _ => child.Tokens.Select(value => ShellWord.Quote(value.Value)),
-            }
+            child is OptionResult { Implicit: false, Option.Name: Token } ? [Token, "…"] : CalledCommand.WordsOf(child).Select(ShellWord.Quote)
         );
 
     // A full disk must not keep anybody from stopping or repairing a deployment. `init` and its like create DIR, so they are logged when they end.

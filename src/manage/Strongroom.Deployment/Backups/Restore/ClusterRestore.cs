@@ -187,7 +187,7 @@ public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgre
             )
             : new RefusalException(
                 $"{hsm.Hsm} of {hsm.Cluster} is {state.ToText()} in {layout.Root} already; a backup is restored into a new HSM.",
-                "Choose another --dir."
+                $"Choose another --dir. If a restore into this one was interrupted at its end, finish it with: {OwnCommand.In(layout, "store accept")}"
             );
     }
 
