@@ -10,6 +10,8 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/test.yml
+    with:
+      commands: '[".ci/run", "./test --soak"]'
 
   build:
     runs-on: ubuntu-24.04

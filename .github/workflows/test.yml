@@ -5,6 +5,11 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      commands:
+        description: a JSON list with the command of each job
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -16,11 +21,11 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: ${{ inputs.commands && 360 || 150 }}
     strategy:
       fail-fast: false
       matrix:
-        command: [.ci/run, ./test platforms]
+        command: ${{ fromJSON(inputs.commands || '[".ci/run", "./test platforms"]') }}
     # The system tests use Debian's packages, and make namespaces and mounts.
     container:
       image: debian:12

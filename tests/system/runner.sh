@@ -59,6 +59,14 @@ check "two tiers can be named" ends_with 0 "14 passed, 0 failed" system platform
 check "a name finds a suite for another platform" ends_with 0 "12 passed, 0 failed" three
 check "--soak runs all tiers" ends_with 0 "31 passed, 0 failed" platforms --soak system
 
+suites "one quick 3 - flock --shared --nonblock cores sleep 1" "two quick 2 alone flock --nonblock cores sleep 1" "three quick 1 alone flock --nonblock cores true"
+check "a suite can run alone" ends_with 0 "3 passed, 0 failed"
+
+suites "one quick 0 - sleep 600"
+sed -i 's/^extra_seconds=600/extra_seconds=3/' tools/test/time.sh
+check "a suite ends at its time limit" eval 'ends_with 1 "0 passed, 1 failed" && grep -q "time limit of 3 s" output'
+cp "$root/tools/test/time.sh" tools/test
+
 suites "tool build 1 - PATH=$clone/few install_from_conda_forge tool=1 tool" "one quick 1 tool true"
 mkdir few && ln -s "$(command -v mkdir)" few
 check "a program from conda-forge names the missing micromamba" eval 'ends_with 1 "0 passed, 1 failed" && grep -q "micromamba is not on PATH" output'

@@ -69,9 +69,23 @@ lint_scripts() {
 }
 
 # Debian has no type information for boto3 and PyKCS11.
-check_lab_types() { /usr/bin/python3 -m mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy tests/system/lab; }
+check_lab_types() {
+    pyflakes3 tests/system/lab && /usr/bin/python3 -m mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy tests/system/lab
+}
 
-lab() { offline /usr/bin/python3 -B -m pytest -p no:cacheprovider tests/system/lab "$@"; } # [OPTION-OF-PYTEST…]
+# The other suites build their own jar at the same time, so the lab has another folder.
+build_lab_clients() {
+    local built=$root/artifacts/lab
+    make -s -C java OUT="$built" LIBRARY="$programs/libstrongroom_pkcs11.so" &&
+        javac -Xlint:all -Werror -cp "$built/*" -d "$built" tests/system/lab/clients/Signer.java &&
+        gcc -std=c11 -Wall -Wextra -Werror -shared -fPIC -o "$built/steps.so" tests/system/lab/checks/steps.c
+}
+
+# All suites of a run share the snapshots. The lab makes its own network.
+lab() { # FILE [OPTION-OF-PYTEST…]
+    STRONGROOM_SUITE=$suite STRONGROOM_LAB=${STRONGROOM_LAB:-$TMPDIR/lab} STRONGROOM_SEED=${STRONGROOM_SEED:-$(source_commit | cut -c -8)} \
+        PATH=$PATH:/usr/sbin:/sbin /usr/bin/python3 -B -m pytest -p no:cacheprovider "tests/system/lab/$1" "${@:2}"
+}
 
 # The test programs of the C library mostly wait, so they run beside each other.
 library_tests() { # [VARIABLE=VALUE…]

@@ -59,6 +59,7 @@ end_run() {
         remove_kernel_objects
         return_output_to_owner
     fi
+    find "$own_control_group/test-${run_folder##*/}" -depth -type d -delete
     rm -rf --one-file-system "$run_folder"
 }
 

@@ -31,7 +31,7 @@ report() { # NAME EXIT-CODE SECONDS
     read -r good bad left_out < <(count_tests "$log" "$2")
     if [ -n "${CI:-}" ]; then bad=$((bad + left_out)); else skipped=$((skipped + left_out)); fi
     passed=$((passed + good)) failed=$((failed + bad))
-    printf '%-26s %5d passed, %d failed  (%d s)\n' "$1" "$good" "$bad" "$3"
+    printf '%-26s %5d passed, %d failed  (%d s%s)\n' "$1" "$good" "$bad" "$3" "$(print_processor_time "$1")"
     {
         [ "$left_out" -eq 0 ] || grep -A 1 -E '\[SKIP\]|^skipped: ' "$log"
         if [ "$bad" -ne 0 ]; then

@@ -15,6 +15,7 @@ start_suite() { # NAME
     set -m
     (
         suite=$1 tier=${tier_of[$1]}
+        count_processor_time "$1"
         [ "$tier" = quick ] || export STRONGROOM_SYSTEM_TESTS=1 Ahead=true PATH=$conda_programs:$PATH
         # Other suites can start before the programs exist. They use those beside their tests, also on a machine that has built them earlier.
         [[ " ${waits_for[$1]} " != *" "@(programs|signed-packages)" "* ]] || export STRONGROOM_PROGRAMS=$programs
@@ -23,12 +24,18 @@ start_suite() { # NAME
     ) >"$logs/$1.log" 2>&1 </dev/null 9>&- &
     set +m
     suite_of_job[$!]=$1
+    limit_time "$1" $!
 }
+
+runs_alone() { [[ " ${needs_of[$1]} " == *" alone "* ]]; } # NAME
 
 # Most suites wait for the programs, whose last compiler uses only one core. Until then, one suite at a time uses the other core.
 has_room_for() { # NAME
     local name
     [ ${#suite_of_job[@]} -lt "$max_running" ] || return
+    for name in "${suite_of_job[@]}"; do
+        if runs_alone "$1" || runs_alone "$name"; then return 1; fi
+    done
     [[ ${tier_of[$1]} != build && " ${chosen[*]} " == *" programs "* && ${state_of[programs]:-running} == running ]] || return 0
     for name in "${suite_of_job[@]}"; do
         [ "${tier_of[$name]}" = build ] || return
@@ -54,6 +61,7 @@ finish_next_suite() {
     code=$?
     name=${suite_of_job[$job]}
     unset "suite_of_job[$job]"
+    end_time_limit "$name"
     state_of[$name]=failed
     if report "$name" "$code" $((SECONDS - began_at[$name])); then state_of[$name]=ok; fi
 }

@@ -54,6 +54,8 @@ choose() { # NAME
     for need in ${needs_of[$name]}; do
         if [ "$need" = root ]; then
             need_root+=("$name")
+        elif [ "$need" = alone ]; then
+            continue
         elif [ "${tier_of[$need]:-}" = build ]; then
             choose "$need"
             waits_for[$name]+=" $need"

@@ -1,83 +1,74 @@
-"""Builds the lab once, and takes the snapshots from which the tests start. Needs root, and a network namespace of its own.
+"""The lab's fixtures, and the choice of cases. docs/internals/lab.md describes the variables."""
 
-To keep the snapshots between runs, set STRONGROOM_LAB to a folder. The snapshots link to the programs that made them.
-"""
-
-import json
+import logging
 import os
-import shutil
-import socket
+import random
+import shlex
 import tempfile
 from collections.abc import Iterator
 from contextlib import closing
-from dataclasses import asdict, dataclass
 from pathlib import Path
+from typing import Any
 
 import pytest
 
-from lab import Lab
-from machine import BRIDGE, ip
-from probe import Promises, assert_kept
+from checks.findings import Findings
+from machines import network
+from machines.lab import Lab
+from snapshots import Scene, Snapshots
+
+SEED = os.environ.get("STRONGROOM_SEED", "0")
 
 
-@dataclass(frozen=True)
-class Snapshots:
-    """`new` has keys, a withdrawal and a backup that `old` lacks. `reelected` is `new` after more elections in etcd, as after some weeks."""
-
-    old: Path
-    new: Path
-    reelected: Path
-
-    def promises(self, image: Path) -> Promises:
-        return Promises(**json.loads((image / "promises.json").read_text()))
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--sample", type=int, help="run only this many cases of each test, which the seed chooses")
 
 
-def take(lab: Lab, snapshots: Snapshots) -> None:
-    promises = Promises()
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
+    if case := os.environ.get("STRONGROOM_CASE"):
+        items[:] = [item for item in items if item.name == case]
+    elif (size := config.getoption("sample")) and not os.environ.get("STRONGROOM_SOAK"):
+        shuffled = random.Random(SEED).sample(items, len(items))
+        items[:] = [item for item in items if item in [other for other in shuffled if other.originalname == item.originalname][:size]]
 
-    def save(image: Path) -> None:
-        image.mkdir(parents=True)
-        (lab.save(image) / "promises.json").write_text(json.dumps(asdict(promises)))
 
-    lab.build()
-    promises.add_hsm_key(lab, "old")
-    promises.add_kms_key(lab["a"], "old")
-    promises.add_access_key(lab["b"], "leaver")
-    save(snapshots.old)
-
-    promises.add_hsm_key(lab, "new")
-    promises.add_kms_key(lab["a"], "new")
-    promises.add_access_key(lab["b"], "newcomer")
-    promises.withdraw(lab["c"], "leaver")
-    lab["a"].run('strongroom backup --region "$AWS_REGION"')
-    assert_kept(lab, promises)
-    save(snapshots.new)
-
-    for name in "abcabc":
-        member = json.loads(lab.etcdctl(name, "endpoint status --write-out json"))[0]["Status"]["header"]["member_id"]
-        lab.etcdctl("abc", f"move-leader {member:x}")
-    save(snapshots.reelected)
+def pytest_terminal_summary(terminalreporter: Any) -> None:
+    failed = [report.nodeid.split("::")[-1] for outcome in ("failed", "error") for report in terminalreporter.stats.get(outcome, [])]
+    for case in failed:
+        terminalreporter.write_line(
+            f"FAIL To repeat it, run: STRONGROOM_SEED={SEED} STRONGROOM_CASE={shlex.quote(case)} ./test {os.environ.get('STRONGROOM_SUITE', 'lab')}"
+        )
+    terminalreporter.write_line(f"{len(terminalreporter.stats.get('passed', []))} passed, {len(failed)} failed")
 
 
 @pytest.fixture(scope="session")
 def snapshots() -> Iterator[Snapshots]:
-    assert not any(name.startswith(("eth", "en", "wl")) for _, name in socket.if_nameindex()), "run the lab with ./test system lab"
-    ip(f"link add {BRIDGE} up type bridge")
+    logging.disable()  # PyKMIP logs each failed call
     with tempfile.TemporaryDirectory() as folder:
-        images = Path(os.environ.get("STRONGROOM_LAB", f"{folder}/images"))
-        taken = Snapshots(images / "old", images / "new", images / "reelected")
-        if not taken.reelected.exists():
-            with closing(Lab(Path(folder))) as built:
-                take(built, taken)
-        yield taken
+        network.enter(Path(folder))
+        yield Snapshots(Path(os.environ.get("STRONGROOM_LAB", folder)))
 
 
 @pytest.fixture
 def lab(snapshots: Snapshots) -> Iterator[Lab]:
-    """A lab without disks. Call `load`."""
-    folder = Path(tempfile.mkdtemp())
-    with closing(Lab(folder)) as empty:
+    """A lab with empty disks."""
+    with closing(Lab()) as empty:
         yield empty
-    for log in sorted([*folder.glob("?/*/servers.log"), *folder.glob("?/*/hsms/*/hsm.log")]):
-        print(f"--- {log.relative_to(folder)}", *log.read_text().splitlines()[-15:], sep="\n")
-    shutil.rmtree(folder)
+
+
+@pytest.fixture
+def scene(lab: Lab, snapshots: Snapshots) -> Scene:
+    """Three machines that serve every kind of key and credential."""
+    started = snapshots.start(lab, snapshots.full)
+    lab.start_balancer()
+    return started
+
+
+@pytest.fixture
+def findings(request: pytest.FixtureRequest) -> Findings:
+    return Findings(request.node.name)
+
+
+@pytest.fixture
+def chance(request: pytest.FixtureRequest) -> random.Random:
+    return random.Random(f"{SEED} {request.node.name}")

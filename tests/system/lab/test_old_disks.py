@@ -3,14 +3,16 @@
 import itertools
 import json
 import re
-import shutil
 
 import pytest
 
-from conftest import Snapshots
-from lab import ADMINS, ROOTS, VAULT, Lab, copy, find
-from machine import wait_for
-from probe import Promises, assert_kept, probe
+from machines import etcd
+from machines.admins import ADMINS, ALICE, ROOTS, VAULT
+from machines.lab import BACK_UP, Lab, copy, find
+from machines.waiting import wait_for
+from probe.probe import assert_kept, probe, verdicts
+from probe.promises import Promises
+from snapshots import STARTING, Snapshots
 
 SUBSETS = ["".join(names) for size in (1, 2, 3) for names in itertools.combinations("abc", size)]
 ORDERS = ["".join(names) for names in itertools.permutations("abc")]
@@ -38,8 +40,8 @@ def follow(lab: Lab, status: str, reader: str) -> str:
     for name, command in STEP.findall(status):
         machine = lab[name or reader]
         if " restore " in command:
-            for other in lab.machines.values():
-                other.run("strongroom stop")
+            for other in lab.members:
+                lab[other].run("strongroom stop")
             machine.dir = find(r"--dir (\S+)", command)
             command += f" --key {VAULT}/backups.key --store etcd --address {machine.address} {ROOTS}"
         machine.run(command if " stop " in command else f"{command} {ADMINS}", lab.shares * 2)
@@ -59,8 +61,7 @@ def start_fork(lab: Lab, snapshots: Snapshots) -> Promises:
     theirs.add_hsm_key(lab, "theirs")
     commands = "".join(f"key generate-symmetric aes --key-length-bytes 16 --label work{number}\n" for number in range(40))
     lab.client.run('(echo "login --username web --role crypto-user --password ${CLOUDHSM_PIN#*:}"; cat) | cloudhsm-cli interactive >work.log', commands)
-    revision = json.loads(lab.etcdctl("b", "endpoint status --write-out json"))[0]["Status"]["header"]["revision"]
-    lab.etcdctl("b", f"compact {revision}")
+    etcd.post(lab["b"], "kv/compaction", revision=etcd.post(lab["b"], "maintenance/status")["header"]["revision"])
     return theirs
 
 
@@ -70,7 +71,7 @@ def assert_in_backup(lab: Lab, backup: str, promises: Promises) -> None:
     lab["c"].run("strongroom stop")
     lab["c"].dir = "/srv/rescue"
     lab["c"].run(f"strongroom restore --backup {backup} --address {lab['c'].address} --without-region-store {ROOTS} {ADMINS}", lab.shares * 2)
-    assert_kept(lab, promises, "c")
+    assert_kept(lab, promises, "c", starting=STARTING)
 
 
 @pytest.mark.parametrize("order", ORDERS)
@@ -82,16 +83,16 @@ def test_no_key_is_lost(lab: Lab, snapshots: Snapshots, old: str, order: str) ->
     lab.load(intact, **dict.fromkeys(old, snapshots.old))
 
     lab.start(order[:2])
-    assert "wrong" not in probe(lab, promises, order[:2])
+    assert "wrong" not in verdicts(probe(lab, promises, order[:2]))
     lab.start(order[2])
     status = read_status(lab, order[0])
 
-    serving = "abc"
+    serving = None
     if STEP.search(status):
         assert set(order[:2]) <= set(old), "one intact disk in the first majority is enough"
         assert ("machine recover" in status) == (old != "abc")
         serving = follow(lab, status, order[0])
-    assert_kept(lab, promises, serving)
+    assert_kept(lab, promises, serving, starting=STARTING)
 
 
 def test_longer_fork_stops_and_the_recovery_keeps_both_sides(lab: Lab, snapshots: Snapshots) -> None:
@@ -99,13 +100,13 @@ def test_longer_fork_stops_and_the_recovery_keeps_both_sides(lab: Lab, snapshots
     lab.start("a")
     status = read_status(lab, "b")
 
-    assert "Only a has: 2 HSM keys, 1 KMS key, 1 IAM user" in status
+    assert re.search("Only a has: 2 HSM keys, 1 KMS key, .*1 IAM user", status)
     assert "Only the cluster's store has: 42 HSM keys" in status
-    wait_for("the servers to stop after their HSMs", lambda: probe(lab, ours) == {"refused"})
+    wait_for("the servers to stop after their HSMs", lambda: verdicts(probe(lab, ours, "abc")) == {"unavailable"})
     assert follow(lab, status, "b") == "a"
-    assert_kept(lab, ours, "a")
+    assert_kept(lab, ours, "a", starting=STARTING)
     # The backup has the server of a, which repeats the withdrawal that it has seen.
-    theirs.access_keys, theirs.withdrawn = {}, ours.withdrawn
+    theirs.withdrawn = ours.withdrawn
     assert_in_backup(lab, find(r"(cluster-\w+-fork-store-\w+\.backup)", status), theirs)
 
 
@@ -119,10 +120,24 @@ def test_admins_overrule_the_stop_and_the_intact_side_stays_as_a_backup(lab: Lab
         lab.unseal(name)
     lab.wait_until_healthy()
 
-    theirs.access_keys, theirs.withdrawn = {}, ours.withdrawn
-    assert_kept(lab, theirs)
+    theirs.withdrawn = ours.withdrawn
+    assert_kept(lab, theirs, starting=STARTING)
     assert lab["a"].files("clusters/*/machine/old-data-*/member/snap/db")
     assert_in_backup(lab, backup, ours)
+
+
+def test_acceptance_on_an_old_machine_also_covers_the_kms(lab: Lab, snapshots: Snapshots) -> None:
+    """The server of a becomes a witness only after the decision."""
+    promises = snapshots.promises(snapshots.old)
+    lab.load(snapshots.new, b=snapshots.old, c=snapshots.old)
+    lab.start("bc")
+    lab["b"].run(f"strongroom store accept {ADMINS}")
+    lab.start("a")
+    lab.wait_until_healthy()
+
+    promises.withdrawn = snapshots.promises(snapshots.new).withdrawn
+    assert_kept(lab, promises, starting=STARTING)
+    assert lab["a"].files("backups/*-fork-of-a-*.backup")
 
 
 def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, snapshots: Snapshots) -> None:
@@ -130,14 +145,12 @@ def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, sn
     lab.load(snapshots.new)
     lab.start("abc")
     lab.wait_until_healthy()
-    lab.run_with_token("a", "strongroom cluster rotate-key")
+    lab.admins.run(lab["a"], f"strongroom cluster rotate-key {ALICE}")
     promises.add_hsm_key(lab, "rotated")
-    lab["a"].run('strongroom backup --region "$AWS_REGION"')
-    for machine in lab.machines.values():
-        machine.cut_power()
+    lab["a"].run(BACK_UP)
+    lab["a"].cut_power()
     for name in "bc":
-        shutil.rmtree(lab[name].disk)
-        copy(snapshots.new / name, lab.folder)
+        lab.put_back(name, snapshots.new)
     # An automatic backup from just before the rotation would stop the old disks.
     for card in lab.folder.glob("media/offsite/backup-*.json"):
         if json.loads(card.read_text())["backup"]["position"]["epoch"] == 1:
@@ -148,7 +161,7 @@ def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, sn
     wait_for("the later backup", lambda: "its disks went back" in lab["b"].attempt("strongroom status").text)
     assert "machine remove" not in lab["b"].attempt("strongroom status").text
     lab.start("a")
-    assert_kept(lab, promises, follow(lab, read_status(lab, "b"), "b"))
+    assert_kept(lab, promises, follow(lab, read_status(lab, "b"), "b"), starting=STARTING)
     assert json.loads(lab["a"].attempt("strongroom status --json").text)["hsms"][0]["epoch"] == 103, "the recovery skips 100 epochs after epoch 2"
 
 
@@ -156,20 +169,18 @@ def test_disks_from_before_a_rotation_get_no_advice_that_loses_keys(lab: Lab, sn
 def test_member_copies_the_store_again(lab: Lab, snapshots: Snapshots, fault: str) -> None:
     promises, machine = snapshots.promises(snapshots.new), lab["c"]
     lab.load(snapshots.new)
-    lab.start("ab")
-    lab.start("c")
+    lab.start("abc")
     lab.wait_until_healthy()
 
     machine.cut_power()
     if fault == "old":
-        shutil.rmtree(machine.disk)
-        copy(snapshots.old / "c", lab.folder)
+        lab.put_back("c", snapshots.old)
     else:
         machine.files("clusters/*/machine/data-*/member/snap/db")[0].write_bytes(b"damaged" * 10_000)
     lab.start("c")
     lab.wait_until_healthy()
 
-    assert_kept(lab, promises)
+    assert_kept(lab, promises, starting=STARTING)
     assert machine.files("clusters/*/machine/old-data-*/member/snap/db")
     promises.add_access_key(machine, "later")
     for name in "ac":
@@ -192,5 +203,5 @@ def test_repository_cannot_stop_the_cluster(lab: Lab, snapshots: Snapshots, faul
 
     lab.start("ab")
     wait_for("both machines to serve", lambda: is_ready(lab, "a") and is_ready(lab, "b"))
-    assert_kept(lab, snapshots.promises(snapshots.new), "ab")
+    assert_kept(lab, snapshots.promises(snapshots.new), "ab", starting=STARTING)
     assert ("not compared with the newest backup" if fault == "unreachable" else "can't authenticate it") in lab["a"].attempt("strongroom status").text

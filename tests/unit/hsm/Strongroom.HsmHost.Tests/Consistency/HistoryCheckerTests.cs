@@ -41,6 +41,16 @@ public sealed class HistoryCheckerTests
     public void Read_older_than_a_read_of_another_key_by_the_same_client_is_detected() => Refused(By(1, Deed.Read, 10, began: 211, ended: 212));
 
     [Fact]
+    public void Use_at_a_server_that_is_behind_within_the_limit_is_accepted() =>
+        Accepted(By(5, Deed.Use, 0, began: 1200, ended: 1201, Ending.NoKey, key: 8), By(6, Deed.Use, 0, began: 1500, ended: 1501));
+
+    [Fact]
+    public void Server_that_lacks_a_key_after_the_limit_is_detected() => Refused(By(5, Deed.Use, 0, began: 1211, ended: 1212, Ending.NoKey, key: 8));
+
+    [Fact]
+    public void Use_of_a_withdrawn_key_after_the_limit_is_detected() => Refused(By(5, Deed.Use, 0, began: 1511, ended: 1512));
+
+    [Fact]
     public void Lost_change_is_detected() => Refused(By(5, Deed.Change, 60, began: 170, ended: 180));
 
     [Fact]

@@ -27,13 +27,13 @@ internal static class HistoryChecker
             var seen = TimeSpan.Zero;
             foreach (var call in client.OrderBy(call => call.Began))
             {
-                var mayBeOld = call is { Deed: Deed.Read or Deed.Sign, Ending: Ending.Done };
+                var mayBeOld = call is { Deed: Deed.Read or Deed.Sign, Ending: Ending.Done } or { Deed: Deed.Use };
                 since[call] = mayBeOld ? Later(seen, call.Began - revocationWithin) : call.Began;
 
                 // The state that a call shows was committed after the start of that call, or of the call that wrote the value.
                 seen = call switch
                 {
-                    { Ending: Ending.Unknown } or { Deed: Deed.Sign, Ending: Ending.Done } => seen,
+                    { Ending: Ending.Unknown } or { Deed: Deed.Sign, Ending: Ending.Done } or { Deed: Deed.Use } => seen,
                     { Deed: Deed.Read, Ending: Ending.Done } => writers.TryGetValue((call.Key, call.Value), out var writer) ? Later(seen, writer.Began) : seen,
                     _ => call.Began,
                 };

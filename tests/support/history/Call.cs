@@ -3,7 +3,7 @@ namespace Strongroom.HsmHost.Consistency;
 /// <summary>What a client asked for.</summary>
 internal enum Deed
 {
-    /// <summary>Make a key with a first value.</summary>
+    /// <summary>Make a key with a first value. In the lab, users and access keys count as keys too.</summary>
     Create,
 
     /// <summary>Give an attribute of the key another value.</summary>
@@ -14,11 +14,14 @@ internal enum Deed
     /// <summary>Read that attribute.</summary>
     Read,
 
-    /// <summary>Make a signature.</summary>
+    /// <summary>Make a signature, or log in as a user.</summary>
     Sign,
 
     /// <summary>Search the key by its label.</summary>
     Find,
+
+    /// <summary>Use an access key or a KMS key at a KMS server. A server may be behind in both directions: it may not know a new one yet.</summary>
+    Use,
 }
 
 /// <summary>How a call ended.</summary>

@@ -1,0 +1,1 @@
+"""The tables and rules of the generated checks. docs/internals/lab.md describes them."""

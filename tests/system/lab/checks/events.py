@@ -1,0 +1,105 @@
+"""The faults and the planned changes through which clients must keep working. A majority of the machines serves all the time."""
+
+from collections.abc import Callable
+
+from checks import harms
+from checks.harms import Harm, drop, nothing, on_each, send, shell, steps
+from checks.load import Load
+from machines.admins import ADMINS, ALICE, ROOTS, VAULT
+from machines.machine import ETCD, HSM, SERVERS, Machine
+from machines.network import ADDRESSES
+from machines.waiting import wait_for
+from snapshots import Scene
+
+Event = Callable[[Scene, Load], object]
+CA = f"-CAkey {VAULT}/ca/customerCA.key -passin file:{VAULT}/roots.password"
+
+
+def in_turn(begin: Harm, end: Harm = nothing) -> Event:
+    """Nobody knows which machine a client uses. So each machine gets the fault, while it leads etcd."""
+
+    def run(scene: Scene, load: Load) -> None:
+        for name in scene.lab.members:
+            scene.lab.elect(name)
+            begin(scene, scene.lab[name])
+            load.wait_for_calls()
+            end(scene, scene.lab[name])
+            scene.lab.wait_until_healthy()
+
+    return run
+
+
+def unseal(scene: Scene, machine: Machine) -> None:
+    wait_for("the HSM's restart", lambda: "sealed" in machine.attempt("strongroom ready").text)
+    scene.lab.unseal(machine.name)
+
+
+def approved(command: str) -> Harm:
+    return lambda scene, machine: scene.lab.admins.run(machine, f"strongroom {command}", scene.lab.shares * 2)
+
+
+def planned(change: Harm) -> Event:
+    """A failover follows, because only a new connection shows whether a client's login and certificates are still valid."""
+
+    def run(scene: Scene, load: Load) -> None:
+        change(scene, scene.lab["a"])
+        load.wait_for_calls()
+        scene.lab.wait_until_healthy()
+        in_turn(send("KILL", HSM), unseal)(scene, load)
+
+    return run
+
+
+def replace_machine(scene: Scene, machine: Machine) -> None:
+    lab = scene.lab
+    harms.lose_for_good(scene, machine)
+    lab.admins.run(lab["b"], f"strongroom machine remove {machine.name} --no-wait")
+    lab["d"].boot()
+    lab.join(lab["d"], lab["b"])
+    lab.members += "d"
+    lab.balance()
+
+
+def certify_cluster(ca: str, key: str) -> Harm:
+    return steps(
+        shell(f"strongroom certificate request --out cluster.csr && openssl x509 -req -in cluster.csr -CA {ca} {key} -days 999 -out cluster.crt"),
+        approved(f"certificate renew-cluster --signed-cert cluster.crt --trust-anchor {ca} {ADMINS}"),
+    )
+
+
+def announce_ca(scene: Scene, machine: Machine) -> None:
+    """The manual asks to give the clients both CAs first."""
+    machine.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 3000 -subj /CN=next -keyout next.key -out /media/next.crt")
+    scene.lab.client.run(f"cat {VAULT}/ca/customerCA.crt /media/next.crt >both.crt && cp both.crt new.crt && mv new.crt strongroom/client/customerCA.crt")
+    scene.lab.client.run(
+        f"jq --rawfile both both.crt '.cluster_ca = $both' {VAULT}/admins/cluster.bundle >/media/new && mv /media/new {VAULT}/admins/cluster.bundle"
+    )
+
+
+EVENTS: dict[str, Event] = {
+    "power-cut": in_turn(harms.cut_power, harms.restart),
+    "stop": in_turn(shell("strongroom stop"), harms.restart),
+    "cut-off": in_turn(harms.cut_off, on_each("abc", drop())),
+    "cut-off-from-the-client": in_turn(drop(f"ip saddr {ADDRESSES['client']}"), drop()),
+    "lost-packets": in_turn(drop("iif eth0 numgen random mod 20 == 0"), drop()),
+    "hanging-hsm": in_turn(send("STOP", HSM), send("CONT", HSM)),
+    "hanging-servers": in_turn(send("STOP", SERVERS), send("CONT", SERVERS)),
+    "hanging-member": in_turn(send("STOP", ETCD), send("CONT", ETCD)),
+    "killed-servers": in_turn(send("KILL", SERVERS)),
+    "killed-member": in_turn(send("KILL", ETCD)),
+    "full-disk": in_turn(harms.fill_disk, harms.free_disk),
+    "restarted-hsm": in_turn(approved("hsm restart --hsm $(ls strongroom/hsms)")),
+    "replaced-machine": planned(replace_machine),
+    "new-cluster-key": planned(approved(f"cluster rotate-key {ALICE}")),
+    "new-metadata-key": planned(approved(f"kms rotate-key {ALICE}")),
+    "new-root-keys": planned(on_each("abc", approved("hsm set-root-of-trust"))),
+    "new-credentials": planned(approved(f"app rotate web --out next.bundle {ALICE}")),
+    "new-certificates": planned(
+        steps(
+            certify_cluster(f"{VAULT}/ca/customerCA.crt", CA),
+            approved(f"certificate renew-roots {ROOTS}"),
+            on_each("abc", steps(approved(f"certificate renew-hsms {ROOTS}"), approved("endpoint certificate"))),
+        )
+    ),
+    "new-customer-ca": planned(steps(announce_ca, certify_cluster("/media/next.crt", "-CAkey next.key"))),
+}

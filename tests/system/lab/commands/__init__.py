@@ -1,0 +1,1 @@
+"""A row for each command that changes something. test_commands.py runs them."""

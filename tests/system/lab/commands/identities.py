@@ -1,0 +1,126 @@
+"""The rows for users, applications and IAM."""
+
+import base64
+import json
+
+from cryptography.hazmat.primitives.asymmetric import rsa
+
+from commands.effects import Call, as_admin, both, is_denied, lacks, login, services, shows, succeeds, with_saved_key, works
+from commands.row import Chain, Row, save
+from machines.admins import ALICE, REQUEST, VAULT, key_of
+from machines.lab import find
+from machines.machine import Machine
+from probe.signers import hsm_at
+from snapshots import Scene
+
+WHO_AM_I, LIST_KEYS = with_saved_key("sts", "get_caller_identity"), with_saved_key("kms", "list_keys")
+ISSUER = "--issuer https://issuer.example"
+CREATE_DAVE = f"user create --name dave --password-file {VAULT}/new.password {ALICE}"
+
+
+def bundle(name: str) -> Call:
+    def use(scene: Scene, machine: Machine) -> None:
+        content = json.loads((scene.lab.media / name).read_text())
+        hsm_at(machine.address).log_in(scene.lab, content["pin"])
+        services(scene, machine).aws(f"{content['access_key_id']}:{content['secret_access_key']}", "sts", "get_caller_identity")
+
+    return use
+
+
+def use_session(scene: Scene, machine: Machine) -> None:
+    services(scene, machine).aws(scene.promises.access_keys["session"], "sts", "get_caller_identity")
+
+
+def write_issuers_keys(scene: Scene) -> None:
+    modulus = rsa.generate_private_key(65537, 2048).public_key().public_numbers().n.to_bytes(256)
+    key = {"kty": "RSA", "kid": "1", "e": "AQAB", "n": base64.urlsafe_b64encode(modulus).decode().rstrip("=")}
+    (scene.lab.media / "keys.json").write_text(json.dumps({"keys": [key]}))
+
+
+def open_request(scene: Scene) -> None:
+    save(scene, CODE=find(REQUEST.pattern, scene.lab["a"].attempt(f"strongroom {CREATE_DAVE}").text))
+
+
+IAM = Chain(
+    "iam",
+    [
+        Row("iam account create --number 111122223333", shows("iam account list", "111122223333"), "--number 12"),
+        Row("iam user create --user carol", shows("iam user list", "carol"), "--user 'two words'", on="b"),
+        Row(
+            "iam key create --user carol --json",
+            works(WHO_AM_I),
+            "--user nobody",
+            needs_approval=True,
+            saves={"KEY": r'"(AKIA\w+)', "SECRET": r'"secret_access_key": "(.*)"'},
+            on="c",
+        ),
+        Row("iam key disable --access-key-id $KEY", is_denied(WHO_AM_I), "--access-key-id $SECRET"),
+        Row("iam key enable --access-key-id $KEY", works(WHO_AM_I), "--access-key-id AKIA0", needs_approval=True, on="b"),
+        Row("iam policy put --user carol --name own --file /media/allow.json", works(LIST_KEYS), "--file /media/trust.json", needs_approval=True),
+        Row("iam policy delete --user carol --name own", is_denied(LIST_KEYS), "--name other", on="c"),
+        Row("iam group create --group team", shows("iam group list", "team"), "--group 'two words'"),
+        Row("iam policy put --group team --name teams --file /media/allow.json", shows("iam policy list", "teams"), "--group other"),
+        Row("iam group add --group team --user carol", works(LIST_KEYS), "--user nobody", needs_approval=True, on="b"),
+        Row("iam group remove --group team --user carol", is_denied(LIST_KEYS), "--user nobody", on="c"),
+        Row("iam group delete --group team", lacks("iam policy list", "teams"), "--group other"),
+        Row("iam key delete --access-key-id $KEY", is_denied(WHO_AM_I), "--access-key-id $SECRET", on="b"),
+        Row("iam user delete --user carol", lacks("iam key list", "carol"), "--user nobody", on="c"),
+        Row("iam role create --role night --trust /media/trust.json", shows("iam role list", "night"), "--trust /media/allow.json", needs_approval=True),
+        Row(
+            "iam role update --role night --longest-session 7200",
+            shows("iam role list --json", r"(?s)night(?=.*7200)(?=.*sts:AssumeRole)"),
+            "--longest-session 1",
+            needs_approval=True,
+            on="b",
+        ),
+        Row("iam role delete --role night", lacks("iam role list", "night"), "--role other", on="c"),
+        Row(
+            f"iam provider put {ISSUER} --audience first --keys /media/keys.json",
+            shows("iam provider list", "first +stored"),
+            "--keys /media/db/client.key",
+            needs_approval=True,
+            before=write_issuers_keys,
+        ),
+        Row(f"iam provider put {ISSUER} --audience second", shows("iam provider list", "second +stored"), "--issuer ftp://x", needs_approval=True, on="b"),
+        Row(f"iam provider delete {ISSUER}", lacks("iam provider list", "issuer.example"), "--issuer https://other.example", on="c"),
+        Row("iam api enable", works(as_admin("iam", "list_users")), needs_approval=True),
+        Row("iam api disable", is_denied(as_admin("iam", "list_users")), on="b"),
+        Row("iam end-sessions", is_denied(use_session), on="c"),
+    ],
+    "strict",
+    after=lambda scene: scene.promises.withdrawn.append("session"),
+)
+
+USERS = Chain(
+    "users",
+    [
+        Row(
+            f"user create --name carol --password-file {VAULT}/new.password {ALICE}",
+            works(login("carol", "vault/new.password")),
+            "--name a:b",
+            needs_approval=True,
+        ),
+        Row(
+            f"user change-password --name carol --password-file /media/second.password {ALICE}",
+            both(works(login("carol", "second.password")), is_denied(login("carol", "vault/new.password"))),
+            "--password-file /dev/null",
+            needs_approval=True,
+            on="b",
+            before="echo second-password >/media/second.password",
+        ),
+        Row(f"user delete --name carol {ALICE}", is_denied(login("carol", "second.password")), "--name nobody", needs_approval=True, on="c"),
+        Row(f"approve {key_of('bob')} --request $CODE", shows(CREATE_DAVE, "waits for 1"), "--request 000-000", on="client", seen_on="a", before=open_request),
+        Row(f"app create shop --out /media/shop.bundle {ALICE}", works(bundle("shop.bundle")), "--out /proc/missing/x", needs_approval=True),
+        Row(
+            f"app rotate shop --out /media/next.bundle {ALICE}",
+            both(works(bundle("next.bundle")), works(bundle("shop.bundle"))),
+            "--overlap 99d",
+            needs_approval=True,
+            on="b",
+        ),
+        Row("connect /media/shop.bundle", succeeds("cloudhsm-cli key list"), "/media/allow.json", on="d", seen_on="d"),
+        Row("connect /media/next.bundle", succeeds('grep -F "$STRONGROOM_PIN" /media/next.bundle'), f"{VAULT}/admins/cluster.bundle", on="d", seen_on="d"),
+        Row(f"evidence --out /media/evidence {ALICE}", succeeds("grep -rq carol /media/evidence"), "--since never", on="c", seen_on="c"),
+    ],
+    "strict",
+)

@@ -1,0 +1,185 @@
+"""The rows for the KMS, volumes and migrations. The machine d has a development deployment, which is the other side."""
+
+import json
+
+from commands.effects import Effect, as_admin, changes, lacks, services, shows, succeeds, value, works
+from commands.row import SETTINGS, Chain, Row, save
+from machines import etcd
+from machines.admins import ADMINS, ALICE, ROOTS
+from machines.lab import BACK_UP, REGION, find
+from machines.machine import Machine
+from machines.waiting import wait_for
+from snapshots import Scene
+
+ADMIN_OF_D = "--as-password-file strongroom/customer/admin.password"
+SOFTHSM = "--module /usr/lib/softhsm/libsofthsm2.so"
+SEEDED = "bc436485-5092-42b8-92a3-0aa8b93536dc"
+
+
+def has_hsm_key(label: str) -> Effect:
+    def is_listed(scene: Scene, machine: Machine) -> bool:
+        return machine.succeeds(f"CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN={scene.promises.logins['web']} cloudhsm-cli key list | grep '\"{label}\"'")
+
+    return is_listed
+
+
+def describe_key(scene: Scene, machine: Machine) -> None:
+    services(scene, machine).aws(scene.promises.admin, "kms", "describe_key", KeyId=value(machine, "KEY"))
+
+
+def lock_out(scene: Scene) -> None:
+    policy = {"Statement": [{"Effect": "Deny", "Principal": {"AWS": "*"}, "Action": "kms:*", "Resource": "*"}]}
+    key = scene.promises.kms(scene.lab, "a", "create_key", Policy=json.dumps(policy), BypassPolicyLockoutSafetyCheck=True)
+    save(scene, KEY=key["KeyMetadata"]["KeyId"])
+
+
+def damage_key(scene: Scene) -> None:
+    lab, key = scene.lab, scene.promises.key_id(scene.lab, "new")
+    lab["a"].run(BACK_UP)
+    etcd.post(
+        lab["a"], "kv/put", key=etcd.encode(next(name for name in etcd.read_records(lab["a"]) if name.endswith(key)).encode()), value=etcd.encode(b"damaged")
+    )
+    lab.restart("abc")
+    wait_for("the damaged record", lambda: "set-aside" in lab["a"].attempt("strongroom status").text)
+
+
+def restore_beside(scene: Scene) -> None:
+    scene.lab["a"].run(f"strongroom restore --dir /srv/rescue --from /media/offsite --without-region-store {ROOTS}", scene.lab.shares * 2)
+
+
+def start_partner(scene: Scene) -> None:
+    partner = scene.lab["d"]
+    partner.boot()
+    partner.run("strongroom quickstart")
+    partner.run(f"strongroom kms partner address --file /media/d.address {ADMIN_OF_D}")
+    partner.run(f"strongroom kms partner add --name lab --address /media/lab.address {ADMIN_OF_D}")
+    save(scene, KEY=find(r'"KeyId": "(.*)"', partner.run("aws kms create-key --multi-region --region eu-west-3")))
+
+
+def fill_softhsm(scene: Scene) -> None:
+    client = scene.lab.client
+    (client.disk / "tokens").mkdir()
+    (client.disk / "softhsm.conf").write_text("directories.tokendir = /srv/tokens\n")
+    (client.disk / "old.pin").write_text("123456")
+    client.variables["SOFTHSM2_CONF"] = "/srv/softhsm.conf"
+    client.run("softhsm2-util --init-token --free --label old --pin 123456 --so-pin 123456")
+    client.run(f"pkcs11-tool {SOFTHSM} --login --pin 123456 --keygen --key-type aes:32 --label moved --extractable")
+
+
+def start_vault(scene: Scene) -> None:
+    client = scene.lab.client
+    client.variables.update(VAULT_ADDR="http://127.0.0.1:8300", VAULT_TOKEN="lab")
+    client.run("vault server -dev -dev-no-store-token -dev-root-token-id lab -dev-listen-address 127.0.0.1:8300 >vault.log 2>&1 &")
+    wait_for("Vault", lambda: client.succeeds("vault secrets enable transit"))
+    client.run("vault write transit/keys/orders exportable=true")
+
+
+def name_other_kms(scene: Scene) -> None:
+    """The deployment of d is the target."""
+    key, secret = scene.promises.admin.split(":")
+    other = {
+        "ENDPOINT_URL": f"https://{scene.lab['a'].address}:2226",
+        "REGION": "eu-west-1",
+        "ACCESS_KEY_ID": key,
+        "SECRET_ACCESS_KEY": secret,
+        "CA_BUNDLE": "/media/db/ca.crt",
+    }
+    scene.lab["d"].variables.update({f"OTHER_AWS_{name}": text for name, text in other.items()})
+    scene.lab["a"].run(
+        'export AWS_DEFAULT_REGION=eu-west-1; aws kms create-alias --alias-name alias/far --target-key-id "$(aws kms create-key | jq -r .KeyMetadata.KeyId)"'
+    )
+
+
+KMS = Chain(
+    "kms",
+    [
+        Row(f"kms replace-policy --key $KEY {ADMINS}", works(describe_key), "--policy-file /media/haproxy.cfg", before=lock_out),
+        Row(
+            f"kms withdraw --name $SERVER {ALICE}",
+            shows("ready", "KMS does not serve"),
+            "--name other",
+            needs_approval=True,
+            seen_on="c",
+            before=lambda scene: save(scene, SERVER=json.loads(scene.lab["c"].file("kms/kms.json").read_text())["server"]),
+        ),
+        Row(f"kms create {ALICE}", works(as_admin("kms", "generate_data_key", KeyId="alias/old", NumberOfBytes=16)), needs_approval=True, on="c", seen_on="c"),
+        Row(f"kms rotate-key {ALICE}", changes(f"strongroom kms domain-keys {ALICE} | wc -l"), "--every 0", needs_approval=True, makes_another=True, on="b"),
+        Row(f"kms set-aside {ADMINS}", works(as_admin("kms", "list_keys")), "--give-up keys/none", within=SETTINGS, before=damage_key),
+        Row(
+            f"kms restore-records --from /srv/rescue {ADMINS}",
+            works(as_admin("kms", "describe_key", KeyId="alias/new")),
+            "--from /media",
+            before=restore_beside,
+        ),
+    ],
+)
+
+TRANSFERS = Chain(
+    "transfers",
+    [
+        Row(f"kms partner address --file /media/lab.address {ALICE}", succeeds("test -s /media/lab.address"), "--file /media/allow.json", seen_on="a"),
+        Row(
+            f"kms partner add --name paris --address /media/d.address {ALICE}",
+            shows(f"kms partner list {ALICE}", "paris"),
+            "--address /media/allow.json",
+            needs_approval=True,
+            before=start_partner,
+        ),
+        Row(
+            "kms send-key --key $KEY --address /media/lab.address --file /media/parcel",
+            succeeds("test -s /media/parcel"),
+            "--address /media/allow.json",
+            on="d",
+            seen_on="d",
+            before="cp strongroom/env saved; echo export AWS_REGION=eu-west-3 >>strongroom/env",
+        ),
+        Row("kms receive-key --file /media/parcel", works(describe_key), "--file /media/allow.json", on="b"),
+        Row(f"kms partner remove --name paris {ALICE}", lacks(f"kms partner list {ALICE}", "paris"), "--name other", needs_approval=True, on="c"),
+        Row(
+            "kms seed --file seed.yaml",
+            shows("kms access alias/seeded", "user/admin"),
+            "--file /media/allow.json",
+            on="d",
+            seen_on="d",
+            before=f"cp saved strongroom/env; echo 'keys: [{{id: {SEEDED}, aliases: [alias/seeded]}}]' >seed.yaml",
+        ),
+        Row(
+            "migrate local-kms local.yaml",
+            shows("kms access alias/local", "user/admin"),
+            "/media/haproxy.cfg",
+            code=2,
+            on="d",
+            seen_on="d",
+            before=f"""echo 'Keys: {{Symmetric: {{Aes: [{{Metadata: {{KeyId: a{SEEDED[1:]}}}, BackingKeys: [{"ab" * 32}]}}]}}}}
+Aliases: [{{AliasName: alias/local, TargetKeyId: a{SEEDED[1:]}}}]' >local.yaml""",
+        ),
+        Row("migrate kms", shows("kms access alias/far", "user/admin"), "--material /proc/missing", code=2, on="d", seen_on="d", before=name_other_kms),
+        Row(
+            "migrate kmip --from 10.0.0.11:5696 --from-client /media/db --to $(ss -Htln 'sport = 5696' | awk '{ print $4 }') --to-client target",
+            shows("kmip list-objects", "master"),
+            "--from-client /media/former",
+            on="d",
+            seen_on="d",
+            before="strongroom kmip serve; strongroom kmip create-client --user admin --out target",
+        ),
+        Row("migrate files /media/db/client.key --label imported", has_hsm_key("imported"), "/media/allow.json", on="client"),
+        Row(f"migrate pkcs11 {SOFTHSM} --token old --pin-file old.pin", has_hsm_key("moved"), "--token other", on="client", before=fill_softhsm),
+        Row("migrate vault", has_hsm_key("orders-v1"), "--mount other", code=2, on="client", before=start_vault),
+    ],
+)
+
+VOLUMES = Chain(
+    "volumes",
+    [
+        Row(
+            "volume create --file data.volume --size 64M --kind ext4 --key alias/old",
+            shows("volume describe --file data.volume", REGION),
+            "--key alias/former",
+            seen_on="a",
+        ),
+        Row("volume attach --file data.volume --at data", succeeds("mountpoint data"), "--at /proc/missing", seen_on="a", before="mkdir data"),
+        Row("volume detach --file data.volume", succeeds("! mountpoint data"), "--file answers.json", seen_on="a"),
+        Row("volume copy --file data.volume --to copy.volume", shows("volume describe --file copy.volume", REGION), "--key alias/former", seen_on="a"),
+    ],
+    "single",
+)

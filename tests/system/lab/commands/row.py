@@ -1,0 +1,83 @@
+"""The columns of the table of commands."""
+
+import functools
+import re
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Literal
+
+from commands.effects import Effect
+from machines.machine import ROOT
+from snapshots import Scene
+
+# The manual says that shared settings follow "within seconds". Servers that must start get the same time.
+SETTINGS = 30
+
+
+@functools.cache
+def read_commands() -> list[str]:
+    """The suite "command-reference" checks that this page has every command of the built program."""
+    sections = re.split(r"^#+ strongroom ", (ROOT / "docs/reference/commands-strongroom.md").read_text(), flags=re.MULTILINE)
+    return [section.splitlines()[0] for section in sections[1:] if "\nUsage: " in section]
+
+
+@dataclass(frozen=True)
+class Row:
+    # The arguments of `strongroom`. Two shares are on its standard input.
+    line: str
+    effect: Effect
+
+    # An option with a value that must be refused. Another word replaces the first argument.
+    bad: str = "--dir /proc/missing"
+
+    # Whether it opens a request, which two admins must approve.
+    needs_approval: bool = False
+
+    # Whether a second run adds records too, such as another key.
+    makes_another: bool = False
+
+    # The folder in which it keeps a new private key while it waits for the admins.
+    keeps: str = ""
+
+    # A migration exits with 2 if the source keeps a part.
+    code: int = 0
+
+    on: str = "a"
+
+    # The machines that must show the effect, separated by spaces. Without names, all members must.
+    seen_on: str = ""
+
+    # The seconds after which the other machines must show the effect.
+    within: float = 1
+
+    # Patterns for parts of the output. Later rows get these parts as variables. No log may contain one whose name ends with SECRET.
+    saves: dict[str, str] = field(default_factory=dict)
+
+    # A text is a line for the shell of the row's machine.
+    before: Callable[[Scene], object] | str = ""
+
+    @property
+    def command(self) -> str:
+        return max((name for name in read_commands() if f"{self.line} ".startswith(f"{name} ")), key=len)
+
+    @property
+    def bad_line(self) -> str:
+        if not self.bad.startswith("--"):
+            return re.sub(rf"(?<=^{self.command} )\S+", self.bad, self.line)
+        line, count = re.subn(rf"{self.bad.split()[0]} \S+", self.bad, self.line, count=1)
+        return line if count else f"{self.line} {self.bad}"
+
+
+@dataclass(frozen=True)
+class Chain:
+    """Rows that run in one lab, in this order. With `strict`, new rights need approvals."""
+
+    name: str
+    rows: list[Row]
+    start: Literal["full", "strict", "single"] = "full"
+    after: Callable[[Scene], object] = lambda _: None
+
+
+def save(scene: Scene, **variables: str) -> None:
+    for machine in scene.lab.machines.values():
+        machine.variables.update(variables)

@@ -1,0 +1,167 @@
+"""The rows for the endpoint, the console, XKS, Vault's API and KMIP."""
+
+from commands.effects import Call, both, changes, fails, is_denied, lacks, services, shows, succeeds, value, works
+from commands.row import SETTINGS, Chain, Row, save
+from machines.lab import copy
+from machines.machine import Machine
+from machines.network import BALANCER
+from snapshots import Scene
+
+OWN_ADDRESS = "$(hostname -I | tr -d ' ')"
+SHOWN_CERTIFICATE = f"openssl s_client -connect {OWN_ADDRESS}:2226 </dev/null 2>/dev/null | openssl x509 -noout"
+PREFLIGHT = "curl -si --cacert $AWS_CA_BUNDLE -X OPTIONS -H 'Origin: https://app.example' -H 'Access-Control-Request-Method: POST' $AWS_ENDPOINT_URL"
+CONSOLE = "curl -sS -o /dev/null http://127.0.0.1:2280/"
+XKS_SERVE = (
+    f"xks serve --listen {OWN_ADDRESS}:8443 --certificate /media/own.crt --certificate-key /media/own.key --user web --password-file /media/web.password"
+)
+XKS_HEALTH = (
+    'curl -sS --cacert /media/own-ca.crt --aws-sigv4 aws:amz:eu-central-1:kms-xks-proxy --user "$KEY:$SECRET" -o /dev/null -w %{http_code} '
+    """--json '{"requestMetadata": {"kmsRequestId": "lab", "kmsOperation": "KmsHealthCheck"}}' """
+    f"https://{OWN_ADDRESS}:8443/team/kms/xks/v1/health"
+)
+XKS_CREDENTIAL = {"KEY": r'"AccessKeyId": "(.*)"', "SECRET": r'"RawSecretAccessKey": "(.*)"'}
+
+
+def issue_certificate(scene: Scene) -> None:
+    new = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 999"
+    names = ",".join([f"DNS:{BALANCER}", *(f"IP:{scene.lab[name].address}" for name in "abc")])
+    extensions = f"-addext basicConstraints=CA:FALSE -addext subjectAltName={names}"
+    scene.lab.client.run(f"cd /media && {new} -subj /CN=own-ca -keyout own-ca.key -out own-ca.crt")
+    scene.lab.client.run(f"cd /media && {new} -subj /CN=own -CA own-ca.crt -CAkey own-ca.key {extensions} -keyout own.key -out own.crt")
+    (scene.lab.media / "web.password").write_text(scene.promises.logins["web"].split(":")[1])
+
+
+def serve_xks_everywhere(scene: Scene) -> None:
+    scene.lab.client.run("cloudhsm-cli key generate-symmetric aes --label outer --key-length-bytes 32 --attributes encrypt=true decrypt=true >/dev/null")
+    for name in "bc":
+        scene.lab[name].run(f"strongroom {XKS_SERVE}")
+
+
+def hand_out_new_ca(scene: Scene) -> None:
+    for name in "bc":
+        scene.lab[name].run("strongroom endpoint certificate")
+    copy(scene.lab["a"].file("client/endpoint-ca.crt"), scene.lab.client.file("client"))
+
+
+def read_secret(path: str) -> Call:
+    return lambda scene, machine: services(scene, machine).vault_secret(value(machine, "VAULT_SECRET"), path)
+
+
+def fetch(client: str) -> Call:
+    return lambda scene, machine: services(scene, machine).kmip_object(client, value(machine, "OBJECT"))
+
+
+def has_moved(scene: Scene, machine: Machine) -> bool:
+    return machine.succeeds('strongroom kmip list-scopes | grep -E "^shop .*($TARGET|alias/new)"')
+
+
+ENDPOINT = Chain(
+    "endpoint",
+    [
+        Row("endpoint origins --allow https://app.example", succeeds(f"{PREFLIGHT} | grep -i allow-origin"), "--allow 'not an origin'"),
+        Row("endpoint proxies --allow 10.0.0.77", shows("endpoint proxies", "10.0.0.77"), "--allow 10.0.0.777", needs_approval=True, on="b"),
+        Row("endpoint proxies --none", lacks("endpoint proxies", "10.0.0.77"), "--allow 10.0.0.78", on="c"),
+        Row("console enable", succeeds(CONSOLE), "--idle-minutes 0", within=SETTINGS),
+        Row(
+            "console",
+            succeeds('[ -n "$LINK" ] && curl -sSkf -o /dev/null "$LINK"'),
+            "--user nobody",
+            needs_approval=True,
+            makes_another=True,
+            seen_on="a",
+            saves={"LINK": r"(https?://\S+)"},
+        ),
+        Row(
+            "console oidc --issuer https://issuer.example --client-id lab --role staff=job",
+            succeeds("grep -r issuer.example strongroom/console"),
+            "--role staff=missing",
+            needs_approval=True,
+            within=SETTINGS,
+            on="b",
+        ),
+        Row("console disable", succeeds(f"! {CONSOLE}"), within=SETTINGS, on="c"),
+        Row(
+            XKS_SERVE,
+            succeeds(f"curl -sSf --cacert /media/own-ca.crt https://{OWN_ADDRESS}:8443/healthz"),
+            "--certificate-key /media/own-ca.key",
+            seen_on="a",
+            before=issue_certificate,
+        ),
+        Row(
+            "xks add-store --prefix team --key outer",
+            succeeds(f"{XKS_HEALTH} | grep 200"),
+            "--prefix 'two words'",
+            needs_approval=True,
+            saves=XKS_CREDENTIAL,
+            before=serve_xks_everywhere,
+        ),
+        Row("xks remove-credential --prefix team --access-key-id $KEY", succeeds(f"{XKS_HEALTH} | grep '^40'"), "--access-key-id $SECRET", on="b"),
+        Row("xks add-credential --prefix team", succeeds(f"{XKS_HEALTH} | grep 200"), "--prefix other", needs_approval=True, saves=XKS_CREDENTIAL, on="c"),
+        Row("xks remove-store --prefix team", succeeds(f"{XKS_HEALTH} | grep '^40'"), "--prefix other"),
+        Row(
+            "endpoint install-certificate --certificate /media/own.crt --key /media/own.key --ca /media/own-ca.crt",
+            succeeds(f"{SHOWN_CERTIFICATE} -issuer | grep own-ca"),
+            "--key /media/own-ca.key",
+            seen_on="a",
+        ),
+        Row("endpoint certificate --built-in", succeeds(f"{SHOWN_CERTIFICATE} -issuer | grep -v own-ca"), "--name 'two words'", seen_on="a"),
+        Row("endpoint certificate --new-ca", changes("sha256sum $AWS_CA_BUNDLE"), "--name 'two words'", seen_on="a"),
+    ],
+    "strict",
+    after=hand_out_new_ca,
+)
+
+DATABASES = Chain(
+    "databases",
+    [
+        Row(
+            "vault create-token --user db --name second --json",
+            works(read_secret("mariadb/data/1")),
+            "--user nobody",
+            needs_approval=True,
+            saves={"VAULT_SECRET": r'"token": "(.*)"'},
+        ),
+        Row("vault add-secret --mount shop --id 1 --key alias/mariadb", works(read_secret("shop/data/1")), "--key alias/missing", on="b"),
+        Row(
+            "vault rename-secret --mount shop --id 1 --new-mount store",
+            both(works(read_secret("store/data/1")), is_denied(read_secret("shop/data/1"))),
+            "--new-mount mariadb",
+            on="c",
+        ),
+        Row("vault serve --port 8201", succeeds(f"curl -sSf --cacert $AWS_CA_BUNDLE https://{OWN_ADDRESS}:8201/healthz"), "--port 2226", seen_on="a"),
+        Row("vault serve --port 8200", works(read_secret("store/data/1")), "--port 70000", seen_on="a"),
+        Row("vault delete-token --name second", is_denied(read_secret("store/data/1")), "--name $VAULT_SECRET", on="b"),
+        Row(
+            "kmip create-client --user db --name node --scope shop --out /media/node",
+            shows("kmip list-clients", "^node"),
+            "--key alias/missing",
+            needs_approval=True,
+            keeps="media/node/",
+        ),
+        Row("kmip create-key --client node --name first", works(fetch("node")), "--client other", saves={"OBJECT": r"([0-9a-f-]{32,})"}, on="b"),
+        Row(
+            "kmip renew-client --name node --out /media/renewed",
+            both(works(fetch("renewed")), works(fetch("node"))),
+            "--days 0",
+            needs_approval=True,
+            keeps="media/renewed/",
+            on="c",
+        ),
+        Row("kmip rename --id $OBJECT --name renamed", shows("kmip list-objects", "renamed"), "--id 0"),
+        Row("kmip revoke --id $OBJECT", shows("kmip list-objects --scope shop", "(?i)deactivated"), "--scope db", on="b"),
+        Row("kmip destroy --id $OBJECT --force", is_denied(fetch("node")), "--scope db", on="c"),
+        Row("kmip restore --id $OBJECT", works(fetch("node")), "--id 0"),
+        Row("kmip disable", fails(fetch("node")), within=SETTINGS, on="b"),
+        Row("kmip serve", works(fetch("node")), "--key alias/missing", within=SETTINGS, on="c"),
+        Row("kmip revoke-client --name node", both(fails(fetch("node")), fails(fetch("renewed"))), "--fingerprint 00"),
+        Row(
+            "kmip move-scope --scope shop --key alias/new",
+            has_moved,
+            "--key alias/former",
+            needs_approval=True,
+            on="b",
+            before=lambda scene: save(scene, TARGET=scene.promises.key_id(scene.lab, "new")),
+        ),
+    ],
+    "strict",
+)

@@ -1,0 +1,55 @@
+"""The admins alice and bob, who approve on their own computer."""
+
+import re
+from collections.abc import Sequence
+
+from machines.machine import Machine, Result
+
+VAULT = "/media/vault"
+ALICE = f"--as alice --as-password-file {VAULT}/alice.password"
+BOB = f"--as bob --as-password-file {VAULT}/bob.password"
+ADMINS = f"{ALICE} {BOB}"
+ROOTS = f"--ceremony {VAULT}/roots --ceremony-passphrase-file {VAULT}/roots.password"
+QUORUM = ("alice", "bob")
+REQUEST = re.compile(r"\(code ([0-9-]+)")
+
+
+def key_of(admin: str) -> str:
+    return f"--key {VAULT}/admins/{admin}.key --key-passphrase-file {VAULT}/{admin}.password"
+
+
+class Admins:
+    def __init__(self, computer: Machine) -> None:
+        self._computer = computer
+
+    def approve(self, refusal: str, member: Machine, admins: Sequence[str] = QUORUM) -> bool:
+        """Approves the request that a command has opened. Returns false if it has opened none, or if an approval fails."""
+        codes = REQUEST.findall(refusal)
+        return bool(codes) and all(
+            self._computer.succeeds(f"strongroom approve {key_of(admin)} {ROOTS if admin == 'alice' else ''} --request {codes[-1]} --address {member.address}")
+            for admin in admins
+        )
+
+    def attempt(self, machine: Machine, line: str, stdin: str = "", member: Machine | None = None) -> Result:
+        """Runs a command, approves its requests, and repeats it. Some commands open two requests. `member` is for a machine that joins."""
+        for _ in range(3):
+            result = machine.attempt(line, stdin)
+            if result.code == 0 or not self.approve(result.text, member or machine):
+                break
+        return result
+
+    def run(self, machine: Machine, line: str, stdin: str = "", member: Machine | None = None) -> str:
+        result = self.attempt(machine, line, stdin, member)
+        assert result.code == 0, f"{machine.name}$ {line}\n{result.text}"
+        return result.text
+
+    def run_with_token(self, command: str) -> None:
+        """Runs a command of cloudhsm-cli. Its quorum token is valid only in the login that has generated it."""
+        signatures = "; ".join(f"strongroom approve token --yes {key_of(admin)} >&2" for admin in QUORUM)
+        lines = f"""
+            echo "login --username alice --role admin --password $(cat {VAULT}/alice.password)"
+            echo "quorum token-sign generate --service cluster --token token"
+            until [ -s token ]; do sleep 0.2; done; {signatures}
+            echo "{command} --approval token"
+        """
+        assert self._computer.run(f"rm -f token; ({lines}) | cloudhsm-cli interactive").count('"error_code": 0') == 3

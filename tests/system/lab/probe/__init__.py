@@ -1,0 +1,1 @@
+"""Asks every machine whether acknowledged keys and credentials work, and whether withdrawn ones fail."""

@@ -1,0 +1,76 @@
+"""During each lasting fault and after it, "ok" agrees with the probe. The step that the product prints ends the fault."""
+
+import re
+from contextlib import suppress
+
+import pytest
+
+from checks.advice import Operator, read_statuses
+from checks.agreement import disagreements, read_claims
+from checks.faults import FAULTS, Fault
+from checks.findings import Findings
+from machines.waiting import within
+from probe.outcomes import Unavailable
+from probe.probe import assert_kept, faults_of, probe
+from snapshots import Scene
+
+# The slowest loop that the outputs depend on compares the clocks, every ten seconds.
+AGREES_WITHIN = 15
+
+
+def is_named(scene: Scene, fault: Fault) -> bool:
+    return any(re.search(fault.cause, status.text) and (status.code != 0 or fault.is_warning) for status in read_statuses(scene.lab, "ca").values())
+
+
+def compare(scene: Scene, fault: Fault, findings: Findings) -> None:
+    broken: list[tuple[str, str]] = []
+
+    def agrees() -> bool:
+        answers = probe(scene.lab, scene.promises)
+        if wrong := [str(one) for one in answers if one.verdict == "wrong" and one.service not in fault.denying]:
+            findings.add("no answer is wrong", wrong[0])
+        broken[:] = disagreements(read_claims(scene.lab), answers, fault.denying)
+        if not fault.stops_clients:
+            broken.extend(("the other machines serve", failure) for failure in faults_of([one for one in answers if one.place in ("a", "b")]))
+
+            # If a health URL is wrong, chance decides which call the load balancer sends to that machine.
+            if not any(rule.startswith("/healthz") for rule, _ in broken):
+                broken.extend(("clients work", failure) for failure in faults_of([one for one in answers if one.place == "client"]))
+        return not broken
+
+    within(AGREES_WITHIN, agrees)
+    for rule, cause in broken:
+        findings.add(rule, cause)
+
+
+def write(scene: Scene) -> None:
+    """Each write may be refused. The probe later asks for a key that was acknowledged."""
+    with suppress(Unavailable):
+        scene.promises.add_kms_key(scene.lab, "c", "meanwhile")
+
+
+@pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: str(fault.name))
+def test_fault(scene: Scene, findings: Findings, fault: Fault) -> None:
+    lab, harmed = scene.lab, scene.lab["c"]
+    fault.begin(scene, harmed)
+    with findings.rule("status names the cause"):
+        assert within(fault.noticed_within, lambda: is_named(scene, fault))
+    compare(scene, fault, findings)
+    write(scene)
+
+    operator = Operator(scene, fault, harmed)
+    try:
+        operator.repair()
+    except AssertionError as failure:
+        findings.add("the printed step helps", str(failure))
+        if not operator.has_ended_fault:
+            fault.end(scene, harmed)
+        lab.restart(harmed.name)
+        lab.wait_until_healthy()
+
+    # The outputs come first, because a load balancer sends no call to a server that is not healthy.
+    with findings.rule("all is ok afterwards"):
+        assert within(AGREES_WITHIN, lambda: all(read_claims(lab).values())), [claim for claim, is_ok in read_claims(lab).items() if not is_ok]
+        assert_kept(lab, scene.promises, starting=AGREES_WITHIN)
+        lab.client.run("strongroom backup list --from /media/offsite")
+    findings.assert_as_expected()

@@ -1,0 +1,127 @@
+"""Each long command is killed at each durable step and repeated, or paused at one while a rival runs. The result equals that of an undisturbed run."""
+
+import random
+from collections import Counter
+from collections.abc import Callable
+from contextlib import closing
+
+import pytest
+
+from checks import traces
+from checks.findings import Findings
+from checks.procedures import PROCEDURES, Procedure
+from checks.steps import Stepper, without_ids
+from commands.trial import CRASH
+from machines.lab import Lab
+from machines.machine import Result, Running
+from machines.waiting import within
+from snapshots import Scene, Snapshots
+
+KILLED = 128 + 9
+MAX_RUNS = 150
+
+# A rival that has not ended after this time waits for the paused command.
+RIVALS_TIME = 5
+
+
+class Run:
+    """One procedure in a copy of the lab."""
+
+    def __init__(self, lab: Lab, snapshots: Snapshots, procedure: Procedure) -> None:
+        self.scene: Scene = snapshots.start(lab, snapshots.full if procedure.start == "full" else snapshots.single)
+        self._lab, self._procedure, self._machine = lab, procedure, lab[procedure.on]
+        self._line = f"strongroom {procedure.line}"
+        if not self._machine.is_on:
+            self._machine.boot()
+        procedure.before(self.scene)
+
+    def repeat(self, kills: Callable[[str], bool]) -> Result:
+        """Repeats the command after each kill and after each approval."""
+        for _ in range(MAX_RUNS):
+            result = Stepper(self._lab, kills).attempt(self._machine, self._line)
+            if result.code == KILLED:
+                self._procedure.after_kill(self.scene)
+            elif result.code == 0 or not self._lab.admins.approve(result.text, self._lab["a"]):
+                return result
+        raise AssertionError("the command makes no progress")
+
+    def begin_rival(self) -> Running:
+        return self._lab[self._procedure.rival_on or self._procedure.on].begin(self._line, self._lab.shares * 3)
+
+    def check(self) -> None:
+        self._procedure.after(self.scene)
+        self.scene.settle()
+        assert not (stored := traces.find_secrets(traces.files_in(self._machine.disk), traces.peoples_secrets(self._lab))), stored
+
+    def read_shape(self) -> Counter[str]:
+        """Returns the names of the files and records, without their random parts."""
+        names = [without_ids(name) for name in traces.read_state(self._lab, self._machine)]
+        return Counter(set(names) if self._procedure.makes_another else names)
+
+    def assert_shape(self, expected: Counter[str]) -> None:
+        within(10, lambda: self.read_shape() == expected)
+        found = self.read_shape()
+        assert found == expected, f"more than after an undisturbed run: {list(found - expected)}, less: {list(expected - found)}"
+
+
+def run_undisturbed(run: Run) -> list[str]:
+    steps: list[str] = []
+
+    def note(step: str) -> bool:
+        steps.append(step)
+        return False
+
+    assert (result := run.repeat(note)).code == 0, result.text
+    print("the steps are:", *steps, sep="\n    ")
+    return steps
+
+
+def kill_at_each_step(run: Run) -> None:
+    passed: set[str] = set()
+
+    def is_new(step: str) -> bool:
+        if step in passed:
+            return False
+        print(f"killed after: {step}")
+        passed.add(step)
+        return True
+
+    # After the last step, the repetition is like a second run, which may be refused. The checks then show whether the work is done.
+    assert (result := run.repeat(is_new)).code in (0, 1) and not CRASH.search(result.text), result.text
+
+
+def race(run: Run, position: int) -> None:
+    """Commits can be noticed together. So a run may have fewer steps, and the rival then starts at its end."""
+    rivals: list[Running] = []
+    passed: list[str] = []
+
+    def pause(step: str) -> bool:
+        if len(passed) == position:
+            print(f"paused after: {step}")
+            rivals.append(run.begin_rival())
+            within(RIVALS_TIME, lambda: rivals[0].has_ended)
+        passed.append(step)
+        return False
+
+    results = [run.repeat(pause), (rivals or [run.begin_rival()])[0].wait()]
+    assert all(result.code in (0, 1) and not CRASH.search(result.text) for result in results), results
+    assert any(result.code == 0 for result in results), results
+
+
+@pytest.mark.parametrize("procedure", PROCEDURES, ids=lambda procedure: str(procedure.name))
+def test_steps(snapshots: Snapshots, findings: Findings, chance: random.Random, procedure: Procedure) -> None:
+    with closing(Lab()) as lab:
+        run = Run(lab, snapshots, procedure)
+        position = chance.randrange(len(run_undisturbed(run)))
+        run.check()
+        expected = run.read_shape()
+
+    disturbances: dict[str, Callable[[Run], None]] = {"after kills": kill_at_each_step, "with a rival": lambda run: race(run, position)}
+    for name, disturb in disturbances.items():
+        with closing(Lab()) as lab, findings.rule(f"it finishes {name}"):
+            run = Run(lab, snapshots, procedure)
+            disturb(run)
+            run.check()
+            with findings.rule(f"it leaves the same files and records {name}"):
+                run.assert_shape(expected)
+    findings.assert_as_expected()
