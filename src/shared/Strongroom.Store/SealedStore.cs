@@ -132,6 +132,10 @@ public sealed class SealedStore : IAsyncDisposable
         _state.IsAccepting = true;
     }
 
+    /// <summary>Whether the store is at this head, or has only had ordinary commits since: no new epoch, and no <see cref="SkipPast"/>.</summary>
+    public bool Continues(HeadId head) =>
+        !Excludes(head) && Position.Epoch == head.Position.Epoch && Position.Sequence - head.Position.Sequence < SkippedSequences;
+
     /// <summary>Applies all commits that any HSM made before this call. This is a linearizable read.</summary>
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
     public Task LookAsync() => Committer.LookAsync();

@@ -15,7 +15,7 @@ namespace Strongroom.Deployment.ServerChanges;
 internal static class KmsReturn
 {
     private const int MaxKeysShown = 10,
-        MaxApprovals = 2;
+        MaxApprovals = 3;
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(90);
 
     // The KMS tries to start every 5 seconds. After this time, its status is not from before the recovery any more.

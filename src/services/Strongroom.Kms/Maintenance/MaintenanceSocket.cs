@@ -33,12 +33,16 @@ public static class MaintenanceSocket
         {
             if (request.Check)
             {
-                older.Forget();
-                check.Ask();
                 if (older.IsUndecided)
                 {
                     kms.Restart();
                 }
+                else
+                {
+                    older.Forget();
+                }
+
+                check.Ask();
             }
 
             if (request.AcceptOlder is { } ofOlder && older.Found is not null)

@@ -43,7 +43,7 @@ public sealed class OlderRecords(string folder)
         }
     }
 
-    /// <summary>Returns the statement that admins approve. It covers both heads, so the approval is not valid for other records.</summary>
+    /// <summary>Returns the statement that admins approve. It covers both heads, so the approval is not valid for another history.</summary>
     public static string StatementOf(Acceptance asked)
     {
         ArgumentNullException.ThrowIfNull(asked);
@@ -105,7 +105,6 @@ public sealed class OlderRecords(string folder)
     /// <summary>Ends an acceptance: it was carried out, or the records need none.</summary>
     internal void End()
     {
-        RequireNoDecision();
         File.Delete(_wentBack);
         File.Delete(_approval);
         File.Delete(_found);

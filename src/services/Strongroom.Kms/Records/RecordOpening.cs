@@ -46,10 +46,12 @@ internal sealed class RecordOpening(
         try
         {
             var isUndecided = _older.IsUndecided;
-            if (isUndecided && accepted is null)
+            if (isUndecided && (accepted is null || !opened.Continues(new(accepted.Head, accepted.HeadHash))))
             {
                 var (position, hash) = opened.Newest;
-                var asked = _older.Found ?? new(position, hash, position, hash);
+
+                // An open question stays the same, because an admin with a second factor may be signing it.
+                var asked = (accepted is null ? _older.Found : null) ?? new(position, hash, position, hash);
                 _older.Note(asked);
                 throw new StoreException($"{OlderRecords.Describe(asked)}. Repeat: strongroom store accept");
             }
@@ -57,7 +59,7 @@ internal sealed class RecordOpening(
             // After a crash, the names of these objects must not count as free.
             _damaged.Begin([.. opened.Damaged.Where(MissingObjects.Covers)]);
 
-            // Other servers may have continued undecided records since the approval. They have passed the check against the anchor.
+            // Other servers may have continued undecided records since the approval.
             if (accepted is not null && (isUndecided || IsDue(accepted, opened)))
             {
                 opened.SkipPast(accepted.IsOfBackup ? default : accepted.Anchor);
@@ -78,6 +80,11 @@ internal sealed class RecordOpening(
 
             _damaged.End([.. opened.Damaged.Where(path => !DeploymentHead.Covers(path))]);
             _fork.NoteOpened(opened);
+            if (isUndecided)
+            {
+                _older.RequireNoDecision();
+            }
+
             _older.End();
             NoteRecords();
             return opened;

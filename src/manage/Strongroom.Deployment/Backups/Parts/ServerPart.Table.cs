@@ -18,7 +18,7 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
     /// <summary>In the order in which they are restored. The endpoint is last, because it is served as soon as it exists.</summary>
     public static ServerPart[] All { get; } =
     [
-        new("kms", "identity.next", "rotation", "went-back", "check-keys", "unusable-keys", "kmip-certificates", "kmip-scopes", "seed.json.result")
+        new("kms", "identity.next", "rotation", "went-back", "undecided", "check-keys", "unusable-keys", "kmip-certificates", "kmip-scopes", "seed.json.result")
         {
             Certificates = OfKms,
         },

@@ -31,6 +31,7 @@ public sealed partial class StoreAcceptance(
     private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan SavedWithin = TimeSpan.FromMinutes(2);
     private readonly ClusterControl _clusters = new(layout);
+    private bool _areSignaturesUsed;
 
     /// <summary>Whether the admins also turn the setting require-fips-provider off.</summary>
     public bool WaivesFipsProvider { get; init; }
@@ -60,16 +61,9 @@ public sealed partial class StoreAcceptance(
         {
             await RequireClientCertificateAsync(hsms, cancel);
 
-            // A signature for the cluster's store is wrong for the KMS's statement, and would count like a wrong password.
             await KmsReturn.AwaitAsync(
                 layout,
-                statement =>
-                    _clusters.ApproveRepairAsync(
-                        cluster,
-                        statement,
-                        [.. askAdmins().Select(credential => isDecided ? credential with { Signature = null } : credential)],
-                        cancel
-                    ),
+                statement => _clusters.ApproveRepairAsync(cluster, statement, AskAdminsForKms(), cancel),
                 progress,
                 time,
                 cancel
@@ -172,16 +166,22 @@ public sealed partial class StoreAcceptance(
     private async Task AcceptAtAsync(string id, bool isFork, CancellationToken cancel)
     {
         var credentials = askAdmins();
+        _areSignaturesUsed = true;
 
         // The KMS opens its records as soon as an HSM serves, so it must be told first.
         KmsReturn.Announce(layout, cluster);
-        var shared = isFork && cluster.Member is not { IsRecovering: true } ? FindSharedRecords() : null;
+        var shared = isFork && cluster.Member is not { IsRecovering: true } && FindSharedRecords() is { IsUndecided: false } records ? records : null;
         shared?.RequireDecision();
         var hsm = _clusters.Hsms(cluster).First(one => one.Hsm == id);
         try
         {
             var accepted = await _clusters.AcceptStoreAsync(hsm, credentials, cancel, WaivesFipsProvider);
             progress.Done($"accepted as it was at epoch {accepted.Epoch}, sequence {accepted.Sequence}; epoch {accepted.NewEpoch} has begun, and {id} serves");
+        }
+        catch (HsmUnreachableException unsent) when (!unsent.MayHaveTakenEffect)
+        {
+            shared?.RequireNoDecision();
+            throw;
         }
         catch (HsmRefusedException)
         {
@@ -193,6 +193,14 @@ public sealed partial class StoreAcceptance(
 
             progress.Line($"{id}: was accepted meanwhile, by another command.");
         }
+    }
+
+    // A signature is for one statement. For another one, it would count like a wrong password.
+    private WireAdminWord[] AskAdminsForKms()
+    {
+        var credentials = Array.ConvertAll(askAdmins(), credential => _areSignaturesUsed ? credential with { Signature = null } : credential);
+        _areSignaturesUsed = true;
+        return credentials;
     }
 
     private OlderRecords? FindSharedRecords()
