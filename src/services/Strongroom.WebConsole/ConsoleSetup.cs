@@ -44,6 +44,11 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
 
     public async Task DisableAsync(CancellationToken cancel)
     {
+        if (!Directory.Exists(layout.Root))
+        {
+            throw new RefusalException($"There is no deployment in {layout.Root}.", "Name the deployment's folder with --dir.");
+        }
+
         new SharedSettings(layout).Set(new SharedConsole(layout), null, new ConsoleFiles(layout).Delete);
         await new SupervisorControl(layout, time).DropAsync([ConsoleProgram.Name], cancel);
         progress.Done("the console is off");

@@ -2,7 +2,7 @@
 
 import json
 
-from commands.effects import Effect, as_admin, changes, lacks, services, shows, succeeds, value, works
+from commands.effects import Effect, as_admin, changes, fails, lacks, services, shows, succeeds, value, works
 from commands.row import SETTINGS, Chain, Row, save
 from machines import etcd
 from machines.admins import ADMINS, ALICE, ROOTS
@@ -13,6 +13,7 @@ from snapshots import Scene
 
 ADMIN_OF_D = "--as-password-file strongroom/customer/admin.password"
 SOFTHSM = "--module /usr/lib/softhsm/libsofthsm2.so"
+USE_KEY = as_admin("kms", "generate_data_key", KeyId="alias/old", NumberOfBytes=16)
 SEEDED = "bc436485-5092-42b8-92a3-0aa8b93536dc"
 
 
@@ -96,14 +97,22 @@ KMS = Chain(
         Row(f"kms replace-policy --key $KEY {ADMINS}", works(describe_key), "--policy-file /media/haproxy.cfg", before=lock_out),
         Row(
             f"kms withdraw --name $SERVER {ALICE}",
-            shows("ready", "KMS does not serve"),
+            fails(USE_KEY),
             "--name other",
             needs_approval=True,
             seen_on="c",
             before=lambda scene: save(scene, SERVER=json.loads(scene.lab["c"].file("kms/kms.json").read_text())["server"]),
         ),
-        Row(f"kms create {ALICE}", works(as_admin("kms", "generate_data_key", KeyId="alias/old", NumberOfBytes=16)), needs_approval=True, on="c", seen_on="c"),
-        Row(f"kms rotate-key {ALICE}", changes(f"strongroom kms domain-keys {ALICE} | wc -l"), "--every 0", needs_approval=True, makes_another=True, on="b"),
+        Row(f"kms create {ALICE}", works(USE_KEY), needs_approval=True, keeps="c/strongroom/kms/identity.next", on="c", seen_on="c"),
+        Row(
+            f"kms rotate-key {ALICE}",
+            changes(f"strongroom kms domain-keys {ALICE} | wc -l"),
+            "--every 0",
+            needs_approval=True,
+            keeps="b/strongroom/kms/identity.next",
+            makes_another=True,
+            on="b",
+        ),
         Row(f"kms set-aside {ADMINS}", works(as_admin("kms", "list_keys")), "--give-up keys/none", within=SETTINGS, before=damage_key),
         Row(
             f"kms restore-records --from /srv/rescue {ADMINS}",
