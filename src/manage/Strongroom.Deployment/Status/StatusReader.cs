@@ -98,7 +98,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             return $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}";
         }
 
-        if (StatusWarnings.OfFullLogs(status).FirstOrDefault() is { } full)
+        if (StatusWarnings.OfFullLogs(status).ToArray() is [var full, ..])
         {
             return full.Text;
         }

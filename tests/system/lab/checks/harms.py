@@ -91,9 +91,10 @@ def set_clock(offset: str) -> Harm:
 
 
 def fill_disk(scene: Scene, machine: Machine) -> None:
-    """The calls use up the rest of the trail's last block."""
+    """The loop also takes the space of files that the servers delete later. The calls use up the rest of the trail's last block."""
     system("mount", "-o", f"remount,size={shutil.disk_usage(machine.disk).used + (80 << 20)}", machine.disk)
     machine.attempt("cat /dev/zero >filler")
+    machine.attempt("while [ -e filler ]; do cat /dev/zero; sleep 0.1; done >>filler 2>/dev/null &")
     with suppress(Unavailable):
         for _ in range(20):
             scene.promises.kms(scene.lab, machine.name, "list_keys")
@@ -103,11 +104,11 @@ def use_up_inodes(scene: Scene, machine: Machine) -> None:
     """The loop also takes the inodes of files that the servers delete later."""
     disk = os.statvfs(machine.disk)
     system("mount", "-o", f"remount,nr_inodes={disk.f_files - disk.f_ffree + 20}", machine.disk)
-    machine.attempt("until [ -e /media/freed ]; do : >filler$((++number)) || sleep 0.05; done 2>/dev/null &")
+    machine.attempt("touch filler; while [ -e filler ]; do : >filler$((++number)) || sleep 0.05; done 2>/dev/null &")
 
 
 def free_disk(scene: Scene, machine: Machine) -> None:
-    (scene.lab.media / "freed").touch()
+    machine.run("pkill -f '[w]hile . -e filler'; rm filler")
     system("mount", "-o", f"remount,size={DISK_SIZE},nr_inodes=1m", machine.disk)
 
 

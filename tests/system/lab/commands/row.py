@@ -50,7 +50,8 @@ class Row:
     # The seconds after which the other machines must show the effect.
     within: float = 1
 
-    # Patterns for parts of the output. Later rows get these parts as variables. No log may contain one whose name ends with SECRET.
+    # Patterns for parts of the output, which may have the escapes of JSON.
+    # Later rows get these parts as variables. No log may contain one whose name ends with SECRET.
     saves: dict[str, str] = field(default_factory=dict)
 
     # A text is a line for the shell of the row's machine.

@@ -1,5 +1,6 @@
 """Runs one row: with a bad value, without its rights, once, and again."""
 
+import json
 import re
 import time
 from collections.abc import Iterator
@@ -46,7 +47,7 @@ class Trial:
 
         first = self._attempt_with_approvals() if row.needs_approval else self._attempt(self._line)
         assert first.code == row.code, first.text
-        save(self._scene, **{name: find(pattern, first.text) for name, pattern in row.saves.items()})
+        save(self._scene, **{name: json.loads(f'"{find(pattern, first.text)}"') for name, pattern in row.saves.items()})
         self._assert_effect()
         with self._findings.rule(f"{row.command} again"):
             self._repeat()
