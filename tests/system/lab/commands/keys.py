@@ -2,7 +2,7 @@
 
 import json
 
-from commands.effects import Effect, as_admin, changes, fails, lacks, services, shows, succeeds, value, works
+from commands.effects import Effect, as_admin, both, changes, fails, lacks, services, shows, succeeds, value, works
 from commands.row import SETTINGS, Chain, Row, save
 from machines import etcd
 from machines.admins import ADMINS, ALICE, ROOTS
@@ -97,7 +97,7 @@ KMS = Chain(
         Row(f"kms replace-policy --key $KEY {ADMINS}", works(describe_key), "--policy-file /media/haproxy.cfg", before=lock_out),
         Row(
             f"kms withdraw --name $SERVER {ALICE}",
-            fails(USE_KEY),
+            both(fails(USE_KEY), succeeds("! strongroom ready")),
             "--name other",
             needs_approval=True,
             seen_on="c",
