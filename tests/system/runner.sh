@@ -59,8 +59,8 @@ check "two tiers can be named" ends_with 0 "14 passed, 0 failed" system platform
 check "a name finds a suite for another platform" ends_with 0 "12 passed, 0 failed" three
 check "--soak runs all tiers" ends_with 0 "31 passed, 0 failed" platforms --soak system
 
-suites "one quick 3 - flock --shared --nonblock cores sleep 1" "two quick 2 alone flock --nonblock cores sleep 1" "three quick 1 alone flock --nonblock cores true"
-check "a suite can run alone" ends_with 0 "3 passed, 0 failed"
+suites "one quick 3 - flock --shared --nonblock cores sleep 1" "two quick 2 exclusive flock --nonblock cores sleep 1" "three quick 1 exclusive flock --nonblock cores true"
+check "no suite runs beside an exclusive one" ends_with 0 "3 passed, 0 failed"
 
 suites "one quick 0 - sleep 600"
 sed -i 's/^extra_seconds=600/extra_seconds=3/' tools/test/time.sh

@@ -27,14 +27,14 @@ start_suite() { # NAME
     limit_time "$1" $!
 }
 
-runs_alone() { [[ " ${needs_of[$1]} " == *" alone "* ]]; } # NAME
+is_exclusive() { [[ " ${needs_of[$1]} " == *" exclusive "* ]]; } # NAME
 
 # Most suites wait for the programs, whose last compiler uses only one core. Until then, one suite at a time uses the other core.
 has_room_for() { # NAME
     local name
     [ ${#suite_of_job[@]} -lt "$max_running" ] || return
     for name in "${suite_of_job[@]}"; do
-        if runs_alone "$1" || runs_alone "$name"; then return 1; fi
+        if is_exclusive "$1" || is_exclusive "$name"; then return 1; fi
     done
     [[ ${tier_of[$1]} != build && " ${chosen[*]} " == *" programs "* && ${state_of[programs]:-running} == running ]] || return 0
     for name in "${suite_of_job[@]}"; do

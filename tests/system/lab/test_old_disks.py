@@ -100,7 +100,7 @@ def test_longer_fork_stops_and_the_recovery_keeps_both_sides(lab: Lab, snapshots
     lab.start("a")
     status = read_status(lab, "b")
 
-    assert re.search("Only a has: 2 HSM keys, 1 KMS key, .*1 IAM user", status)
+    assert "Only a has: 2 HSM keys, 1 KMS key, 1 alias, 1 IAM user." in status
     assert "Only the cluster's store has: 42 HSM keys" in status
     wait_for("the servers to stop after their HSMs", lambda: verdicts(probe(lab, ours, "abc")) == {"unavailable"})
     assert follow(lab, status, "b") == "a"

@@ -40,7 +40,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             return first;
         }
 
-        // An HSM that serves has just read the store. If most members have not answered all the same, this process was too slow.
+        // An HSM that serves has just read the store. So if most members seem silent, this process was too slow.
         var isSlow = first.SpareMachines < 0 && first.Machines.Any(machine => machine is { Hsm: MachineState.Active, Store: MachineStatus.Silent });
         using var patient = new EtcdAdministrator(list.Files.Trusted, list.Files.Certificate, list.Files.Key) { AnswerWithin = TimeSpan.FromSeconds(15) };
         return await ReadOnceAsync(list, isSlow ? patient : etcd, cancel);

@@ -121,7 +121,7 @@ class History:
         for number, subject in self._created.items():
             self._use_everywhere(number, subject)
         print(f"the history has {len(self._calls)} calls")
-        return subprocess.check_output([*COMMANDS[".NET"], "judge"], input="\n".join(self._calls), text=True)
+        return subprocess.check_output([*COMMANDS[".NET"], "check-history"], input="\n".join(self._calls), text=True)
 
     def _repeat(self, kind: Callable[[Scene, str], Subject], chance: random.Random) -> None:
         lab = self._scene.lab

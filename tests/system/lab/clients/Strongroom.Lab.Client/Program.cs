@@ -1,10 +1,10 @@
 // Without an argument, this signs through the .NET client. ../../probe/signers.py describes the commands.
-// With the argument "judge", it checks a history of calls, which ../../checks/history.py writes.
+// With the argument "check-history", it checks a history of calls, which ../../checks/history.py writes.
 using System.Globalization;
 using Strongroom.HsmHost.Consistency;
 using Strongroom.Lab.Client;
 
-if (args is ["judge"])
+if (args is ["check-history"])
 {
     Console.Write(HistoryChecker.Judge([.. ReadLines().Select(ParseCall)], revocationWithin: TimeSpan.FromSeconds(1)));
     return;
