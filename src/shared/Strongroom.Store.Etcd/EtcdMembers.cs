@@ -86,7 +86,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     private async Task<T?> AskAsync<T>(Call<T> call, bool mayRepeat, TimeSpan within, CancellationToken cancel)
         where T : class, IAnswer
     {
-        var began = clock.GetTimestamp();
+        using var wait = new AnswerDeadline(MaxWait, clock, cancel);
         var failures = new Dictionary<string, MemberFailure>(StringComparer.Ordinal);
         for (var (attempt, staleAnswers) = (1, 0); ; attempt++)
         {
@@ -134,7 +134,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             if (attempt % count == 0)
             {
                 var lasts = attempt > count && failures.Values.All(failure => failure.Lasts); // The files may have been replaced during the first round.
-                if (lasts || clock.GetElapsedTime(began) > MaxWait)
+                if (lasts || wait.IsOver)
                 {
                     var causes = string.Join("; ", failures.Select(failure => $"{failure.Key}: {failure.Value.Why}"));
                     var remedy = lasts ? "the certificates fit each other" : "most of its members run and can be reached";

@@ -32,8 +32,7 @@ public static class CertificateDates
     public static async Task<DateTimeOffset?> OfMemberAsync(string member, EtcdAccess access, CancellationToken cancel)
     {
         DateTimeOffset? expires = null;
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(AnswerWithin);
+        using var deadline = new AnswerDeadline(AnswerWithin, cancel);
         try
         {
             var address = new Uri($"https://{member}/");

@@ -150,8 +150,10 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     {
         try
         {
-            using var http = new HttpClient(Handler()) { Timeout = AnswerWithin };
-            return (await http.GetStringAsync(new Uri($"https://{member.Address}:{ClientPort}/health"), cancel)).Contains("\"true\"", StringComparison.Ordinal);
+            using var deadline = new AnswerDeadline(AnswerWithin, cancel);
+            using var http = new HttpClient(Handler());
+            var health = await http.GetStringAsync(new Uri($"https://{member.Address}:{ClientPort}/health"), deadline.Token);
+            return health.Contains("\"true\"", StringComparison.Ordinal);
         }
         catch (Exception away)
             when (away is HttpRequestException or IOException or CryptographicException

@@ -72,19 +72,18 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     }
 
     // Returns why there was no answer; empty if there was one.
-    private static async Task<string> AskAsync(
+    private static async Task<string> AskAsync<T>(
         HsmClientOptions options,
-        Func<HsmClient, CancellationToken, Task> ask,
+        Func<HsmClient, CancellationToken, Task<T>> ask,
         TimeSpan within,
         CancellationToken cancel
     )
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(within);
+        using var deadline = new AnswerDeadline(within, cancel);
         await using var client = new HsmClient(options with { ReachWithin = within });
         try
         {
-            await ask(client, deadline.Token);
+            await deadline.AskAsync<T, HsmUnreachableException>(limit => ask(client, limit));
             return "";
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)

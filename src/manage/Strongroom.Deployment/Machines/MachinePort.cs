@@ -62,15 +62,15 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     private async Task<T> SendAsync<T>(string path, HttpContent? content, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancel)
     {
         var (place, isOther) = (new IPEndPoint(address, Port), false);
-        using var handler = new Outgoing().CreateHandler();
-        handler.ConnectTimeout = TimeSpan.FromSeconds(5);
+        using var deadline = new AnswerDeadline(within, cancel);
+        using var handler = new Outgoing { ConnectWithin = TimeSpan.FromSeconds(5) }.CreateHandler();
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) =>
             !(isOther = shown is null || !SHA256.HashData(shown.GetRawCertData()).AsSpan().StartsWith(pin));
-        using var http = new HttpClient(handler) { Timeout = within, MaxResponseContentBufferSize = MaxMessageBytes };
+        using var http = new HttpClient(handler) { MaxResponseContentBufferSize = MaxMessageBytes };
         using var request = new HttpRequestMessage(HttpMethod.Post, $"https://{place}/{path}") { Content = content };
         try
         {
-            using var response = await http.SendAsync(request, cancel);
+            using var response = await http.SendAsync(request, deadline.Token);
             if (response.IsSuccessStatusCode)
             {
                 return await response.Content.ReadFromJsonAsync(type, cancel) ?? throw new JsonException("it is empty");

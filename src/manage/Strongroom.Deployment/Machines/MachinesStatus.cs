@@ -30,20 +30,12 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             ? $"Two machines don't survive the loss of {Machines.First(machine => machine != second).Name}. {second.Name} would need `strongroom machine recover`, and may lack the last writes. Add a third with `strongroom machine invite`."
         : $"The loss of {(Machines is [_] ? "this" : "either")} machine stops the service. Add machines with `strongroom machine invite`, until there are three.";
 
-    /// <summary>Asks a second time before it reports a fault, because a busy machine can miss one deadline.</summary>
+    /// <summary>Asks a second time before it reports a fault, because another machine that is busy can miss one deadline.</summary>
     public static async Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel)
     {
         using var etcd = MemberView.Connect(list.Files);
         var first = await ReadOnceAsync(list, etcd, cancel);
-        if (first.IsHealthy)
-        {
-            return first;
-        }
-
-        // An HSM that serves has just read the store. So if most members seem silent, this process was too slow.
-        var isSlow = first.SpareMachines < 0 && first.Machines.Any(machine => machine is { Hsm: MachineState.Active, Store: MachineStatus.Silent });
-        using var patient = new EtcdAdministrator(list.Files.Trusted, list.Files.Certificate, list.Files.Key) { AnswerWithin = TimeSpan.FromSeconds(15) };
-        return await ReadOnceAsync(list, isSlow ? patient : etcd, cancel);
+        return first.IsHealthy ? first : await ReadOnceAsync(list, etcd, cancel);
     }
 
     /// <summary>Refuses a change of the machines that would fail on one of these. Each must restart its member, and store new keys.</summary>

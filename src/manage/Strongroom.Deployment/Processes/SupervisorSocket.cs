@@ -24,8 +24,7 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
     public static async Task<ChildReport[]?> AskAsync(string path, SupervisorVerb verb, CancellationToken cancel)
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(AnswerWithin);
+        using var deadline = new AnswerDeadline(AnswerWithin, cancel);
         try
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token);
@@ -44,8 +43,7 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
 
     private async Task AnswerAsync(Socket connection, CancellationToken stop)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        deadline.CancelAfter(AnswerWithin);
+        using var deadline = new AnswerDeadline(AnswerWithin, stop);
         var verb = new byte[1];
         if (await connection.ReceiveAsync(verb, deadline.Token) == 1)
         {

@@ -38,10 +38,11 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         var reader = new StatusReader(layout, _time);
         var status = await WaitForHsmsAsync(reader, only: null, cancel);
         new HsmAddresses(layout).Follow(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
-        for (var poll = new PollTimer(ServersWithin, _time); ; await poll.PauseAsync(cancel))
+        using var deadline = new AnswerDeadline(ServersWithin, _time, cancel);
+        for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
         {
             status = await reader.AddServersAsync(status, cancel);
-            if (status.ServersServe || !status.IsServing || poll.IsOver)
+            if (status.ServersServe || !status.IsServing || deadline.IsOver || poll.IsOver)
             {
                 return await reader.AddEtcdAsync(status, cancel);
             }

@@ -280,11 +280,9 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     private async Task<HsmStatus> ReadAsync(HsmRecord hsm, ChildReport? child, CancellationToken cancel)
     {
-        using var timeout = new CancellationTokenSource(WaitsForBusyHsms ? Timeout.InfiniteTimeSpan : AnswerWithin, _time);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         try
         {
-            var described = await new ClusterControl(layout) { Liveness = WaitsForBusyHsms ? new(_time) : null }.DescribeHsmAsync(hsm, deadline.Token);
+            var described = await DescribeAsync(hsm, cancel);
             var isStarting = (HsmState)described.State == HsmState.Sealed && RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause);
             var state = isStarting ? HsmRunState.Starting : (HsmRunState)described.State;
 
@@ -307,6 +305,17 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         {
             return Row(hsm, child, HsmRunState.Down, $"it did not answer within {AnswerWithin.TotalSeconds:0} s");
         }
+    }
+
+    private async Task<DescribeHsmReply> DescribeAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        if (WaitsForBusyHsms)
+        {
+            return await new ClusterControl(layout) { Liveness = new(_time) }.DescribeHsmAsync(hsm, cancel);
+        }
+
+        using var deadline = new AnswerDeadline(AnswerWithin, _time, cancel);
+        return await deadline.AskAsync<DescribeHsmReply, HsmUnreachableException>(limit => new ClusterControl(layout).DescribeHsmAsync(hsm, limit));
     }
 
     private static HsmStatus Row(HsmRecord hsm, ChildReport? child, HsmRunState state, string cause) =>

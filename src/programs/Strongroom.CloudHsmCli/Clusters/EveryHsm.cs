@@ -1,5 +1,6 @@
 using Strongroom.CloudHsmCli.Configuration;
 using Strongroom.CloudHsmCli.Terminal;
+using Strongroom.Files;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Clusters;
@@ -126,12 +127,11 @@ internal static class EveryHsm
             return new Reply<T>(address, null, [], null, $"The HSM's name {address.Host} does not resolve");
         }
 
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(within);
+        using var deadline = new AnswerDeadline(within, cancel);
         await using var client = cluster.Single(address, within);
         try
         {
-            var info = await client.GetClusterInfoAsync(deadline.Token);
+            var info = await deadline.AskAsync<GetClusterInfoReply, HsmUnreachableException>(client.GetClusterInfoAsync);
             var places = await ListAsync(client, deadline.Token);
             return new Reply<T>(address, info.Hsm, places, await ask(client, info, deadline.Token), null);
         }

@@ -1,9 +1,11 @@
+using Strongroom.Files;
+
 namespace Strongroom.Aws.Serving;
 
 /// <summary>
 /// A check that many may ask for at the same time, such as load balancers: it runs once in a while at most, and one that hangs keeps nobody waiting for long.
 /// </summary>
-/// <param name="check">is cancelled after 1.5 s, and has half a second more to say why it has no result</param>
+/// <param name="check">is cancelled after 1.5 s, and has half a second more to say why it has no result. Both are longer on an overloaded machine</param>
 /// <param name="fresh">how long a result is good</param>
 /// <param name="late">the result if there is none in time</param>
 /// <param name="time">for both</param>
@@ -31,13 +33,18 @@ public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeS
             newest = _newest;
         }
 
-        await ((Task)newest).WaitAsync(MaxWait, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!newest.IsCompleted)
+        {
+            using var deadline = new AnswerDeadline(MaxWait, time, CancellationToken.None);
+            await ((Task)newest).WaitAsync(deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         return newest.IsCompletedSuccessfully ? await newest : late;
     }
 
     private async Task<T> CheckAsync()
     {
-        using var deadline = new CancellationTokenSource(Within, time);
+        using var deadline = new AnswerDeadline(Within, time, CancellationToken.None);
         return await check(deadline.Token);
     }
 }

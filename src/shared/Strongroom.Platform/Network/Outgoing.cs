@@ -109,8 +109,7 @@ public sealed class Outgoing
 
     private async Task InTimeAsync(Func<CancellationToken, Task> step, string name, CancellationToken cancel)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(ConnectWithin);
+        using var deadline = new AnswerDeadline(ConnectWithin, cancel);
         try
         {
             await step(deadline.Token).ConfigureAwait(false);

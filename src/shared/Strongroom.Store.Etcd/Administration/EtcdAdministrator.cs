@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
 using Grpc.Core;
+using Strongroom.Files;
 
 namespace Strongroom.Store.Etcd.Administration;
 
@@ -14,14 +15,13 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     private const int Deactivate = 2,
         NoSpace = 1;
 
-    private static readonly TimeSpan ChangeWithin = TimeSpan.FromSeconds(10),
+    // Each limit includes the handshake.
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1.5),
+        ChangeWithin = TimeSpan.FromSeconds(10),
         DefragmentWithin = TimeSpan.FromMinutes(10);
 
     private readonly EtcdLocation _location = new([], "", ca, certificate, key);
     private readonly ConcurrentDictionary<string, MemberConnection> _connections = new(StringComparer.Ordinal);
-
-    /// <summary>How long a member may need for a question, including the handshake.</summary>
-    public TimeSpan AnswerWithin { get; init; } = TimeSpan.FromSeconds(1.5);
 
     /// <returns>Null if the member does not answer.</returns>
     public async Task<MemberStatus?> FindStatusAsync(string member, CancellationToken cancel)
@@ -107,8 +107,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     private async Task<T> CallAsync<T>(string address, Func<MemberConnection, CallOptions, AsyncUnaryCall<T>> call, TimeSpan within, CancellationToken cancel)
     {
         var member = _connections.GetOrAdd(address, _ => new(address, _location));
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(within);
+        using var deadline = new AnswerDeadline(within, cancel);
         try
         {
             return await call(member, new CallOptions(cancellationToken: deadline.Token)).ResponseAsync;

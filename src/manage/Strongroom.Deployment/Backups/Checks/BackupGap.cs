@@ -22,8 +22,7 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
         CancellationToken cancel
     )
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(within);
+        using var deadline = new AnswerDeadline(within, cancel);
         var ofKms = OrDefaultAsync(OfKmsAsync);
         var hsms = await Task.WhenAll(
             DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster).Select(hsm => OrDefaultAsync(() => OfHsmAsync(hsm)))

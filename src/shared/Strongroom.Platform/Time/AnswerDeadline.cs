@@ -1,0 +1,120 @@
+using System.ComponentModel;
+
+namespace Strongroom.Files;
+
+/// <summary>
+/// The time limit for another process's answer. It runs slower while this machine is overloaded, so that a busy process does not count as dead. It takes at
+/// most ten times as long.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class AnswerDeadline : IDisposable
+{
+    private const int Steps = 10;
+    private const double MinShare = 0.1;
+
+    private readonly CancellationTokenSource _source;
+    private readonly Func<double> _readShare;
+    private readonly ITimer _timer;
+
+    // Guards the next three fields. The timer's thread writes them.
+    private readonly Lock _lock = new();
+    private double _stepsLeft;
+    private double _stepsLost;
+    private bool _isDisposed;
+
+    /// <param name="limit">The limit on a machine that is not overloaded.</param>
+    /// <param name="time">The clock. Null for the system's. The machine's load does not slow down another clock.</param>
+    public AnswerDeadline(TimeSpan limit, TimeProvider? time, CancellationToken cancel)
+        : this(limit, time ?? TimeProvider.System, time is null || time == TimeProvider.System ? ProcessorShare.Read : null, cancel) { }
+
+    /// <summary>Uses the system's clock.</summary>
+    public AnswerDeadline(TimeSpan limit, CancellationToken cancel)
+        : this(limit, null, cancel) { }
+
+    internal AnswerDeadline(TimeSpan limit, TimeProvider time, Func<double>? readShare, CancellationToken cancel)
+    {
+        _source = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        Token = _source.Token;
+
+        // A timer can't divide a limit of zero, or an infinite one.
+        (_readShare, _stepsLeft) = readShare is null || limit.TotalMilliseconds < Steps ? (() => 1, 1) : (readShare, Steps);
+        var step = limit / _stepsLeft;
+        _timer = time.CreateTimer(_ => Step(), null, step, step);
+    }
+
+    /// <summary>Is cancelled when the time is over, or when the caller cancels.</summary>
+    public CancellationToken Token { get; }
+
+    /// <summary>Whether the time is over.</summary>
+    public bool IsOver
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _stepsLeft <= 0;
+            }
+        }
+    }
+
+    /// <summary>Runs a query that has a fixed limit of its own. If the query gives up while the machine is overloaded, it runs again.</summary>
+    /// <typeparam name="T">The answer.</typeparam>
+    /// <typeparam name="TSilence">What the query throws when it gives up.</typeparam>
+    public async Task<T> AskAsync<T, TSilence>(Func<CancellationToken, Task<T>> query)
+        where TSilence : Exception
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        TSilence? earlier = null;
+        while (true)
+        {
+            try
+            {
+                return await query(Token).ConfigureAwait(false);
+            }
+            catch (TSilence silence) when (TakeLostSteps() >= 1)
+            {
+                earlier = silence;
+            }
+            catch (OperationCanceledException) when (earlier is not null && IsOver)
+            {
+                // It names the cause, such as a refused connection.
+                throw earlier;
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _timer.Dispose();
+        lock (_lock)
+        {
+            _isDisposed = true;
+            _source.Dispose();
+        }
+    }
+
+    private double TakeLostSteps()
+    {
+        lock (_lock)
+        {
+            var lost = _stepsLost;
+            _stepsLost = 0;
+            return lost;
+        }
+    }
+
+    // A timer that fires late counts only once. So the time in which this process could not run does not count either.
+    private void Step()
+    {
+        var share = Math.Clamp(_readShare(), MinShare, 1);
+        lock (_lock)
+        {
+            _stepsLeft -= share;
+            _stepsLost += 1 - share;
+            if (_stepsLeft <= 0 && !_isDisposed)
+            {
+                _ = _source.CancelAsync();
+            }
+        }
+    }
+}

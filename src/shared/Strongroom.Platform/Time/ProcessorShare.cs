@@ -1,0 +1,43 @@
+using System.Globalization;
+
+namespace Strongroom.Files;
+
+/// <summary>The part of a processor that a thread gets now. It is below 1 if more threads want to run than the machine has processors.</summary>
+internal static class ProcessorShare
+{
+    private const string Running = "procs_running ";
+
+    /// <summary>Returns 1 on a system that has no /proc/stat, or hides it.</summary>
+    public static double Read()
+    {
+        try
+        {
+            return OperatingSystem.IsLinux() ? Parse(File.ReadLines("/proc/stat")) : 1;
+        }
+        catch (Exception hidden) when (hidden is IOException or UnauthorizedAccessException)
+        {
+            return 1;
+        }
+    }
+
+    // Both numbers are those of the whole machine, also in a container. See proc_stat(5).
+    internal static double Parse(IEnumerable<string> lines)
+    {
+        var processors = 0;
+        foreach (var line in lines)
+        {
+            if (line is ['c', 'p', 'u', >= '0' and <= '9', ..])
+            {
+                processors++;
+            }
+            else if (line.StartsWith(Running, StringComparison.Ordinal) && int.TryParse(line.AsSpan(Running.Length), CultureInfo.InvariantCulture, out var threads))
+            {
+                // One of the threads is this reader.
+                var others = threads - 1;
+                return processors > 0 && others > processors ? (double)processors / others : 1;
+            }
+        }
+
+        return 1;
+    }
+}
