@@ -9,15 +9,17 @@ internal static class Waiting
     /// <summary>Far longer than anything takes on a busy machine.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
-    private const double MaxPauseMilliseconds = 100;
+    private const double MaxPauseMilliseconds = 100,
+        MaxRestMilliseconds = 1000;
 
     /// <summary>Polls until the condition is true, and blocks the thread meanwhile.</summary>
     public static void Until(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "", TimeSpan? within = null)
     {
-        for (var began = Stopwatch.GetTimestamp(); !condition(); )
+        var began = Stopwatch.GetTimestamp();
+        for (var polled = began; !condition(); polled = Stopwatch.GetTimestamp())
         {
 #pragma warning disable RS0030 // This is the pause between two polls.
-            Thread.Sleep(NextPause(began, within ?? Limit, () => what));
+            Thread.Sleep(NextPause(began, polled, within ?? Limit, () => what));
 #pragma warning restore RS0030
         }
     }
@@ -38,6 +40,7 @@ internal static class Waiting
     {
         for (var began = Stopwatch.GetTimestamp(); ; )
         {
+            var polled = Stopwatch.GetTimestamp();
             var value = await read();
             if (isWanted(value))
             {
@@ -45,7 +48,7 @@ internal static class Waiting
             }
 
 #pragma warning disable RS0030 // This is the pause between two polls.
-            await Task.Delay(NextPause(began, Limit, () => describe?.Invoke(value) ?? $"{value}"), TestContext.Current.CancellationToken);
+            await Task.Delay(NextPause(began, polled, Limit, () => describe?.Invoke(value) ?? $"{value}"), TestContext.Current.CancellationToken);
 #pragma warning restore RS0030
         }
     }
@@ -69,8 +72,9 @@ internal static class Waiting
         File.Delete(probe);
     }
 
-    // The pauses grow with the time that has passed, so a short wait ends quickly and a long one needs little work.
-    private static TimeSpan NextPause(long began, TimeSpan limit, Func<string> describe)
+    // The pauses grow with the time that has passed, so a short wait ends quickly and a long one needs little work. A poll that starts a program
+    // would use the cores that the awaited work needs. So in a long wait, the pause is also twice as long as the poll.
+    private static TimeSpan NextPause(long began, long polled, TimeSpan limit, Func<string> describe)
     {
         var waited = Stopwatch.GetElapsedTime(began);
         if (waited > limit)
@@ -78,6 +82,7 @@ internal static class Waiting
             Assert.Fail($"not within {limit.TotalSeconds} s: {describe()}");
         }
 
-        return TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 5, 2, MaxPauseMilliseconds));
+        var longest = Math.Clamp(2 * Stopwatch.GetElapsedTime(polled).TotalMilliseconds, MaxPauseMilliseconds, MaxRestMilliseconds);
+        return TimeSpan.FromMilliseconds(Math.Clamp(waited.TotalMilliseconds / 5, 2, longest));
     }
 }

@@ -59,8 +59,12 @@ check "two tiers can be named" ends_with 0 "14 passed, 0 failed" system platform
 check "a name finds a suite for another platform" ends_with 0 "12 passed, 0 failed" three
 check "--soak runs all tiers" ends_with 0 "31 passed, 0 failed" platforms --soak system
 
-suites "one quick 3 - flock --shared --nonblock cores sleep 1" "two quick 2 exclusive flock --nonblock cores sleep 1" "three quick 1 exclusive flock --nonblock cores true"
-check "no suite runs beside an exclusive one" ends_with 0 "3 passed, 0 failed"
+suites "one quick 3 - flock --nonblock cores sleep 1" "two quick 2 core flock --shared --nonblock cores sleep 1" "three quick 1 - sleep 2; test ! -e started" \
+    "four quick 1 core touch started"
+check "a suite that needs a core does not run beside ordinary ones" ends_with 0 "4 passed, 0 failed"
+rm started
+suites "one quick 2 core flock --nonblock cores sleep 1" "two quick 1 core flock --nonblock cores true"
+check "no more of them run than there are cores" eval 'OMP_NUM_THREADS=1 ends_with 0 "2 passed, 0 failed"'
 
 suites "one quick 0 - sleep 600"
 sed -i 's/^extra_seconds=600/extra_seconds=3/' tools/test/time.sh

@@ -63,7 +63,7 @@ check_format() {
 }
 
 lint_scripts() {
-    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/system/{deployment,development,runner}.sh tests/system/{runbooks,machines}/{run,stories/*.sh} tests/system/machines/make-released tests/system/custody/persons.sh tests/system/fips/cluster.sh tests/system/Strongroom.Simulation/run \
+    shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/system/{deployment,development,runner}.sh tests/system/runbooks/{run,stories/*.sh} tests/system/custody/persons.sh tests/system/fips/cluster.sh tests/system/Strongroom.Simulation/run \
         package packaging/{libraries,outdated,container,container-index,container-start,helm/strongroom/{ceremony,files/start}} tests/system/containers/{engine,image.sh} \
         bench/machine-gaps tests/system/debian/release.sh packaging/windows* tests/system/windows/{wine,*.sh}
 }
@@ -82,9 +82,10 @@ build_lab_clients() {
 }
 
 # All suites of a run share the snapshots. The lab makes its own network.
-lab() { # FILE [OPTION-OF-PYTEST…]
+lab() { # FILE… [OPTION-OF-PYTEST…]
+    cd tests/system/lab || return
     STRONGROOM_SUITE=$suite STRONGROOM_LAB=${STRONGROOM_LAB:-$TMPDIR/lab} STRONGROOM_SEED=${STRONGROOM_SEED:-$(source_commit | cut -c -8)} \
-        PATH=$PATH:/usr/sbin:/sbin /usr/bin/python3 -B -m pytest -p no:cacheprovider "tests/system/lab/$1" "${@:2}"
+        PATH=$PATH:/usr/sbin:/sbin /usr/bin/python3 -B -m pytest -p no:cacheprovider "$@"
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.

@@ -6,7 +6,8 @@ declare -A suite_of_job=()  # by process id
 declare -A began_at
 
 # Tests often wait, so more suites run than there are cores.
-max_running=$(($(nproc) + 2))
+cores=$(nproc)
+max_running=$((cores + 2))
 
 start_suite() { # NAME
     mkdir -p "$logs"
@@ -27,14 +28,15 @@ start_suite() { # NAME
     limit_time "$1" $!
 }
 
-is_exclusive() { [[ " ${needs_of[$1]} " == *" exclusive "* ]]; } # NAME
+needs_a_core() { [[ " ${needs_of[$1]} " == *" core "* ]]; } # NAME
 
 # Most suites wait for the programs, whose last compiler uses only one core. Until then, one suite at a time uses the other core.
 has_room_for() { # NAME
     local name
     [ ${#suite_of_job[@]} -lt "$max_running" ] || return
+    if needs_a_core "$1" && [ ${#suite_of_job[@]} -ge "$cores" ]; then return 1; fi
     for name in "${suite_of_job[@]}"; do
-        if is_exclusive "$1" || is_exclusive "$name"; then return 1; fi
+        if needs_a_core "$name"; then needs_a_core "$1"; else ! needs_a_core "$1"; fi || return
     done
     [[ ${tier_of[$1]} != build && " ${chosen[*]} " == *" programs "* && ${state_of[programs]:-running} == running ]] || return 0
     for name in "${suite_of_job[@]}"; do

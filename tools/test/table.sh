@@ -54,7 +54,7 @@ choose() { # NAME
     for need in ${needs_of[$name]}; do
         if [ "$need" = root ]; then
             need_root+=("$name")
-        elif [ "$need" = exclusive ]; then
+        elif [ "$need" = core ]; then
             continue
         elif [ "${tier_of[$need]:-}" = build ]; then
             choose "$need"

@@ -168,23 +168,17 @@ internal sealed class EtcdServers : IAsyncDisposable
     /// <summary>Lets etcd forget every version of a record but the newest.</summary>
     public async Task CompactAsync()
     {
-        var status = await EtcdctlAsync("endpoint", "status", "--write-out=json");
-        await EtcdctlAsync("compact", Regex.Match(status, "\"revision\":([0-9]+)").Groups[1].Value);
+        // An election may follow an earlier fault. Afterwards, this read returns the newest revision.
+        await HealthyAsync();
+        var newest = await EtcdctlAsync("get", Filler, "--keys-only", "--write-out=json");
+        var (code, output) = await AdministerAsync(["compact", Regex.Match(newest, "\"revision\":([0-9]+)").Groups[1].Value]);
+        Assert.True(code == 0 || output.Contains("has been compacted", StringComparison.Ordinal), output);
     }
 
     /// <summary>Runs etcdctl as an administrator would.</summary>
     public async Task<string> EtcdctlAsync(params string[] arguments)
     {
-        // On a busy machine a command may take longer than etcdctl allows it.
-        var (code, output) = await ControlAsync([
-            "--endpoints",
-            string.Join(',', Addresses),
-            "--dial-timeout",
-            "60s",
-            "--command-timeout",
-            "60s",
-            .. arguments,
-        ]);
+        var (code, output) = await AdministerAsync(arguments);
         Assert.True(code == 0, output);
         return output;
     }
@@ -223,6 +217,10 @@ internal sealed class EtcdServers : IAsyncDisposable
     private string PeerUrl(int member) => $"https://{_address}:{FirstPeerPort + member}";
 
     private string Data(int member) => File($"m{member}");
+
+    // On a busy machine a command may take longer than etcdctl allows it.
+    private Task<(int Code, string Output)> AdministerAsync(string[] arguments) =>
+        ControlAsync(["--endpoints", string.Join(',', Addresses), "--dial-timeout", "60s", "--command-timeout", "60s", .. arguments]);
 
     private async Task<(int Code, string Output)> ControlAsync(IEnumerable<string> arguments, string input = "")
     {

@@ -15,25 +15,8 @@ public class TestDeployment : IDisposable
     public Finished StrongroomWith(string input, params string[] arguments) =>
         Programs.Run(Path.Combine(Programs.Repository, "strongroom"), [.. arguments, "--dir", Dir], input: input);
 
-    /// <summary>
-    /// <c>status --json</c>, whatever its exit code. That command reports an HSM as down if it does not answer within 3 s, which happens on a busy machine. So
-    /// this method asks again until every running HSM has answered.
-    /// </summary>
-    public JsonElement Status()
-    {
-        JsonElement status = default;
-        Waiting.Until(
-            () =>
-            {
-                status = JsonDocument.Parse(Strongroom("status", "--json").Output).RootElement;
-                return !status.GetProperty("hsms").EnumerateArray().Any(IsLate);
-            },
-            "every running HSM answers"
-        );
-        return status;
-
-        static bool IsLate(JsonElement hsm) => hsm.GetProperty("cause").ToString().StartsWith("it did not answer within", StringComparison.Ordinal);
-    }
+    /// <summary><c>status --json</c>, whatever its exit code.</summary>
+    public JsonElement Status() => JsonDocument.Parse(Strongroom("status", "--json").Output).RootElement;
 
     /// <summary>Waits until <c>status</c> exits with 0, which needs the supervisor, the HSMs and all servers. Returns that run.</summary>
     public Finished WaitUntilServing()
@@ -52,7 +35,7 @@ public class TestDeployment : IDisposable
         return status;
     }
 
-    /// <summary>Repeats <c>status</c> or <c>doctor</c> until it prints the text. Both commands omit the details of an HSM that answers late.</summary>
+    /// <summary>Repeats <c>status</c> or <c>doctor</c> until it prints the text, which background work must cause first.</summary>
     public Finished WaitForText(string command, string text)
     {
         Finished run = null!;
@@ -63,7 +46,7 @@ public class TestDeployment : IDisposable
         return run;
     }
 
-    /// <summary>Waits until the endpoint and the KMS serve. <c>up</c> and <c>hsm restart</c> wait only 10 s for them, and succeed without them.</summary>
+    /// <summary>Waits until the endpoint and the KMS serve. They start in the background, after their HSMs.</summary>
     public void WaitForKms()
     {
         Waiting.Until(() => Status() is var status && Serves(status.GetProperty("endpoint")) && Serves(status.GetProperty("kms")), "the KMS serves");
@@ -73,7 +56,7 @@ public class TestDeployment : IDisposable
 
     public JsonElement OnlyHsm() => Assert.Single(Status().GetProperty("hsms").EnumerateArray());
 
-    /// <summary>The HSM's process id. <c>status</c> shows 0 while the supervisor is slow to answer or restarts the HSM, so this method waits.</summary>
+    /// <summary>The HSM's process id. <c>status</c> shows 0 while the supervisor restarts the HSM, so this method waits.</summary>
     public int HsmPid()
     {
         var pid = 0;

@@ -4,7 +4,7 @@
 set -uo pipefail
 root=$(readlink -f "$(dirname "$0")/../../..")
 . "$root/tests/system/debian/check.sh"
-. "$root/tests/system/machines/expect.sh"
+. "$root/tests/system/expect.sh"
 cd "$ENGINE" || exit 1
 VERSION=${IMAGE##*:}
 archive=$root/artifacts/packages/strongroom-$VERSION.oci.tar

@@ -3,7 +3,7 @@
 set -uo pipefail
 here=$(dirname "$(realpath "$0")")
 . "$here/../debian/check.sh"
-. "$here/../machines/expect.sh"
+. "$here/../expect.sh"
 owner=daemon servers=nobody
 work=$(mktemp -d) && cd "$work" && chown $owner . && chmod 755 . || exit
 umask 022

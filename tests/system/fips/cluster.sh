@@ -4,8 +4,8 @@ set -uo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=tests/system/debian/check.sh
 . "$here/../debian/check.sh"
-# shellcheck source=tests/system/machines/expect.sh
-. "$here/../machines/expect.sh"
+# shellcheck source=tests/system/expect.sh
+. "$here/../expect.sh"
 PATH=$here/../../../artifacts/strongroom:$PATH
 cd "$(mktemp -d)" || exit 1
 work=$PWD

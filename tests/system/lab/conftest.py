@@ -21,15 +21,16 @@ SEED = os.environ.get("STRONGROOM_SEED", "0")
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--sample", type=int, help="run only this many cases of each test, which the seed chooses")
+    parser.addoption("--sample", type=int, help="run only this many cases, which the seed chooses, and those that are marked `always`")
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
     if case := os.environ.get("STRONGROOM_CASE"):
         items[:] = [item for item in items if item.name == case]
     elif (size := config.getoption("sample")) and not os.environ.get("STRONGROOM_SOAK"):
-        shuffled = random.Random(SEED).sample(items, len(items))
-        items[:] = [item for item in items if item in [other for other in shuffled if other.originalname == item.originalname][:size]]
+        optional = [item for item in items if not item.get_closest_marker("always")]
+        left_out = random.Random(SEED).sample(optional, max(0, len(optional) - size))
+        items[:] = [item for item in items if item not in left_out]
 
 
 def pytest_terminal_summary(terminalreporter: Any) -> None:

@@ -8,7 +8,7 @@ from contextlib import closing
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from machines.lab import BACK_UP, Lab
+from machines.lab import BACK_UP, Lab, page, token_in
 from probe.probe import assert_kept
 from probe.promises import Promises
 
@@ -38,6 +38,11 @@ class Snapshots:
     @property
     def old(self) -> Path:
         return self._take("three", _build_three) / "old"
+
+    @property
+    def first(self) -> Path:
+        """The machine a with etcd, before others have joined."""
+        return self.old.with_name("first")
 
     @property
     def new(self) -> Path:
@@ -100,8 +105,12 @@ def _back_up_and_save(lab: Lab, promises: Promises, image: Path) -> None:
 
 
 def _build_three(lab: Lab, folder: Path) -> None:
-    lab.build("abc")
+    lab.prepare()
+    token = token_in(lab.create(page("a", "init")))
     promises = Promises.after_init(lab)
+    _save(lab, promises, folder / "first")
+
+    lab.grow(token)
     _add_keys(lab, promises, "old", "leaver")
     _save(lab, promises, folder / "old")
 
@@ -120,7 +129,8 @@ def _build_three(lab: Lab, folder: Path) -> None:
 
 
 def _build_one(lab: Lab, folder: Path) -> None:
-    lab.build("a")
+    lab.prepare()
+    lab.create("strongroom init")
     promises = Promises.after_init(lab)
     _add_keys(lab, promises, "old", "newcomer")
     promises.add_other_kinds(lab)

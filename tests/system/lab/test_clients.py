@@ -9,11 +9,10 @@ from checks.events import EVENTS
 from checks.findings import Findings
 from checks.history import History
 from checks.load import Load
-from machines.lab import find
-from machines.machine import ROOT
+from machines.lab import PAGE, find
 from snapshots import Scene
 
-LONGEST_CALL = int(find(r"waits at most (\d+) seconds", (ROOT / "docs/operate/machines.md").read_text()))
+LONGEST_CALL = int(find(r"waits at most (\d+) seconds", PAGE.read_text()))
 
 
 @pytest.mark.parametrize("event", EVENTS)

@@ -23,6 +23,7 @@ ONLY_READING = re.compile(
 )
 
 
+@pytest.mark.always
 def test_each_command_has_a_row() -> None:
     assert {row.command for chain in CHAINS for row in chain.rows} == {name for name in read_commands() if not ONLY_READING.fullmatch(name)}
 

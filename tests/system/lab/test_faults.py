@@ -1,11 +1,12 @@
 """During each lasting fault and after it, "ok" agrees with the probe. The step that the product prints ends the fault."""
 
 import re
+import time
 from contextlib import suppress
 
 import pytest
 
-from checks.advice import Operator, read_statuses
+from checks.advice import Operator, commands_in, read_statuses
 from checks.agreement import disagreements, read_claims
 from checks.faults import FAULTS, Fault
 from checks.findings import Findings
@@ -14,7 +15,8 @@ from probe.outcomes import Unavailable
 from probe.probe import assert_kept, faults_of, probe
 from snapshots import Scene
 
-# The slowest loop that the outputs depend on compares the clocks, every ten seconds.
+# The slowest loop that the outputs depend on compares the clocks, every ten seconds, and waits three for a silent machine.
+SLOWEST_LOOP = 13
 AGREES_WITHIN = 15
 
 
@@ -53,8 +55,15 @@ def write(scene: Scene) -> None:
 def test_fault(scene: Scene, findings: Findings, fault: Fault) -> None:
     lab, harmed = scene.lab, scene.lab["c"]
     fault.begin(scene, harmed)
+    began = time.monotonic()
     with findings.rule("status names the cause"):
         assert within(fault.noticed_within, lambda: is_named(scene, fault))
+    with findings.rule("the printed step names the harmed machine"):
+        places = {place for place, _ in commands_in(lab["a"].attempt("strongroom status").text, harmed.name)}
+        assert fault.stops_clients or places <= {harmed.name}, places
+
+    # The other machines may react wrongly as late as the harmed one reacts rightly.
+    time.sleep(max(0, began + SLOWEST_LOOP - time.monotonic()))
     compare(scene, fault, findings)
     write(scene)
 

@@ -95,6 +95,7 @@ def test_no_key_is_lost(lab: Lab, snapshots: Snapshots, old: str, order: str) ->
     assert_kept(lab, promises, serving, starting=STARTING)
 
 
+@pytest.mark.always
 def test_longer_fork_stops_and_the_recovery_keeps_both_sides(lab: Lab, snapshots: Snapshots) -> None:
     ours, theirs = snapshots.promises(snapshots.new), start_fork(lab, snapshots)
     lab.start("a")

@@ -250,9 +250,18 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         try
         {
             var report = reports.GetValueOrDefault(ChildReport.EndpointName);
-            return new EndpointFiles(layout).Read() is { } endpoint
-                ? new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "")
-                : null;
+            if (new EndpointFiles(layout).Read() is not { } endpoint)
+            {
+                return null;
+            }
+
+            // Until the KMS serves, its own state names the cause.
+            if (endpoint.AwaitsCertificate && reports.GetValueOrDefault(ChildReport.KmsName)?.State == ChildState.Running)
+            {
+                return new EndpointStatus(endpoint.Url, endpoint.Region, false, "it waits for a certificate from the deployment's CA");
+            }
+
+            return new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "");
         }
         catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
         {

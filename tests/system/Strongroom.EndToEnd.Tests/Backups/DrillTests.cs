@@ -6,7 +6,7 @@ using Strongroom.EndToEnd.Tests.Pkcs11Binding;
 namespace Strongroom.EndToEnd.Tests.Backups;
 
 /// <summary>Disaster recovery: the host is lost, and a new host restored from the backup serves the same applications.</summary>
-[Trait("Suite", "stories")]
+[Trait("Suite", "drill")]
 public sealed class DrillTests : IDisposable
 {
     private readonly QuickstartDeployment _old = new();

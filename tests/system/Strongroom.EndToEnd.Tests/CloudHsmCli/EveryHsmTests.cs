@@ -17,21 +17,21 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
     public void Health_and_hsm_info_describe_each_HSM_and_name_the_one_that_does_not_answer()
     {
         var ids = deployment.Ids();
-        var health = WaitForHsms("health", "status", "ok", "ok", "ok");
+        var health = AssertHsms("health", "status", "ok", "ok", "ok");
         Assert.Equal("ok", health.GetProperty("status").GetString());
         Assert.Equal(ids, Texts(health.GetProperty("hsms"), "hsm-id"));
         Assert.Equal(["a", "b", "c"], Texts(health.GetProperty("hsms"), "zone").Order());
         Assert.Contains("--auto-join off", health.GetProperty("recommendations").ToString(), StringComparison.Ordinal);
         Assert.Contains("Create a second admin", health.GetProperty("recommendations").ToString(), StringComparison.Ordinal);
-        WaitForHsms("hsm-info", "state", "active", "active", "active");
+        AssertHsms("hsm-info", "state", "active", "active", "active");
 
         deployment.WhileStopped(ids[1], () =>
         {
-            health = WaitForHsms("health", "status", "ok", "unreachable", "ok");
+            health = AssertHsms("health", "status", "ok", "unreachable", "ok");
             Assert.Equal("degraded", health.GetProperty("status").GetString());
             Assert.Equal(["ok", "unreachable", "ok"], Texts(health.GetProperty("hsms"), "status"));
             Assert.Contains($"{ids[1]} does not answer", health.GetProperty("warnings")[0].GetString(), StringComparison.Ordinal);
-            WaitForHsms("hsm-info", "state", "active", "unreachable", "active");
+            AssertHsms("hsm-info", "state", "active", "unreachable", "active");
             Assert.Equal(1, deployment.Strongroom("status").ExitCode);
         });
     }
@@ -142,18 +142,10 @@ public sealed class EveryHsmTests(Members deployment) : IClassFixture<Members>, 
 
     private static string Name(JsonElement e) => $"{Text(e, "hsm")} {e.GetProperty("sequence")}";
 
-    // These commands report an HSM as unreachable if it does not answer within 3 s, which happens on a busy machine.
-    private JsonElement WaitForHsms(string command, string field, params string[] expected)
+    private JsonElement AssertHsms(string command, string field, params string[] expected)
     {
-        JsonElement answer = default;
-        Waiting.Until(
-            () =>
-            {
-                answer = _cli.AsUser("cluster", command);
-                return Texts(answer.GetProperty("hsms"), field).SequenceEqual(expected);
-            },
-            $"cluster {command} shows {string.Join(", ", expected)}"
-        );
+        var answer = _cli.AsUser("cluster", command);
+        Assert.Equal(expected, Texts(answer.GetProperty("hsms"), field));
         return answer;
     }
 

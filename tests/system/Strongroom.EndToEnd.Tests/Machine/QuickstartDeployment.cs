@@ -17,7 +17,6 @@ public class QuickstartDeployment : TestDeployment
         {
             fill(Dir);
             Quickstart = Strongroom(["quickstart", .. options]).MustSucceed();
-            WaitForKms();
             Variables = ReadVariables();
 
             // The shared deployment gets a key of each kind, so that programs are also tested with kinds that they don't know.

@@ -56,6 +56,8 @@ internal static class HsmActs
         // Two removals can run at the same time.
         lock (site.Model)
         {
+            // An HSM that can't prove its erasure ends all login tickets. With several machines, a program stays with the HSMs that it was given.
+            site.Model.MustRestartPrograms |= site.HasSharedStores || site.Model.Expendable.Contains(hsm) || site.Model.LeftSealed.Contains(hsm);
             site.Model.Expendable.UnionWith(site.Admins.AreTooFew ? [] : [hsm]);
         }
 

@@ -1,8 +1,7 @@
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.HsmJoining;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.ServerChanges;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.Simulation.Acts;
@@ -94,7 +93,7 @@ internal static class MachineActs
         };
     }
 
-    // The same section of the manual. After a fault, a person repeats only the command that has failed.
+    // As in `strongroom join`, admins approve one request for the HSM and the servers. After a fault, a person repeats only the command that has failed.
     private static async Task JoinAsync(Site site, Host member, CancellationToken cancel)
     {
         var (cluster, time) = (ClusterId.Parse(site.ClusterId), TimeProvider.System);
@@ -102,35 +101,25 @@ internal static class MachineActs
         var wanted = new NewHsm(RootsOfTrust.InFile, "b", Site.Safe, Store: site.Etcd!.StoreOf(cluster));
         var addition = new HsmAddition(site.Layout, site.Passphrases, Transcript.Commands, time);
         var applied = await site.OnceAsync("enroll", async () =>
-            (await addition.EnrollAsync(cluster, wanted.RootOfTrust, () => wanted, application, cancel)).Sha256
+            (await addition.EnrollAsync(cluster, wanted.RootOfTrust, () => wanted, application, cancel, withServers: true)).Sha256
         );
-        var admitted = await site.OnceAsync("admit", () =>
-            new RemoteJoining(member.Layout, time).AdmitAsync(
-                RemoteJoining.Read(application, applied),
-                Site.Safe,
-                default,
-                site.Admins.Credentials,
-                admission,
-                cancel
-            )
-        );
+        var admitted = await site.OnceAsync("admit", () => AdmitAsync(site, member, RemoteJoining.Read(application, applied), admission, cancel));
         await site.OnceAsync("join", async () => (await new RemoteJoining(site.Layout, time).JoinAsync(admission, admitted, cancel)).Hsm.Hsm);
         await MtlsActs.ConfigureAsync(site);
-        if (!new EndpointFiles(site.Layout).Exist)
-        {
-            await new EndpointChanges(site.Layout, Transcript.Commands, time).CreateAsync(
-                null,
-                EndpointRecord.DefaultPort,
-                EndpointRecord.DefaultRegion,
-                false,
-                [],
-                cancel
-            );
-        }
+    }
 
-        if (new Deployment.Kms.KmsFiles(site.Layout).Read() is null)
+    private static async Task<string> AdmitAsync(Site site, Host member, SentApplication application, string file, CancellationToken cancel)
+    {
+        var admission = new HostAdmission(member.Layout, Transcript.Commands, TimeProvider.System) { Waits = false };
+        try
         {
-            await TrustActs.EnrolmentOf(site).RunAsync(null, cancel);
+            return await admission.RunAsync(application, file, cancel);
+        }
+        catch (RefusalException waiting)
+        {
+            Transcript.Add(waiting.Message);
+            await site.AtAsync([member], () => site.Admins.ApproveRequestsAsync(cancel));
+            return await admission.RunAsync(application, file, cancel);
         }
     }
 }

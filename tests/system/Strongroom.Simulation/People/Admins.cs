@@ -1,5 +1,8 @@
 using System.Globalization;
+using Strongroom.Deployment.Approvals;
+using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.HsmJoining;
 using Strongroom.Deployment.Users;
 
 namespace Strongroom.Simulation.People;
@@ -53,6 +56,22 @@ internal sealed class Admins(Site site)
         var service = change.Role is null ? QuorumService.Cluster : QuorumService.User;
         await SignAsync(admin, service, () => admin.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role));
         await act();
+    }
+
+    /// <summary>Does what <c>strongroom approve</c> does for each request of a new machine, until it has enough approvals.</summary>
+    public async Task ApproveRequestsAsync(CancellationToken cancel)
+    {
+        await using var client = await site.Clusters.ConnectAsync(site.Cluster, cancel);
+        foreach (var listed in (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests)
+        {
+            var request = listed;
+            foreach (var name in Names.TakeWhile(_ => PendingRequests.WaitOf(request) is not null))
+            {
+                using var key = ApprovalKey.FromPkcs8(_keys[name]);
+                var certificates = request.Answer is "" ? HsmCertificates.Issue(new CeremonyRoots(Site.Safe), request.Question, [], DateTimeOffset.UtcNow) : null;
+                request = await RequestApproval.ApproveAsync(client, site.ClusterId, request, name, key, certificates, cancel);
+            }
+        }
     }
 
     private Task<HsmClient> LoginAsync(string name) =>

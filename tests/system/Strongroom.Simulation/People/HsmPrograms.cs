@@ -28,7 +28,16 @@ internal sealed class HsmPrograms(Site site)
         {
             var options = await OptionsAsync();
             _clients.AddRange(new(options), new(options), new(options));
-            (Owner, Partner, Visitor) = (await OpenAsync(0), await OpenAsync(1), _clients[2]);
+            try
+            {
+                (Owner, Partner, Visitor) = (await OpenAsync(0), await OpenAsync(1), _clients[2]);
+            }
+            catch
+            {
+                // A program that can't log in ends.
+                await DisconnectAsync();
+                throw;
+            }
         }
 
         async Task<HsmSession> OpenAsync(int user)

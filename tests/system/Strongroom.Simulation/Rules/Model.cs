@@ -24,6 +24,9 @@ internal sealed class Model
     /// <summary>Whether a fault of the present step may have destroyed a part of an audit log.</summary>
     public bool MayLackLogs { get; set; }
 
+    /// <summary>Whether the manual says that programs must log in again, or need another address, because of the present step.</summary>
+    public bool MustRestartPrograms { get; set; }
+
     /// <summary>Evidence of a period that begins at this date or later must be complete. Null: no fault has affected a log.</summary>
     public DateTimeOffset? LogsAreWholeSince { get; private set; }
 

@@ -51,7 +51,7 @@ internal sealed class StepRunner(Site site)
     public async Task RunTogetherAsync(Plan one, Plan other)
     {
         var (began, plans) = (DateTimeOffset.UtcNow, new[] { one, other });
-        var results = await Task.WhenAll(plans.Select(plan => TryAsync(plan, CancellationToken.None)));
+        var results = await Task.WhenAll(plans.Select(plan => TryAsync(plan, failed => FaultRules.IsRefusal(failed, CancellationToken.None), CancellationToken.None)));
         var isConflict = one.Change is { } change && change.Subject == other.Change?.Subject;
         Plan[] acknowledged = [.. plans.Where((_, index) => results[index] && !isConflict).OrderBy(plan => plan.Change?.State == Facts.Absent)];
         Array.ForEach(acknowledged, plan => Acknowledge(plan, began));
@@ -70,19 +70,10 @@ internal sealed class StepRunner(Site site)
             $"epoch {epoch}"
         );
         _model.Epoch = epoch;
+        await RestartProgramsIfNeededAsync();
         await site.AtAsync(site.Serving, async () =>
         {
-            try
-            {
-                await ObserveAsync();
-            }
-            catch (Exception lost) when (lost is not BrokenRuleException)
-            {
-                // Logins end, and HSMs get other addresses. A program that starts now must work.
-                await site.Here.DisconnectAsync();
-                await ObserveAsync();
-            }
-
+            await ObserveAsync();
             await (acknowledged is [{ ChangesNothing: true }] ? Task.CompletedTask : TrustActs.CheckAsync(site));
         });
         site.Backups.Follow(_possible.Or(_model.Facts));
@@ -98,6 +89,15 @@ internal sealed class StepRunner(Site site)
         }
 
         (_possible, _model.MayLackLogs) = (_model.Facts, false);
+    }
+
+    private async Task RestartProgramsIfNeededAsync()
+    {
+        if (_model.MustRestartPrograms)
+        {
+            _model.MustRestartPrograms = false;
+            await site.ReconnectAsync();
+        }
     }
 
     private async Task ObserveAsync()
@@ -153,7 +153,7 @@ internal sealed class StepRunner(Site site)
         var error = TimeSpan.FromDays(step.Number % 2 == 0 ? step.Number + 1 : -step.Number);
         _model.ExcuseLogsUntil(DateTimeOffset.MaxValue);
         Clock.Jump(error);
-        var isAcknowledged = await TryAsync(plan, CancellationToken.None);
+        var isAcknowledged = await TryAsync(plan, failed => FaultRules.IsRefusal(failed, CancellationToken.None), CancellationToken.None);
         await site.Machine.PassAsync(TimeSpan.FromMinutes(1));
         Clock.Jump(-error);
         await site.ReconnectAsync();
@@ -192,9 +192,15 @@ internal sealed class StepRunner(Site site)
         (step.Fault == Fault.StoreFails ? site.Machine.Etcd : null)?.Kill();
 
         // Some commands wait until the fault has ended.
-        var running = TryAsync(plan, ending.Token);
+        var running = TryAsync(plan, failed => (crashes && ending.IsCancellationRequested) || (HasBegun() && FaultRules.IsRefusal(failed, ending.Token)), ending.Token);
         await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(20)));
         var isBeforeCrash = running.IsCompleted && !ending.IsCancellationRequested;
+        if (step.Fault is Fault.FullDisk or Fault.StoreFails && running.IsCompleted && HasBegun())
+        {
+            await RestartProgramsIfNeededAsync();
+            await site.AtAsync(site.Serving, () => FaultRules.CompareStatusWithCallsAsync(site));
+        }
+
         Disk.EndFault();
         await (site.Machine.Etcd?.StartAsync() ?? Task.CompletedTask);
         var isAcknowledged = await running && (isBeforeCrash || !crashes);
@@ -203,11 +209,17 @@ internal sealed class StepRunner(Site site)
             Acknowledge(plan, began);
         }
 
-        await (crashes ? RestartAsync(step.Fault) : site.ReconnectAsync());
+        if (crashes)
+        {
+            await RestartAsync(step.Fault);
+        }
+
         await site.Machine.PassAsync(TimeSpan.FromSeconds(5));
         await site.Operator.UnsealAsync();
         await site.Machine.PassAsync(TimeSpan.FromSeconds(5));
         return isAcknowledged;
+
+        bool HasBegun() => MachineState.Shared.WritesLeft <= 0 || (step.Fault == Fault.StoreFails && site.Machine.Etcd is not null);
     }
 
     private async Task RestartAsync(Fault crash)
@@ -224,7 +236,8 @@ internal sealed class StepRunner(Site site)
         await site.StartAsync();
     }
 
-    private async Task<bool> TryAsync(Plan plan, CancellationToken cancel)
+    // Returns whether the act was acknowledged. A failure that is not excused ends the story.
+    private async Task<bool> TryAsync(Plan plan, Func<Exception, bool> isExcused, CancellationToken cancel)
     {
         _model.Facts = plan.Change is var (subject, state) ? _model.Facts.Allowing(subject, state) : _model.Facts;
         try
@@ -232,7 +245,7 @@ internal sealed class StepRunner(Site site)
             await Task.Run(() => plan.RunAsync(cancel), CancellationToken.None);
             return true;
         }
-        catch (Exception failed) when (failed is not BrokenRuleException)
+        catch (Exception failed) when (failed is not BrokenRuleException && isExcused(failed))
         {
             Transcript.Add($"the act has failed: {failed.Message}");
             return false;

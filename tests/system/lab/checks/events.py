@@ -39,13 +39,13 @@ def approved(command: str) -> Harm:
 
 
 def planned(change: Harm) -> Event:
-    """A failover follows, because only a new connection shows whether a client's login and certificates are still valid."""
+    """Each HSM then hangs and restarts, because only a new connection shows whether a client's login and certificates are still valid."""
 
     def run(scene: Scene, load: Load) -> None:
         change(scene, scene.lab["a"])
         load.wait_for_calls()
         scene.lab.wait_until_healthy()
-        in_turn(send("KILL", HSM), unseal)(scene, load)
+        in_turn(send("STOP", HSM), steps(send("KILL", HSM), unseal))(scene, load)
 
     return run
 

@@ -52,9 +52,7 @@ def cut_power(scene: Scene, machine: Machine) -> None:
 
 
 def power_on(scene: Scene, machine: Machine) -> None:
-    """The package's service would run `up`."""
-    machine.boot()
-    machine.attempt("strongroom up")
+    scene.lab.power_on(machine.name)
 
 
 def restart(scene: Scene, machine: Machine) -> None:

@@ -9,7 +9,7 @@ from commands.clusters import follow_machines, follow_removal, lose, lose_majori
 from commands.row import save
 from commands.setups import write_other_answers
 from machines.admins import ADMINS, ALICE, ROOTS, VAULT
-from machines.lab import REGION, find
+from machines.lab import REGION, token_in
 from machines.waiting import wait_for
 from snapshots import Scene
 
@@ -39,7 +39,7 @@ class Procedure:
 
 
 def invite(scene: Scene) -> None:
-    save(scene, TOKEN=find(r"(SR1-\S+)", scene.lab["a"].run("strongroom machine invite")))
+    save(scene, TOKEN=token_in(scene.lab["a"].run("strongroom machine invite")))
 
 
 def promise_bundle(scene: Scene) -> None:

@@ -73,6 +73,13 @@ IAM = Chain(
             needs_approval=True,
             on="b",
         ),
+        Row(
+            "iam role update --role night --trust /media/wider.json",
+            shows("iam role list --json", r"(?s)night(?=.*7200)(?=.*sts:TagSession)"),
+            "--trust /media/allow.json",
+            needs_approval=True,
+            before="""jq '.Statement.Action |= [., "sts:TagSession"]' /media/trust.json >/media/wider.json""",
+        ),
         Row("iam role delete --role night", lacks("iam role list", "night"), "--role other", on="c"),
         Row(
             f"iam provider put {ISSUER} --audience first --keys /media/keys.json",

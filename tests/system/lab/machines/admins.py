@@ -9,6 +9,7 @@ VAULT = "/media/vault"
 ALICE = f"--as alice --as-password-file {VAULT}/alice.password"
 BOB = f"--as bob --as-password-file {VAULT}/bob.password"
 ADMINS = f"{ALICE} {BOB}"
+PASSWORDS = f"--as-password-file {VAULT}/alice.password --as-password-file {VAULT}/bob.password"
 ROOTS = f"--ceremony {VAULT}/roots --ceremony-passphrase-file {VAULT}/roots.password"
 QUORUM = ("alice", "bob")
 REQUEST = re.compile(r"\(code ([0-9-]+)")

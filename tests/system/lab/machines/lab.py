@@ -16,8 +16,8 @@ from typing import TypeVar
 
 from machines import etcd
 from machines.admins import VAULT, Admins
-from machines.machine import Machine
-from machines.network import ADDRESSES, BALANCER, system
+from machines.machine import ROOT, Machine
+from machines.network import ADDRESSES, system
 from machines.waiting import wait_for
 
 T = TypeVar("T")
@@ -25,13 +25,24 @@ U = TypeVar("U")
 PARTS = ("a", "b", "c", "client", "media")
 REGION = "xx-central-1"
 BACK_UP = f"strongroom backup --region {REGION}"
-INIT = "strongroom init --answers answers.json --yes"
+ANSWERS = "--answers answers.json --yes"
+STATUS = "strongroom status"
+PAGE = ROOT / "docs/operate/machines.md"
 
 
 def find(pattern: str, text: str) -> str:
     found = re.search(pattern, text, re.MULTILINE)
     assert found, f"{pattern} is not in:\n{text}"
     return found[1]
+
+
+def page(name: str, beginning: str, token: str = "") -> str:
+    """Returns the first command of the page that runs on this machine, and has this beginning."""
+    return find(rf"^{name}\$ (strongroom {re.escape(beginning)}.*)", PAGE.read_text()).replace("TOKEN", token)
+
+
+def token_in(text: str) -> str:
+    return find(r"(SR1-\S+)", text)
 
 
 def copy(source: Path, folder: Path) -> None:
@@ -66,22 +77,27 @@ class Lab:
             (self.media / name).mkdir(parents=True)
         self.client.boot()
         self["a"].boot()
-        self["a"].run(f"strongroom ceremony shares --out {VAULT}/shares --threshold 2 --holders ana,ben,cem")
+        self["a"].run(page("a", "ceremony shares"))
         self._write_answers()
 
-    def build(self, names: str) -> None:
-        """A single machine gets SQLite and no load balancer."""
-        first, self.members = self["a"], names
-        self.prepare()
-        first.run(INIT if names == "a" else f"{INIT} --store etcd --name {BALANCER}")
+    def create(self, init: str) -> str:
+        """Creates the cluster on the machine a, after `prepare`. Returns what `init` has printed."""
+        printed = self["a"].run(f"{init} {ANSWERS}")
+        self.members = "a"
         self.weaken_passphrases()
-        for name in names[1:]:
-            self[name].boot()
-            self.join(self[name], first)
         self.wait_until_healthy()
         self.connect_client()
-        if names != "a":
-            self.balance()
+        return printed
+
+    def grow(self, token: str) -> None:
+        """Adds the machines b and c, and the load balancer."""
+        for name in "bc":
+            self[name].boot()
+            self.admins.run(self[name], f"{page(name, 'join', token)} --no-wait", self.shares, self["a"])
+            self.members += name
+        self.wait_until_healthy()
+        self.connect_client()
+        self.balance()
 
     def weaken_passphrases(self) -> None:
         """Encrypts the admins' and the CAs' keys with fewer rounds. Opening them would otherwise take a third of the tests' time."""
@@ -93,7 +109,7 @@ class Lab:
 
     def connect_client(self) -> None:
         copy(self["a"].file("customer/web.bundle"), self.client.disk)
-        self.client.run("strongroom connect web.bundle")
+        self.client.run(page("client", "connect"))
 
     def save(self, image: Path) -> None:
         """Takes a snapshot of all disks and of the repository at one moment."""
@@ -114,17 +130,23 @@ class Lab:
         self[name].erase()
         copy(image / name, self.folder)
 
-    def start(self, names: str) -> None:
-        """Starts machines one after the other, and unseals them."""
+    def power_on(self, names: str) -> None:
+        """Starts machines one after the other. The package's service would run `up`."""
         for name in names:
             if not self[name].is_on:
                 self[name].boot()
             self[name].attempt("strongroom up")
+
+    def cut_power(self, names: str) -> None:
+        for name in names:
+            self[name].cut_power()
+
+    def start(self, names: str) -> None:
+        self.power_on(names)
         at_once(self.unseal, names)
 
     def restart(self, names: str) -> None:
-        for name in names:
-            self[name].cut_power()
+        self.cut_power(names)
         self.start(names)
 
     def unseal(self, name: str) -> None:
@@ -132,8 +154,7 @@ class Lab:
         wait_for(f"the unsealing of {name}", lambda: self[name].succeeds("strongroom unseal", self.shares))
 
     def invite(self, new: Machine, member: Machine) -> str:
-        token = find(r"(SR1-\S+)", member.run("strongroom machine invite"))
-        return f"strongroom join {member.address} --zone {new.name} --token {token}"
+        return f"strongroom join {member.address} --zone {new.name} --token {token_in(member.run(page('b', 'machine invite')))}"
 
     def join(self, new: Machine, member: Machine) -> None:
         self.admins.run(new, f"{self.invite(new, member)} --no-wait", self.shares, member)
@@ -144,7 +165,7 @@ class Lab:
         etcd.post(leader, "maintenance/transfer-leadership", targetID=etcd.member_id(self[name]))
 
     def is_healthy(self) -> bool:
-        status = self[self.members[0]].attempt("strongroom status")
+        status = self[self.members[0]].attempt(STATUS)
         return status.code == 0 and (len(self.members) < 3 or "survives the loss of any one machine" in status.text)
 
     def wait_until_healthy(self) -> None:
@@ -152,7 +173,7 @@ class Lab:
 
     def balance(self) -> None:
         """Gives the load balancer the present machines."""
-        self[self.members[0]].run("strongroom config haproxy >/media/haproxy.cfg")
+        self[self.members[0]].run(f"{page('a', 'config haproxy')} >/media/haproxy.cfg")
         self._is_balancing = False
         self.start_balancer()
 

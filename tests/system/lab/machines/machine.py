@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 import tempfile
@@ -13,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from machines.network import ADDRESSES, BRIDGE, ip, system, write_hosts
+from machines.waiting import wait_for
 
 ROOT = Path(__file__).resolve().parents[4]
 PROGRAMS = Path(os.environ.get("STRONGROOM_PROGRAMS", ROOT / "artifacts/strongroom"))
@@ -86,12 +88,17 @@ class Machine:
         return self._unshare is not None
 
     @property
+    def has_own_network(self) -> bool:
+        """A machine with a loopback address is in the test's network."""
+        return not self.address.startswith("127.")
+
+    @property
     def hsm(self) -> str:
         return self.file("hsms/hsm-*").name
 
     def boot(self) -> None:
         write_hosts(self.disk.with_suffix(".hosts"), self.name)
-        namespaces = ["--net", "--mount", "--uts", "--pid", "--kill-child", "--mount-proc"]
+        namespaces = ["--mount", "--uts", "--pid", "--kill-child", "--mount-proc", *(["--net"] if self.has_own_network else [])]
         self._unshare = subprocess.Popen(
             ["setpriv", "--pdeathsig", "KILL", "unshare", *namespaces, "bash", "-c", BOOT, "boot", self.name, PROGRAMS],
             cwd=self.disk.parent,
@@ -101,6 +108,8 @@ class Machine:
         )
         assert self._unshare.stdout and self._unshare.stdout.readline() == "booted\n"
         self._init = int(subprocess.check_output(["pgrep", "-P", str(self._unshare.pid)]))
+        if not self.has_own_network:
+            return
 
         # A fixed hardware address keeps the other machines' ARP caches valid.
         hardware = f"02:00:00:00:00:{int(self.address.split('.')[3]):02x}"
@@ -112,7 +121,8 @@ class Machine:
         """The link goes first, so that nobody gets a reset."""
         if self._unshare:
             init, self._init = self._init, 0
-            ip(f"link del to-{self.name}")
+            if self.has_own_network:
+                ip(f"link del to-{self.name}")
             os.kill(init, signal.SIGKILL)
             self._unshare.communicate()
             self._unshare = None
@@ -176,6 +186,22 @@ class Machine:
         result = self.attempt(line, stdin)
         assert result.code == 0, f"{self.name}$ {line}\n{result.text}"
         return result.text
+
+    def assert_refuses(self, line: str, cause: str, stdin: str = "") -> str:
+        """`cause` is a pattern. Returns the output."""
+        result = self.attempt(line, stdin)
+        assert result.code != 0 and re.search(cause, result.text), f"{self.name}$ {line}\n{result.text}"
+        return result.text
+
+    def wait_until_shows(self, line: str, pattern: str) -> str:
+        """Repeats a command until background work has changed its output. Returns that output."""
+        return wait_for(f"{pattern} on {self.name}", lambda: re.search(pattern, self.attempt(line).text, re.MULTILINE)).string
+
+    def wait_until_succeeds(self, line: str) -> None:
+        wait_for(f"{line} on {self.name}", lambda: self.succeeds(line))
+
+    def wait_until_logs(self, file: str, text: str) -> None:
+        wait_for(f"{text} on {self.name}", lambda: any(text in log.read_text(errors="replace") for log in self.files(file)))
 
     def files(self, pattern: str) -> list[Path]:
         """Finds files below DIR."""

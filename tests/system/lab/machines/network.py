@@ -5,7 +5,8 @@ import os
 import subprocess
 from pathlib import Path
 
-ADDRESSES = {"a": "10.0.0.11", "b": "10.0.0.12", "c": "10.0.0.13", "d": "10.0.0.14", "x": "10.0.0.21", "y": "10.0.0.22", "client": "10.0.0.100"}
+HOSTS = {"a": 11, "b": 12, "c": 13, "d": 14, "x": 21, "y": 22, "alice": 51, "bob": 52, "client": 100}
+ADDRESSES = {name: f"10.0.0.{host}" for name, host in HOSTS.items()}
 OWN_ADDRESS = "10.0.0.1"
 BALANCER = "keys.example.com"
 BRIDGE = "lan"
@@ -30,6 +31,8 @@ def enter(folder: Path) -> None:
     assert ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNS | CLONE_NEWNET) == 0, f"the lab needs root: {os.strerror(ctypes.get_errno())}"
     system("mount", "--make-rprivate", "/")
     system("mount", "--bind", write_hosts(folder / "hosts", "test"), "/etc/hosts")
+    if other_etcd := os.environ.get("STRONGROOM_ETCD"):
+        system("mount", "--bind", other_etcd, "/usr/local/sbin")  # Strongroom looks there first
     ip("link set lo up")
     ip(f"link add {BRIDGE} address 02:00:00:00:00:01 up type bridge")
     ip(f"address add {OWN_ADDRESS}/24 dev {BRIDGE}")

@@ -38,8 +38,9 @@ def probe(lab: Lab, promises: Promises, names: str | None = None) -> list[Answer
     """Asks these machines. Without names, it asks all members and the client."""
     work = []
     for name in names or lab.members:
-        hsm = hsm_at(lab[name].address)
-        work.append((name, "hsm", _hsm_calls(promises, hsm, partial(hsm.log_in, lab))))
+        if promises.logins:
+            hsm = hsm_at(lab[name].address)
+            work.append((name, "hsm", _hsm_calls(promises, hsm, partial(hsm.log_in, lab))))
         work += [(name, *calls) for calls in _server_calls(promises, Services(lab, lab[name].address))]
     if names is None:
         work += [("client", kind, _application_calls(lab, promises, kind)) for kind in ("C", "Java")]

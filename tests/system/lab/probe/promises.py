@@ -66,18 +66,23 @@ class Promises:
         self.withdrawn.append(user)
 
     def add_other_kinds(self, lab: Lab) -> None:
-        """Adds a role's session and two databases. Each kind of key and credential also gets one that is named "former", and is withdrawn."""
+        """Each kind of key and credential also gets one that is named "former", and is withdrawn."""
         a = lab["a"]
-        (lab.media / "allow.json").write_text(json.dumps({"Statement": {"Effect": "Allow", "Action": ["kms:*", "kmip:*"], "Resource": "*"}}))
-        self._add_session(lab)
-        self._add_databases(lab)
+        self.add_kinds_of_servers(lab)
         self.add_hsm_key(lab, "former")
-        self.add_kms_key(lab, "a", "former")
         lab.admins.run(a, f"strongroom user create --name former --password-file {VAULT}/new.password {ALICE}")
         self.logins["former"] = f"former:{(lab.media / 'vault/new.password').read_text()}"
 
         lab.admins.run(a, f"strongroom user delete --name former {ALICE}")
         lab.client.run("cloudhsm-cli key delete --filter attr.label=former attr.class=private-key")
+
+    def add_kinds_of_servers(self, lab: Lab) -> None:
+        """Adds a role's session and two databases."""
+        a = lab["a"]
+        (lab.media / "allow.json").write_text(json.dumps({"Statement": {"Effect": "Allow", "Action": ["kms:*", "kmip:*"], "Resource": "*"}}))
+        self._add_session(lab)
+        self._add_databases(lab)
+        self.add_kms_key(lab, "a", "former")
         self.kms(lab, "a", "disable_key", KeyId=self.key_id(lab, "former"))
         a.run("strongroom vault delete-token --name former")
         a.run("strongroom kmip revoke-client --name former")
@@ -86,13 +91,21 @@ class Promises:
     def key_id(self, lab: Lab, alias: str) -> str:
         return str(self.kms(lab, "a", "describe_key", KeyId=f"alias/{alias}")["KeyMetadata"]["KeyId"])
 
+    def begin_session(self, lab: Lab, machine: Machine, seconds: int = 3600) -> None:
+        account = machine.run("strongroom iam account list").strip()
+        role = {"RoleArn": f"arn:aws:iam::{account}:role/job", "RoleSessionName": "job", "DurationSeconds": seconds}
+        session = Services(lab, machine.address).aws(self.admin, "sts", "assume_role", **role)["Credentials"]
+        self.access_keys["session"] = f"{session['AccessKeyId']}:{session['SecretAccessKey']}:{session['SessionToken']}"
+
+    def add_kmip_key(self, lab: Lab, machine: Machine, client: str) -> None:
+        identifier = find(r"([0-9a-f-]{32,})", machine.run(f"strongroom kmip create-key --client {client} --name master"))
+        self.kmip_objects[identifier] = Services(lab, machine.address).kmip_object(client, identifier)
+
     def _add_session(self, lab: Lab) -> None:
         account, seconds = lab["a"].run("strongroom iam account list").strip(), 12 * 3600
         (lab.media / "trust.json").write_text(json.dumps({"Statement": {"Effect": "Allow", "Principal": {"AWS": account}, "Action": "sts:AssumeRole"}}))
         lab["a"].run(f"strongroom iam role create --role job --trust /media/trust.json --longest-session {seconds}")
-        role = {"RoleArn": f"arn:aws:iam::{account}:role/job", "RoleSessionName": "job", "DurationSeconds": seconds}
-        session = Services(lab, lab["a"].address).aws(self.admin, "sts", "assume_role", **role)["Credentials"]
-        self.access_keys["session"] = f"{session['AccessKeyId']}:{session['SecretAccessKey']}:{session['SessionToken']}"
+        self.begin_session(lab, lab["a"], seconds)
 
     def _add_databases(self, lab: Lab) -> None:
         a, services = lab["a"], Services(lab, lab["a"].address)
@@ -107,5 +120,4 @@ class Promises:
             a.run(f"strongroom kmip create-client --user db --name {name} --out /media/{name}")
             self.kmip_clients.append(name)
         self.vault_secret = services.vault_secret(self.vault_tokens["db"])
-        identifier = find(r"([0-9a-f-]{32,})", a.run("strongroom kmip create-key --client db --name master"))
-        self.kmip_objects[identifier] = services.kmip_object("db", identifier)
+        self.add_kmip_key(lab, a, "db")

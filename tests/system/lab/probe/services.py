@@ -43,9 +43,9 @@ def connect(service: str, host: str, access_key: str, ca: Path, config: Any = No
 
 
 class Services:
-    def __init__(self, lab: Lab, host: str) -> None:
+    def __init__(self, lab: Lab, host: str, ca: Path | None = None) -> None:
         self.host = host
-        self.ca = lab.client.file("client/endpoint-ca.crt")
+        self.ca = ca or lab.client.file("client/endpoint-ca.crt")
         self._media = lab.media
 
     def aws(self, access_key: str, service: str, operation: str, **members: object) -> Any:

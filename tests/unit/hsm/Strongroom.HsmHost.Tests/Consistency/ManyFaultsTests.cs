@@ -63,7 +63,7 @@ public sealed class ManyFaultsTests : IDisposable
                 return etcd.HealthyAsync();
             }
         );
-        kinds.Add("etcd compacted", _ => Waiting.UntilAsync(async () => await Record.ExceptionAsync(etcd.CompactAsync) is null));
+        kinds.Add("etcd compacted", _ => etcd.CompactAsync());
         AddCut("HSM cut off from etcd", random => firewall.Cut(FirstGroup + random.Next(3), members));
         AddCut("HSM cut off from a member of etcd", random => firewall.Cut(FirstGroup + random.Next(3), members[random.Next(Members)]));
         AddCut("member of etcd cut off from the others", random => firewall.Cut(FirstGroup + 10 + random.Next(Members), etcd.Peers));

@@ -43,10 +43,7 @@ public sealed class CertificateTableTests : IDisposable
     public async Task Every_kind_is_announced_90_days_ahead_and_is_a_fault_after_its_end(double daysLeft, bool isAnnounced, bool isFault)
     {
         var table = new CertificateTable(Layout, new ConsoleFiles(Layout).Certificates);
-        var hsms = Deploy();
-
-        // On a busy machine, the first handshake with the member of etcd can be too slow.
-        var certificates = await Waiting.ForAsync(() => table.ReadAsync(hsms, Cancel), all => all.Any(one => one.Kind == CertificateKind.EtcdMember));
+        var certificates = await table.ReadAsync(Deploy(), Cancel);
 
         Assert.Equal(Kinds, certificates.Select(one => one.Kind.Name).Distinct().Order());
         var findings = table.Findings(certificates, End.AddDays(-daysLeft)).ToArray();
@@ -64,10 +61,7 @@ public sealed class CertificateTableTests : IDisposable
     {
         Deploy();
 
-        var metrics = await Waiting.ForAsync(
-            () => MetricsServer.ReadCertificatesAsync(new CertificateTable(Layout, new ConsoleFiles(Layout).Certificates), Cancel),
-            all => all.Any(metric => metric.Name.Contains("etcd-member", StringComparison.Ordinal))
-        );
+        var metrics = await MetricsServer.ReadCertificatesAsync(new CertificateTable(Layout, new ConsoleFiles(Layout).Certificates), Cancel);
 
         Assert.Equal(Kinds.Except(["client-ca"]), metrics.Select(metric => metric.Name.Split('"')[1]).Distinct().Order());
         Assert.All(metrics, metric => Assert.Equal((ulong)End.ToUnixTimeSeconds(), metric.Value));

@@ -16,18 +16,18 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
     [Fact]
     public async Task Store_continues_after_failures_of_its_member_the_leader_and_all_members()
     {
-        await using var etcd = await EtcdServers.StartAsync(3, SharedEtcd.RareElections);
+        await using var etcd = await EtcdServers.StartAsync(3);
         await using var store = await NewStoreAsync(etcd);
         await using var watch = store.Watch("", await PutAsync(store, "a", "0"));
 
-        await LoseAsync(etcd, 0); // the member that the store has used so far
+        await etcd.KillAsync(0); // the member that the store has used so far
         await PutAsync(store, "a", "1");
         Assert.Equal("1", await OnlyChangeAsync(watch));
         etcd.Start(0);
         await etcd.HealthyAsync();
 
         var leader = await etcd.LeaderAsync();
-        await LoseAsync(etcd, leader);
+        await etcd.KillAsync(leader);
         await PutAsync(store, "a", "2");
         Assert.Equal("2", await OnlyChangeAsync(watch));
 
@@ -62,8 +62,8 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         await waiting.WaitAsync(Waiting.Limit, Cancel);
         Assert.Equal("1", await OnlyChangeAsync(watch));
 
-        // After a conflict, a writer stays in the queue until its turn ends. The writer behind it watches the queue.
-        await using var other = await SharedEtcd.OpenPatientAsync(etcd.Location("cluster-test"));
+        // After a conflict, a writer stays in the queue until its turn ends. The writer behind it watches the queue, and must not skip it.
+        await using var other = await SharedEtcd.OpenAsync(etcd.Location("cluster-test"), maxTurn: Waiting.Limit);
         await using var turn = await store.TakeTurnAsync(Cancel);
         Assert.Equal(CommitStatus.Conflict, (await turn.CommitAsync(new([new("a", first)], [StoreOperation.Put("a", "2"u8.ToArray())]), Cancel)).Status);
         watches.BreakNext();
@@ -75,13 +75,13 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
     [Fact]
     public async Task Store_uses_discovered_members_when_the_configured_members_are_lost()
     {
-        await using var etcd = await EtcdServers.StartAsync(3, SharedEtcd.RareElections);
+        await using var etcd = await EtcdServers.StartAsync(3);
         var (kind, location) = (new EtcdStoreKind(etcd.File("members.json")), etcd.Location("cluster-test", [etcd.Addresses[0]]));
         await SharedEtcd.CreateAsync(kind, location);
         await using (var store = await kind.OpenAsync(location, Cancel))
         {
             await Waiting.UntilAsync(() => store.Members.Count == 3 && store.Members.All(member => member.Trouble is null));
-            await LoseAsync(etcd, 0);
+            await etcd.KillAsync(0);
             await PutAsync(store, "a", "1");
             await Waiting.UntilAsync(() => store.Members.Where(member => member.Trouble is not null).Select(member => member.Name).SequenceEqual(["m0"]));
         }
@@ -166,13 +166,6 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         await etcd.EtcdctlAsync("defrag");
         await etcd.EtcdctlAsync("alarm", "disarm");
         await PutAsync(store, "b", "2");
-    }
-
-    // With the long timeouts of these tests, an election can take longer than the store waits. EtcdClusterTests writes during an election.
-    private static async Task LoseAsync(EtcdServers etcd, int member)
-    {
-        await etcd.KillAsync(member);
-        await etcd.HealthyAsync();
     }
 
     private static async Task<IStore> NewStoreAsync(EtcdServers etcd)

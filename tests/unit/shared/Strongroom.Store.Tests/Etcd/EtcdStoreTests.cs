@@ -69,13 +69,21 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
     }
 
     [Fact]
-    public async Task Writers_that_compare_the_same_record_succeed_at_the_second_attempt()
+    public async Task Writers_that_compare_the_same_record_succeed_at_the_second_attempt_if_none_is_skipped() =>
+        Assert.InRange(await CountAttemptsOfRivalsAsync(maxTurn: Waiting.Limit), 50, 149);
+
+    // On a busy machine, every turn can take too long. That must cost only further attempts.
+    [Fact]
+    public async Task Writers_lose_no_commit_when_they_skip_each_other() => Assert.True(await CountAttemptsOfRivalsAsync(TimeSpan.FromMilliseconds(1)) >= 50);
+
+    // Five writers add ten to one number each.
+    private async Task<int> CountAttemptsOfRivalsAsync(TimeSpan maxTurn)
     {
         await PutAsync("head", "0");
         var stores = new List<IStore>();
         for (var i = 0; i < 5; i++)
         {
-            stores.Add(await SharedEtcd.OpenPatientAsync(_location));
+            stores.Add(await SharedEtcd.OpenAsync(_location, maxTurn));
         }
         var attempts = await Task.WhenAll(
             stores.Select(store =>
@@ -104,11 +112,12 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
             )
         );
         Assert.Equal("50", Text((await Store.ReadAsync(new("head"), Cancel)).Records![0].Value));
-        Assert.True(attempts.Sum() < 150, $"{attempts.Sum()} attempts for 50 commits");
         foreach (var store in stores)
         {
             await store.DisposeAsync();
         }
+
+        return attempts.Sum();
     }
 
     [Fact]

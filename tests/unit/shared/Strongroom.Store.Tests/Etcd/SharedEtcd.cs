@@ -16,9 +16,9 @@ public sealed class SharedEtcd : IAsyncDisposable
 
     internal Task<EtcdServers> Servers => _servers.Value;
 
-    /// <summary>Opens a store whose writers don't skip each other when the machine is busy.</summary>
-    internal static Task<EtcdStore> OpenPatientAsync(string location) =>
-        EtcdStore.OpenAsync(EtcdLocation.Parse(location), new() { MaxTurn = TimeSpan.FromSeconds(30) }, TestContext.Current.CancellationToken);
+    /// <summary>Opens a store whose writers skip the writer before them after <paramref name="maxTurn"/>.</summary>
+    internal static Task<EtcdStore> OpenAsync(string location, TimeSpan maxTurn) =>
+        EtcdStore.OpenAsync(EtcdLocation.Parse(location), new() { MaxTurn = maxTurn }, TestContext.Current.CancellationToken);
 
     /// <summary>Creates a separate store for one test.</summary>
     internal async Task<string> CreateAsync()

@@ -1,0 +1,150 @@
+"""A deployment begins with SQLite and grows. Joins meet wrong input and power cuts."""
+
+import json
+import time
+
+import pytest
+
+from checks import harms
+from commands.clusters import follow_machines
+from machines.admins import ALICE, REQUEST, ROOTS, VAULT, key_of
+from machines.lab import STATUS, Lab, copy, find, page, token_in
+from machines.machine import Machine
+from machines.waiting import wait_for
+from probe.outcomes import Denied
+from probe.probe import assert_kept
+from probe.promises import access_key_of
+from probe.signers import hsm_at
+from snapshots import STARTING, Scene, Snapshots
+from stories.interruptions import has_noted, interrupt
+
+
+def list_machines(machine: Machine) -> str:
+    return "".join(one["name"] for one in json.loads(machine.attempt("strongroom status --json").text)["machines"]["machines"])
+
+
+@pytest.mark.always
+def test_one_machine_grows_to_three(lab: Lab, snapshots: Snapshots) -> None:
+    scene = snapshots.start(lab, snapshots.single)
+    a, b, c = lab["a"], lab["b"], lab["c"]
+    a.assert_refuses("strongroom machine invite", "store move")
+
+    interrupt(lab, a, page("a", "store move"), lambda _: has_noted(a, "transfer"))
+    a.run(page("a", "store move"), lab.shares)
+    a.run(STATUS)
+
+    b.boot()
+    join = lab.invite(b, a)
+    interrupt(lab, b, join, lambda _: b.files("strongroom.json"))
+    assert lab.admins.approve(b.assert_refuses(f"{join} --no-wait", "waits for 2 admins", lab.shares), a)
+    interrupt(lab, b, join, lambda printed: "restarts its member" in printed)
+    interrupt(lab, b, join, lambda _: has_noted(b, "peers"))
+    interrupt(lab, b, join, lambda _: b.files("clusters/*/machine/admission.json"))
+    b.run(join, lab.shares)
+    assert list_machines(a) == "ab"
+    assert "Two machines don't survive the loss of a" in a.run(STATUS)
+
+    # The cluster serves without its learner, but no further machine joins.
+    b.cut_power()
+    scene.promises.add_kms_key(lab, "a", "alone")
+    c.boot()
+    c.assert_refuses(lab.invite(c, a), "can't reach b", lab.shares)
+    lab.start("b")
+    lab.join(c, a)
+    lab.members = "abc"
+    lab.wait_until_healthy()
+    assert_kept(lab, scene.promises, starting=STARTING)
+
+    a.assert_refuses(f"strongroom hsm add {ROOTS}", "loopback address")
+    a.assert_refuses("strongroom hsm set-address --address 10.0.0.99", "which can't change")
+
+
+def test_move_says_how_to_take_the_endpoint_off_loopback(lab: Lab, snapshots: Snapshots) -> None:
+    scene, a = snapshots.start(lab, snapshots.single), lab["a"]
+    a.run("rm strongroom/endpoint/endpoint.json && strongroom endpoint create")
+
+    options = find(r" endpoint create (.*)", a.run(page("a", "store move"), lab.shares))
+
+    a.run(f"rm strongroom/endpoint/endpoint.json && strongroom endpoint create {options}")
+    scene.settle()
+
+
+def test_wrong_input_to_join_leaves_nothing_behind(lab: Lab, snapshots: Snapshots) -> None:
+    snapshots.start(lab, snapshots.first)
+    a, b = lab["a"], lab["b"]
+    b.boot()
+    expired = token_in(a.run("strongroom machine invite --valid-for 1s"))
+    join = lab.invite(b, a)
+    token = token_in(join)
+    time.sleep(2)
+
+    refused = {
+        "expired": join.replace(token, expired),
+        "incomplete or mistyped": join.replace(token, token[:60]),
+        "token": join.replace(token, f"{token[:-4]}AAAA"),
+        "does not answer": join.replace(a.address, lab["c"].address),
+        "already has the machine a": f"{join} --machine a",
+        "clocks": f"faketime -f +10m {join}",
+    }
+    for cause, line in refused.items():
+        b.assert_refuses(line, cause, lab.shares)
+    b.drop("tcp dport 2380")
+    b.assert_refuses(join, "port 2380", lab.shares)
+    b.drop()
+    assert not b.files("strongroom.json")
+
+    waiting = b.begin(join, lab.shares)
+    code = wait_for("a request", lambda: REQUEST.search(waiting.text))[1]
+    lab.client.run(f"strongroom approve {key_of('bob')} --reject {code}")
+    assert (result := waiting.wait()).code != 0 and "was rejected" in result.text
+
+    refusal = b.assert_refuses(f"{join} --no-wait", "waits for 2 admins", lab.shares)
+    lab.client.run("strongroom ceremony create --out other-roots --no-passphrase")
+    lab.client.run(f"strongroom approve {key_of('alice')} --ceremony other-roots --request {find(REQUEST.pattern, refusal)}")
+    assert lab.admins.approve(refusal, a, ["bob"])
+    b.assert_refuses(join, "identity CAs of another cluster", lab.shares)
+    assert list_machines(a) == "a"
+
+
+def test_credentials_are_replaced_with_an_overlap(scene: Scene) -> None:
+    lab, promises, client = scene.lab, scene.promises, scene.lab.client
+
+    def use_bundle(machine: Machine, name: str) -> None:
+        copy(machine.disk / name, client.disk)
+        client.run(f"strongroom connect {name}")
+        promises.logins["web"], promises.access_keys["web"] = client.run('echo "$STRONGROOM_PIN"').strip(), access_key_of(client)
+
+    def is_denied(pin: str) -> bool:
+        try:
+            hsm_at(lab["a"].address).log_in(lab, pin)
+        except Denied:
+            return True
+        return False
+
+    lab.admins.run(lab["a"], f"{page('a', 'app rotate')} --as-password-file {VAULT}/alice.password")
+    assert_kept(lab, promises, starting=STARTING)
+    use_bundle(lab["a"], "web-new.bundle")
+    client.assert_refuses("strongroom connect web.bundle", "older ones")
+    client.assert_refuses(f"strongroom connect {VAULT}/admins/cluster.bundle", "this bundle has none")
+
+    lab.admins.run(lab["b"], f"strongroom app rotate web --overlap 1s --out third.bundle {ALICE}")
+    wait_for("the end of the overlap", lambda: is_denied(promises.logins["web"]))
+    use_bundle(lab["b"], "third.bundle")
+    assert_kept(lab, promises)
+
+
+def test_member_without_its_data_does_not_vote(scene: Scene) -> None:
+    """b and c could otherwise elect a leader that lacks the key."""
+    lab = scene.lab
+    lab.cut_power("b")
+    scene.promises.add_hsm_key(lab, "acknowledged")
+    lab.cut_power("ac")
+    harms.delete_database(scene, lab["c"])
+
+    lab.power_on("bc")
+    lab["c"].wait_until_logs("supervisor.log", "has lost its data")
+    lab["b"].assert_refuses(STATUS, "most members of etcd")
+
+    lab.start("abc")
+    follow_machines(scene, "abc")
+    scene.settle()
