@@ -25,8 +25,8 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
-    if case := os.environ.get("STRONGROOM_CASE"):
-        items[:] = [item for item in items if item.name == case]
+    if cases := os.environ.get("STRONGROOM_CASE", "").split():
+        items[:] = [item for item in items if item.name in cases]
     elif (size := config.getoption("sample")) and not os.environ.get("STRONGROOM_SOAK"):
         optional = [item for item in items if not item.get_closest_marker("always")]
         left_out = random.Random(SEED).sample(optional, max(0, len(optional) - size))
@@ -35,6 +35,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Func
 
 def pytest_terminal_summary(terminalreporter: Any) -> None:
     failed = [report.nodeid.split("::")[-1] for outcome in ("failed", "error") for report in terminalreporter.stats.get(outcome, [])]
+    for report in terminalreporter.stats.get("passed", []):
+        for name, figure in report.user_properties:
+            terminalreporter.write_line(f"measured: {name}: {figure}")
     for case in failed:
         terminalreporter.write_line(
             f"FAIL To repeat it, run: STRONGROOM_SEED={SEED} STRONGROOM_CASE={shlex.quote(case)} ./test {os.environ.get('STRONGROOM_SUITE', 'lab')}"

@@ -50,6 +50,9 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
     public async Task<Outcome<OpenRequestReply>> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel)
     {
         var module = Serving ?? throw new NotNowException(NotServing);
+
+        // Admins may have approved the request at another HSM a moment ago.
+        await module.FindStoreTroubleAsync(cancel);
         if (!request.Create)
         {
             return new OpenRequestReply(module.Approvals.Find(request.Acts) is { } found ? [PendingRequests.ToWire(found)] : []);

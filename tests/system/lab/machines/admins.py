@@ -23,11 +23,14 @@ class Admins:
     def __init__(self, computer: Machine) -> None:
         self._computer = computer
 
-    def approve(self, refusal: str, member: Machine, admins: Sequence[str] = QUORUM) -> bool:
-        """Approves the request that a command has opened. Returns false if it has opened none, or if an approval fails."""
-        codes = REQUEST.findall(refusal)
+    def approve(self, refusal: str, member: Machine | None, admins: Sequence[str] = QUORUM) -> bool:
+        """Approves the request that a command has opened. Returns false if it has opened none, or if an approval fails.
+
+        Without a member, the admins use the addresses in their bundle, and keep it up to date.
+        """
+        codes, address = REQUEST.findall(refusal), f"--address {member.address}" if member else ""
         return bool(codes) and all(
-            self._computer.succeeds(f"strongroom approve {key_of(admin)} {ROOTS if admin == 'alice' else ''} --request {codes[-1]} --address {member.address}")
+            self._computer.succeeds(f"strongroom approve {key_of(admin)} {ROOTS if admin == 'alice' else ''} --request {codes[-1]} {address}")
             for admin in admins
         )
 

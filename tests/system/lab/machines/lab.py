@@ -93,7 +93,9 @@ class Lab:
         """Adds the machines b and c, and the load balancer."""
         for name in "bc":
             self[name].boot()
-            self.admins.run(self[name], f"{page(name, 'join', token)} --no-wait", self.shares, self["a"])
+            join = f"{page(name, 'join', token)} --no-wait"
+            assert self.admins.approve(self[name].assert_refuses(join, "waits for 2 admins", self.shares), None)
+            self[name].run(join, self.shares)
             self.members += name
         self.wait_until_healthy()
         self.connect_client()

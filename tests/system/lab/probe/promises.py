@@ -92,7 +92,7 @@ class Promises:
         return str(self.kms(lab, "a", "describe_key", KeyId=f"alias/{alias}")["KeyMetadata"]["KeyId"])
 
     def begin_session(self, lab: Lab, machine: Machine, seconds: int = 3600) -> None:
-        account = machine.run("strongroom iam account list").strip()
+        account = machine.run("strongroom iam account list").split()[0]
         role = {"RoleArn": f"arn:aws:iam::{account}:role/job", "RoleSessionName": "job", "DurationSeconds": seconds}
         session = Services(lab, machine.address).aws(self.admin, "sts", "assume_role", **role)["Credentials"]
         self.access_keys["session"] = f"{session['AccessKeyId']}:{session['SecretAccessKey']}:{session['SessionToken']}"
