@@ -32,12 +32,13 @@ matching_suites() { # TIERS WORD
     done
 }
 
-# A word that matches no suite of the chosen tier is looked up in the other tiers, except soak.
+# A word that matches no suite of the chosen tier is looked up in the other tiers, except soak. A build needs its whole name.
 choose_suites() { # WORD…
     local word name found
     for word in "${@:-}"; do
         found=$(matching_suites "$tiers" "$word")
         [ -n "$found" ] || found=$(matching_suites "quick system platforms" "$word")
+        [[ -n $found || -z $word || ${tier_of[$word]:-} != build ]] || found=$word
         [ -n "$found" ] || fail "no suite has \"$word\" in its name; see ./test --list"
         for name in $found; do choose "$name"; done
     done

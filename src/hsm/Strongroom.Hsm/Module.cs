@@ -1,3 +1,4 @@
+using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.ClusterKeyRotation;
@@ -261,12 +262,13 @@ public sealed partial class Module : IAsyncDisposable
     /// <returns>Why the store could not be read; null if it was read.</returns>
     public async ValueTask<string?> FindStoreTroubleAsync(CancellationToken cancel)
     {
+        using var deadline = new AnswerDeadline(StoreAnswersWithin, _parts.Options.Clock, cancel);
         try
         {
-            await _store.LookAsync().WaitAsync(StoreAnswersWithin, _parts.Options.Clock, cancel);
+            await _store.LookAsync().WaitAsync(deadline.Token);
             return null;
         }
-        catch (TimeoutException)
+        catch (OperationCanceledException) when (deadline.IsOver)
         {
             return $"the store does not answer within {StoreAnswersWithin.TotalSeconds:0} s";
         }

@@ -16,6 +16,9 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     private static readonly TimeSpan FirstAnswerDeadline = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ShortAnswerDeadline = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+
+    // Clients wait for this time before they try another machine, so it must stay short on an overloaded one.
+    private static readonly TimeSpan MaxWaitWhenBusy = TimeSpan.FromSeconds(9);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     // With this header, a member that has lost its leader returns an error immediately. Without it, the member would wait for a leader.
@@ -86,6 +89,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     private async Task<T?> AskAsync<T>(Call<T> call, bool mayRepeat, TimeSpan within, CancellationToken cancel)
         where T : class, IAnswer
     {
+        var began = clock.GetTimestamp();
         using var wait = new AnswerDeadline(MaxWait, clock, cancel);
         var failures = new Dictionary<string, MemberFailure>(StringComparer.Ordinal);
         for (var (attempt, staleAnswers) = (1, 0); ; attempt++)
@@ -134,7 +138,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
             if (attempt % count == 0)
             {
                 var lasts = attempt > count && failures.Values.All(failure => failure.Lasts); // The files may have been replaced during the first round.
-                if (lasts || wait.IsOver)
+                if (lasts || wait.IsOver || clock.GetElapsedTime(began) > MaxWaitWhenBusy)
                 {
                     var causes = string.Join("; ", failures.Select(failure => $"{failure.Key}: {failure.Value.Why}"));
                     var remedy = lasts ? "the certificates fit each other" : "most of its members run and can be reached";

@@ -18,6 +18,7 @@ from machines.lab import Lab
 from snapshots import Scene, Snapshots
 
 SEED = os.environ.get("STRONGROOM_SEED", "0")
+SUITE = os.environ.get("STRONGROOM_SUITE", "lab")
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -27,7 +28,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Function]) -> None:
     if cases := os.environ.get("STRONGROOM_CASE", "").split():
         items[:] = [item for item in items if item.name in cases]
-    elif (size := config.getoption("sample")) and not os.environ.get("STRONGROOM_SOAK"):
+    elif (size := config.getoption("sample")) is not None and not os.environ.get("STRONGROOM_SOAK"):
         optional = [item for item in items if not item.get_closest_marker("always")]
         left_out = random.Random(SEED).sample(optional, max(0, len(optional) - size))
         items[:] = [item for item in items if item not in left_out]
@@ -39,9 +40,7 @@ def pytest_terminal_summary(terminalreporter: Any) -> None:
         for name, figure in report.user_properties:
             terminalreporter.write_line(f"measured: {name}: {figure}")
     for case in failed:
-        terminalreporter.write_line(
-            f"FAIL To repeat it, run: STRONGROOM_SEED={SEED} STRONGROOM_CASE={shlex.quote(case)} ./test {os.environ.get('STRONGROOM_SUITE', 'lab')}"
-        )
+        terminalreporter.write_line(f"FAIL To repeat it, run: STRONGROOM_SEED={SEED} STRONGROOM_CASE={shlex.quote(case)} ./test {SUITE}")
     terminalreporter.write_line(f"{len(terminalreporter.stats.get('passed', []))} passed, {len(failed)} failed")
 
 

@@ -9,11 +9,8 @@ import pytest
 from checks.events import EVENTS
 from checks.findings import Findings
 from checks.history import History
-from checks.load import Load
-from machines.lab import PAGE, find
+from checks.load import LONGEST_CALL, Load
 from snapshots import Scene
-
-LONGEST_CALL = int(find(r"waits at most (\d+) seconds", PAGE.read_text()))
 
 
 @pytest.mark.parametrize("event", EVENTS)

@@ -40,7 +40,7 @@ def test_two_machines_remove_each_other(scene: Scene) -> None:
 
     # The removed machine says so, and does not return with its old keys.
     join = lab.invite(removed, lab["a"])
-    removed.wait_until_shows(STATUS, "was removed from the cluster")
+    removed.wait_until_refuses(STATUS, "was removed from the cluster")
     removed.assert_refuses(join, "was removed from the cluster", lab.shares)
     removed.run("strongroom cluster delete --yes")
     removed.assert_refuses(join, "servers of an earlier cluster", lab.shares)

@@ -4,4 +4,8 @@ namespace Strongroom.Deployment.Endpoint;
 /// <param name="Url">The endpoint URL for clients.</param>
 /// <param name="Region">The region for which clients sign their requests.</param>
 /// <param name="Cause">Why it does not answer; empty if it does.</param>
-public sealed record EndpointStatus(string Url, string Region, bool IsServing, string Cause);
+public sealed record EndpointStatus(string Url, string Region, bool IsServing, string Cause)
+{
+    /// <summary>The cause of an endpoint that has just joined the others. It ends by itself.</summary>
+    internal const string AwaitsCertificate = "it waits for a certificate from the deployment's CA";
+}

@@ -63,7 +63,8 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     {
         var (place, isOther) = (new IPEndPoint(address, Port), false);
         using var deadline = new AnswerDeadline(within, cancel);
-        using var handler = new Outgoing { ConnectWithin = TimeSpan.FromSeconds(5) }.CreateHandler();
+        using var handler = new Outgoing { ConnectWithin = StateWithin }.CreateHandler();
+        handler.ConnectTimeout = TimeSpan.FromSeconds(15); // includes the handshake
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) =>
             !(isOther = shown is null || !SHA256.HashData(shown.GetRawCertData()).AsSpan().StartsWith(pin));
         using var http = new HttpClient(handler) { MaxResponseContentBufferSize = MaxMessageBytes };

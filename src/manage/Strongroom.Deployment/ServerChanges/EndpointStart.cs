@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 
@@ -21,7 +22,7 @@ public static class EndpointStart
                     progress.Done($"AWS's clients reach it at {endpoint.Url}, region {endpoint.Region}");
                     return;
 
-                case { Cause.Length: > 0 } endpoint:
+                case { Cause: not ("" or EndpointStatus.AwaitsCertificate) } endpoint:
                     progress.Warning($"AWS's clients can't reach {endpoint.Url}: {endpoint.Cause}");
                     return;
 

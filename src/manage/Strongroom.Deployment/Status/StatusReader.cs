@@ -258,7 +258,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             // Until the KMS serves, its own state names the cause.
             if (endpoint.AwaitsCertificate && reports.GetValueOrDefault(ChildReport.KmsName)?.State == ChildState.Running)
             {
-                return new EndpointStatus(endpoint.Url, endpoint.Region, false, "it waits for a certificate from the deployment's CA");
+                return new EndpointStatus(endpoint.Url, endpoint.Region, false, EndpointStatus.AwaitsCertificate);
             }
 
             return new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "");

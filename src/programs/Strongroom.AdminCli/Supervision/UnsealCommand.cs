@@ -26,7 +26,7 @@ internal static class UnsealCommand
     {
         var layout = parsed.Layout();
         var reader = new StatusReader(layout) { WaitsForBusyHsms = true };
-        var before = await reader.ReadAsync(cancel);
+        var before = await reader.ReadHsmsAsync(cancel);
         if (before.Hsms is [])
         {
             throw new RefusalException($"There is no HSM in {layout.Root}.", "Name the deployment's folder with --dir.");

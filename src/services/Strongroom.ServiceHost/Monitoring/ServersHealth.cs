@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Processes;
+using Strongroom.Files;
 using Strongroom.Kmip;
 using Strongroom.Kms;
 using Strongroom.Vault;
@@ -42,8 +43,7 @@ internal sealed class ServersHealth(
     /// <summary>Returns the state of the deployment's servers, and the custom key stores that can't be used.</summary>
     public async Task<IEnumerable<ChildReport>> ReportAsync(CancellationToken cancel)
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(Within);
+        using var deadline = new AnswerDeadline(Within, cancel);
         var (ofKms, ofXks, ofVault, ofKmip, ofStores) = (
             kms.LookAsync(deadline.Token),
             xks.FindTroubleAsync(deadline.Token),

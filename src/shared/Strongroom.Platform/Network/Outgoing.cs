@@ -82,7 +82,8 @@ public sealed class Outgoing
 
             // A resumed session would keep the old certificates.
             options.AllowTlsResume = false;
-            await InTimeAsync(deadline => stream.AuthenticateAsClientAsync(options, deadline), "TLS handshake", cancel).ConfigureAwait(false);
+            using var deadline = new AnswerDeadline(ConnectWithin, cancel);
+            await InTimeAsync(stream.AuthenticateAsClientAsync(options, deadline.Token), "TLS handshake", cancel).ConfigureAwait(false);
             return stream;
         }
         catch
@@ -97,7 +98,10 @@ public sealed class Outgoing
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await InTimeAsync(deadline => socket.ConnectAsync(place, deadline).AsTask(), "connection", cancel).ConfigureAwait(false);
+            // The kernel accepts a connection without the other process, so this limit is the same on an overloaded machine.
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            deadline.CancelAfter(ConnectWithin);
+            await InTimeAsync(socket.ConnectAsync(place, deadline.Token).AsTask(), "connection", cancel).ConfigureAwait(false);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
@@ -107,12 +111,11 @@ public sealed class Outgoing
         }
     }
 
-    private async Task InTimeAsync(Func<CancellationToken, Task> step, string name, CancellationToken cancel)
+    private async Task InTimeAsync(Task step, string name, CancellationToken cancel)
     {
-        using var deadline = new AnswerDeadline(ConnectWithin, cancel);
         try
         {
-            await step(deadline.Token).ConfigureAwait(false);
+            await step.ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Net.Sockets;
 
 namespace Strongroom.Files;
 
@@ -57,7 +58,10 @@ public sealed class AnswerDeadline : IDisposable
         }
     }
 
-    /// <summary>Runs a query that has a fixed limit of its own. If the query gives up while the machine is overloaded, it runs again.</summary>
+    /// <summary>
+    /// Runs a query that has a fixed limit of its own. If the query gives up while the machine is overloaded, it runs again. It does not after an error of
+    /// the network, such as a refused connection.
+    /// </summary>
     /// <typeparam name="T">The answer.</typeparam>
     /// <typeparam name="TSilence">What the query throws when it gives up.</typeparam>
     public async Task<T> AskAsync<T, TSilence>(Func<CancellationToken, Task<T>> query)
@@ -71,13 +75,13 @@ public sealed class AnswerDeadline : IDisposable
             {
                 return await query(Token).ConfigureAwait(false);
             }
-            catch (TSilence silence) when (TakeLostSteps() >= 1)
+            catch (TSilence silence) when (silence.GetBaseException() is not SocketException && TakeLostSteps() >= 1)
             {
                 earlier = silence;
             }
             catch (OperationCanceledException) when (earlier is not null && IsOver)
             {
-                // It names the cause, such as a refused connection.
+                // Its message names the process that is silent.
                 throw earlier;
             }
         }

@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 from checks import harms
 from checks.harms import Harm, drop, nothing, on_each, send, shell, steps
-from checks.load import Load
+from checks.load import Load, assert_answers_in_time
 from machines.admins import ADMINS, ALICE, ROOTS, VAULT
 from machines.machine import ETCD, HSM, SERVERS, Machine
 from machines.network import ADDRESSES
@@ -79,7 +79,7 @@ def announce_ca(scene: Scene, machine: Machine) -> None:
 EVENTS: dict[str, Event] = {
     "power-cut": in_turn(harms.cut_power, harms.restart),
     "stop": in_turn(shell("strongroom stop"), harms.restart),
-    "cut-off": in_turn(harms.cut_off, on_each("abc", drop())),
+    "cut-off": in_turn(steps(harms.cut_off, assert_answers_in_time), on_each("abc", drop())),
     "cut-off-from-the-client": in_turn(drop(f"ip saddr {ADDRESSES['client']}"), drop()),
     "lost-packets": in_turn(drop("iif eth0 numgen random mod 20 == 0"), drop()),
     "hanging-hsm": in_turn(send("STOP", HSM), send("CONT", HSM)),

@@ -50,7 +50,8 @@ FAULTS = [
     Fault("no-inodes", harms.use_up_inodes, "disk is full", harms.free_disk, "Free some space"),
     Fault("full-log", steps(harms.limit_log(2), harms.fill_log), "log is full", harms.limit_log(8192), "capacityMiB|audit.md"),
     Fault("clock-ahead", harms.set_clock("+2d"), "ahead of", harms.set_clock(""), "Correct the wrong clock"),
-    Fault("clock-behind", harms.set_clock("-20m"), "behind", harms.set_clock(""), "Correct the wrong clock"),
+    # The certificates are not valid yet, whatever the age of the snapshot is.
+    Fault("clock-behind", harms.set_clock("-1d"), "behind", harms.set_clock(""), "Correct the wrong clock"),
     Fault("old-disk", steps(harms.put_old_disk_back, power_on), "is sealed"),
     Fault("damaged-database", steps(cut_power, harms.damage_database, power_on), "is sealed"),
     Fault("lost-database", steps(cut_power, harms.delete_database, power_on), "is sealed"),

@@ -3,16 +3,23 @@
 import threading
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from machines.lab import at_once
+from botocore.config import Config
+from botocore.exceptions import BotoCoreError, ClientError
+
+from machines.lab import PAGE, at_once, find
+from machines.machine import Machine
 from machines.network import BALANCER
 from machines.waiting import wait_for
 from probe.services import connect
 from probe.signers import COMMANDS, Application
 from snapshots import Scene
+
+LONGEST_CALL = int(find(r"waits at most (\d+) seconds", PAGE.read_text()))
 
 
 @dataclass(frozen=True)
@@ -60,6 +67,18 @@ class Load:
             except Exception as error:  # every failure is a result
                 failure = f"{time.strftime('%T')} {error!r}"
             outcomes.append(Outcome(time.monotonic() - began, failure))
+
+
+def assert_answers_in_time(scene: Scene, machine: Machine) -> None:
+    """HAProxy ends the calls at a server that is not healthy. Other load balancers don't, so the server itself must refuse in time."""
+    once = Config(retries={"total_max_attempts": 1}, read_timeout=2 * LONGEST_CALL)
+    kms = connect("kms", machine.address, scene.promises.access_keys["web"], scene.lab.client.file("client/endpoint-ca.crt"), once)
+    end = time.monotonic() + 3
+    while (began := time.monotonic()) < end:
+        with suppress(BotoCoreError, ClientError):
+            _decrypts(kms, scene.promises.ciphertexts["old"])
+        assert (seconds := time.monotonic() - began) < LONGEST_CALL, f"{machine.name} has kept its caller waiting for {seconds:.1f} s"
+        time.sleep(0.05)
 
 
 def _decrypts(kms: Any, ciphertext: str) -> bool:

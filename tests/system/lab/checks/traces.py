@@ -46,7 +46,7 @@ def read_state(lab: Lab, machine: Machine) -> dict[str, str]:
     for file in files_in(machine.disk, lab.media):
         with suppress(FileNotFoundError):
             if not BOOKKEEPING.search(str(file)):
-                state[str(file.relative_to(lab.folder))] = hashlib.sha256(file.read_bytes()).hexdigest()
+                state[str(file.relative_to(lab.folder))] = _version_of(file)
     return state
 
 
@@ -71,6 +71,11 @@ def find_secrets(files: Iterable[Path], secrets: list[str]) -> list[str]:
 
 def find_logged(lab: Lab, secrets: list[str]) -> list[str]:
     return find_secrets((file for file in files_in(lab.folder) if re.search(LOGS, str(file))), secrets + peoples_secrets(lab))
+
+
+def _version_of(file: Path) -> str:
+    """The kernel writes to an attached volume at any time, so only its size counts."""
+    return str(file.stat().st_size) if file.suffix == ".volume" else hashlib.sha256(file.read_bytes()).hexdigest()
 
 
 def _walk(folder: Path) -> Iterable[Path]:

@@ -9,6 +9,7 @@ from machines.admins import ADMINS, ALICE, ROOTS
 from machines.lab import BACK_UP, REGION, find
 from machines.machine import Machine
 from machines.waiting import wait_for
+from probe.promises import EVERYBODY
 from snapshots import Scene
 
 ADMIN_OF_D = "--as-password-file strongroom/customer/admin.password"
@@ -86,9 +87,10 @@ def name_other_kms(scene: Scene) -> None:
         "CA_BUNDLE": "/media/db/ca.crt",
     }
     scene.lab["d"].variables.update({f"OTHER_AWS_{name}": text for name, text in other.items()})
-    scene.lab["a"].run(
-        'export AWS_DEFAULT_REGION=eu-west-1; aws kms create-alias --alias-name alias/far --target-key-id "$(aws kms create-key | jq -r .KeyMetadata.KeyId)"'
-    )
+
+    # The default policy would name an account that the target lacks.
+    far = find(r'"KeyId": "(.*)"', scene.lab["a"].run(f"aws kms create-key --region eu-west-1 --policy '{EVERYBODY}'"))
+    scene.lab["a"].run(f"aws kms create-alias --region eu-west-1 --alias-name alias/far --target-key-id {far}")
 
 
 KMS = Chain(

@@ -10,8 +10,10 @@ from typing import Any
 
 from machines.machine import Machine
 
-# These records change without a command: heads, the anchors of logs, locks, and the requests that wait for admins.
-BOOKKEEPING = re.compile(r"/writers/|/records(/head|/audit/.*|/module/.*|/deployment-head/.*|/deployment/settings/approve-rights|/kms/(holders|renewals)/.*)?$")
+# These records change without a command: heads, the anchors of logs, locks, the last uses of keys, and the requests that wait for admins.
+BOOKKEEPING = re.compile(
+    r"/writers/|/records(/head|/audit/.*|/module/.*|/deployment-head/.*|/deployment/settings/approve-rights|/kms/(holders|renewals)/.*|/uses/.*)?$"
+)
 
 
 def encode(data: bytes) -> str:

@@ -197,6 +197,15 @@ class Machine:
         """Repeats a command until background work has changed its output. Returns that output."""
         return wait_for(f"{pattern} on {self.name}", lambda: re.search(pattern, self.attempt(line).text, re.MULTILINE)).string
 
+    def wait_until_refuses(self, line: str, cause: str) -> str:
+        """Also waits until the command fails."""
+
+        def find_refusal() -> str | None:
+            result = self.attempt(line)
+            return result.text if result.code != 0 and re.search(cause, result.text) else None
+
+        return wait_for(f"{cause} on {self.name}", find_refusal)
+
     def wait_until_succeeds(self, line: str) -> None:
         wait_for(f"{line} on {self.name}", lambda: self.succeeds(line))
 

@@ -107,6 +107,10 @@ def _server_calls(promises: Promises, at: Services) -> list[tuple[str, Calls]]:
             at.aws(promises.access_keys["web"], "kms", "decrypt", CiphertextBlob=bytes.fromhex(promises.ciphertexts[text]))["Plaintext"] == text.encode()
         )
 
+    def uses(name: str) -> object:
+        call = ("kms", "list_keys") if name in promises.allowed else ("sts", "get_caller_identity")
+        return at.aws(promises.access_keys[name], *call)
+
     def reads(token: str) -> bool:
         return at.vault_secret(token) == promises.vault_secret
 
@@ -115,7 +119,7 @@ def _server_calls(promises: Promises, at: Services) -> list[tuple[str, Calls]]:
 
     return [
         ("kms", ((name, partial(decrypts, name)) for name in promises.ciphertexts)),
-        ("sts", ((name, partial(at.aws, key, "sts", "get_caller_identity")) for name, key in promises.access_keys.items())),
+        ("sts", ((name, partial(uses, name)) for name in promises.access_keys)),
         ("vault", ((name, partial(reads, token)) for name, token in promises.vault_tokens.items())),
         ("kmip", ((name, partial(fetches, name)) for name in promises.kmip_clients)),
     ]

@@ -30,6 +30,9 @@ class Promises:
     kmip_clients: list[str] = field(default_factory=list)
     kmip_objects: dict[str, str] = field(default_factory=dict)
 
+    # The names of the access keys above that a policy of their role or group allows to list the KMS keys.
+    allowed: list[str] = field(default_factory=list)
+
     # The names of the keys and credentials above that must fail.
     withdrawn: list[str] = field(default_factory=list)
 
@@ -77,10 +80,11 @@ class Promises:
         lab.client.run("cloudhsm-cli key delete --filter attr.label=former attr.class=private-key")
 
     def add_kinds_of_servers(self, lab: Lab) -> None:
-        """Adds a role's session and two databases."""
+        """Adds a role's session, a group and two databases."""
         a = lab["a"]
         (lab.media / "allow.json").write_text(json.dumps({"Statement": {"Effect": "Allow", "Action": ["kms:*", "kmip:*"], "Resource": "*"}}))
         self._add_session(lab)
+        self._add_group(a)
         self._add_databases(lab)
         self.add_kms_key(lab, "a", "former")
         self.kms(lab, "a", "disable_key", KeyId=self.key_id(lab, "former"))
@@ -96,15 +100,23 @@ class Promises:
         role = {"RoleArn": f"arn:aws:iam::{account}:role/job", "RoleSessionName": "job", "DurationSeconds": seconds}
         session = Services(lab, machine.address).aws(self.admin, "sts", "assume_role", **role)["Credentials"]
         self.access_keys["session"] = f"{session['AccessKeyId']}:{session['SecretAccessKey']}:{session['SessionToken']}"
+        self.allowed.append("session")
 
     def add_kmip_key(self, lab: Lab, machine: Machine, client: str) -> None:
         identifier = find(r"([0-9a-f-]{32,})", machine.run(f"strongroom kmip create-key --client {client} --name master"))
         self.kmip_objects[identifier] = Services(lab, machine.address).kmip_object(client, identifier)
 
+    def _add_group(self, machine: Machine) -> None:
+        self.add_access_key(machine, "member")
+        machine.run("strongroom iam group create --group apps && strongroom iam group add --group apps --user member")
+        machine.run("strongroom iam policy put --group apps --name keys --file /media/allow.json")
+        self.allowed.append("member")
+
     def _add_session(self, lab: Lab) -> None:
         account, seconds = lab["a"].run("strongroom iam account list").strip(), 12 * 3600
         (lab.media / "trust.json").write_text(json.dumps({"Statement": {"Effect": "Allow", "Principal": {"AWS": account}, "Action": "sts:AssumeRole"}}))
         lab["a"].run(f"strongroom iam role create --role job --trust /media/trust.json --longest-session {seconds}")
+        lab["a"].run("strongroom iam policy put --role job --name keys --file /media/allow.json")
         self.begin_session(lab, lab["a"], seconds)
 
     def _add_databases(self, lab: Lab) -> None:

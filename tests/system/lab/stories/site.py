@@ -21,8 +21,9 @@ PROXY_NAME = "kms.example.com"
 
 
 class Site:
-    def __init__(self, lab: Lab) -> None:
-        self.lab, self.services = lab, lab["y"]
+    def __init__(self, lab: Lab, name: str = BALANCER) -> None:
+        """The certificates of all endpoints must have this name."""
+        self.lab, self.services, self._name = lab, lab["y"], name
         self.cluster = ""
         self._store = f"--etcd-endpoints {self.services.address}:2379 --etcd-ca /media/ca.crt --etcd-cert /media/all.crt --etcd-key /media/all.key"
 
@@ -60,7 +61,7 @@ class Site:
         """Also connects the client."""
         a = self.lab["a"]
         self.create()
-        self.serve(a, f"--name {BALANCER}")
+        self.serve(a, f"--name {self._name}")
         a.run(f"strongroom app create web --out web.bundle {ADMIN}")
         copy(a.disk / "web.bundle", self.lab.client.disk)
         self.lab.client.run("strongroom connect web.bundle")
@@ -111,7 +112,7 @@ class Site:
         user = ":".join(find(f'"{name}": "(.*)"', printed) for name in ("AccessKeyId", "RawSecretAccessKey"))
         proxy = f"--cacert /media/ca.crt --connect-to ::{machine.address}: --aws-sigv4 aws:amz:{REGION}:kms-xks-proxy --user {user}"
         health = json.dumps({"requestMetadata": {"kmsRequestId": "test", "kmsOperation": "KmsHealthCheck"}})
-        preflight = f"-X OPTIONS -H 'Origin: {ORIGIN}' -H 'Access-Control-Request-Method: POST'"
+        preflight = f"--connect-to ::{machine.address}: -X OPTIONS -H 'Origin: {ORIGIN}' -H 'Access-Control-Request-Method: POST'"
         try:
             cluster = at.aws(promises.admin, "cloudhsmv2", "describe_clusters")["Clusters"][0]
         except (Denied, Unavailable):
@@ -119,7 +120,7 @@ class Site:
         return (
             (cluster.get("BackupRetentionPolicy"), cluster.get("TagList")) == (RETENTION, TAGS)
             and machine.succeeds(f"curl -sS {proxy} --json '{health}' https://{PROXY_NAME}:8443/team/kms/xks/v1/health | grep ACTIVE")
-            and machine.succeeds(f"curl -sSi --cacert {at.ca} {preflight} https://{machine.address}:2226 | grep -i ^access-control-allow-origin")
+            and machine.succeeds(f"curl -sSi --cacert {at.ca} {preflight} https://{self._name}:2226 | grep -i ^access-control-allow-origin")
             and machine.succeeds("strongroom backup region list | grep /offsite")
         )
 

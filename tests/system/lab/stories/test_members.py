@@ -109,7 +109,7 @@ def test_faults_of_another_machine_stop_changes(scene: Scene) -> None:
     # A clock that is two days ahead does not end an overlap of one day.
     lab.admins.run(a, f"{page('a', 'app rotate')} --as-password-file {VAULT}/alice.password")
     harms.set_clock("+2d")(scene, c)
-    c.wait_until_shows("strongroom ready", "minutes ahead of")
+    c.wait_until_refuses("strongroom ready", "minutes ahead of")
     time.sleep(6)  # one round of the servers
     assert a.run("strongroom iam key list | grep -cw web").strip() == "2"
     a.assert_refuses(STATUS, "minutes ahead of")

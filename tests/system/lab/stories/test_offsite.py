@@ -93,7 +93,7 @@ def outrank_a_trial(lab: Lab, source: str, backup: str) -> None:
     assert "epoch 3 has begun" in trial.run(f"strongroom restore {source} --address {trial.address} --backup {backup} {ADMIN}")
     back_up(trial)
     trial.cut_power()
-    restored.wait_until_shows(STATUS, "would choose .* of epoch 3")
+    restored.wait_until_refuses(STATUS, "would choose .* of epoch 3")
     for _ in range(2):
         restored.run(f"strongroom cluster rotate-key {ADMIN}")
     back_up(restored)
@@ -131,7 +131,7 @@ def test_newest_whole_backup_is_restored(lab: Lab) -> None:
     damaged = minio.read(f"{newest}.backup")[:-100]
     minio.write(f"{newest}.backup", damaged, keeps_versions=False)
     c.assert_refuses("strongroom doctor", f"{newest} of .* is damaged")
-    c.wait_until_shows(STATUS, f"{newest}, the newest backup .* is damaged")
+    c.wait_until_refuses(STATUS, f"{newest}, the newest backup .* is damaged")
     minio.write(f"{whole}.backup", damaged)
     forge_cards(minio, of_b)
 

@@ -50,7 +50,7 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     lab["c"].run(f"strongroom evidence --out report --as alice --as-password-file {VAULT}/alice.password")  # It fails if the evidence has a gap.
 
     lose(scene, "a", "bc")
-    assert "machine remove a" in b.wait_until_shows(STATUS, "One more failure stops the service")
+    assert "machine remove a" in b.wait_until_refuses(STATUS, "One more failure stops the service")
     b.wait_until_succeeds("strongroom ready")
     b.assert_refuses("strongroom machine remove c", "no working majority")
     assert re.search(r"(?s)must log in again.*waits for", run_while_admins_approve(lab, b, page("b", "machine remove")))

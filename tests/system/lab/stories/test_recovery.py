@@ -57,7 +57,7 @@ def test_lost_machines_stop_when_they_learn_of_the_recovery(scene: Scene) -> Non
     lab.power_on("ab")
     for name in "ab":
         lab[name].attempt("strongroom unseal", lab.shares)
-        lab[name].wait_until_shows(STATUS, "has seen a newer state")
+        lab[name].wait_until_refuses(STATUS, "has seen a newer state")
         assert not lab[name].succeeds("strongroom ready")
     assert verdicts(probe(lab, promises, "ab")) == {"unavailable"}
     assert_kept(lab, promises, "c")

@@ -12,7 +12,7 @@ from probe.probe import assert_kept
 from probe.promises import Promises
 from probe.services import Services
 from snapshots import STARTING
-from stories.site import ADMIN, RETENTION, Site
+from stories.site import ADMIN, PROXY_NAME, RETENTION, Site
 
 
 def server_of(machine: Machine) -> str:
@@ -137,14 +137,14 @@ def unpack_release(lab: Lab) -> Promises:
     def read(file: str) -> str:
         return (lab.media / file).read_text().strip()
 
-    promises = Promises(read("admin.key"), {}, {"web": read("app.key"), "deleted": read("deleted.key")}, withdrawn=["deleted"])
+    promises = Promises(read("admin.key"), {}, {"web": read("app.key"), "deleted": read("deleted.key")}, allowed=["web"], withdrawn=["deleted"])
     promises.ciphertexts["orders"] = b64decode(json.loads(read("ciphertext"))["CiphertextBlob"]).hex()
     return promises
 
 
 def test_machines_of_release_0_1_are_upgraded_in_turn(lab: Lab) -> None:
     promises = unpack_release(lab)
-    site, a, b, c = Site(lab), lab["a"], lab["b"], lab["c"]
+    site, a, b, c = Site(lab, PROXY_NAME), lab["a"], lab["b"], lab["c"]
 
     def assert_secret(machine: Machine, token: str, mount: str = "mariadb") -> None:
         secret = Services(lab, machine.address).vault_secret((lab.media / f"{token}.token").read_text().strip(), f"{mount}/data/1")

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Strongroom.Platform.Tests;
 
 public sealed class AnswerDeadlineTests
@@ -24,23 +26,24 @@ public sealed class AnswerDeadlineTests
     }
 
     [Theory]
-    [InlineData(1, 1)]
-    [InlineData(0.25, 5)]
-    public async Task Query_that_gives_up_runs_again_only_when_the_machine_is_overloaded(double share, int expected)
+    [InlineData(1, false, 1)]
+    [InlineData(0.25, false, 5)]
+    [InlineData(0.25, true, 1)]
+    public async Task Query_that_gives_up_runs_again_only_when_the_machine_is_overloaded(double share, bool isRefused, int expected)
     {
         using var deadline = new AnswerDeadline(Limit, _clock, () => share, Cancel);
         var attempts = 0;
 
         var failure = await Assert.ThrowsAsync<IOException>(() => deadline.AskAsync<bool, IOException>(GiveUpAsync));
 
-        Assert.Equal(("refused", expected), (failure.Message, attempts));
+        Assert.Equal(("no answer", expected), (failure.Message, attempts));
 
         Task<bool> GiveUpAsync(CancellationToken cancel)
         {
             attempts++;
             _clock.Advance(TimeSpan.FromSeconds(9));
             cancel.ThrowIfCancellationRequested();
-            throw new IOException("refused");
+            throw new IOException("no answer", isRefused ? new SocketException((int)SocketError.ConnectionRefused) : null);
         }
     }
 
