@@ -30,7 +30,9 @@ internal static class ProcessorShare
             {
                 processors++;
             }
-            else if (line.StartsWith(Running, StringComparison.Ordinal) && int.TryParse(line.AsSpan(Running.Length), CultureInfo.InvariantCulture, out var threads))
+            else if (
+                line.StartsWith(Running, StringComparison.Ordinal) && int.TryParse(line.AsSpan(Running.Length), CultureInfo.InvariantCulture, out var threads)
+            )
             {
                 // One of the threads is this reader.
                 var others = threads - 1;

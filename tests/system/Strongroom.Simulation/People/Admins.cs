@@ -68,7 +68,9 @@ internal sealed class Admins(Site site)
             foreach (var name in Names.TakeWhile(_ => PendingRequests.WaitOf(request) is not null))
             {
                 using var key = ApprovalKey.FromPkcs8(_keys[name]);
-                var certificates = request.Answer is "" ? HsmCertificates.Issue(new CeremonyRoots(Site.Safe), request.Question, [], DateTimeOffset.UtcNow) : null;
+                var certificates = request.Answer is ""
+                    ? HsmCertificates.Issue(new CeremonyRoots(Site.Safe), request.Question, [], DateTimeOffset.UtcNow)
+                    : null;
                 request = await RequestApproval.ApproveAsync(client, site.ClusterId, request, name, key, certificates, cancel);
             }
         }

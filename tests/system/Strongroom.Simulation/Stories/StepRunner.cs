@@ -51,7 +51,9 @@ internal sealed class StepRunner(Site site)
     public async Task RunTogetherAsync(Plan one, Plan other)
     {
         var (began, plans) = (DateTimeOffset.UtcNow, new[] { one, other });
-        var results = await Task.WhenAll(plans.Select(plan => TryAsync(plan, failed => FaultRules.IsRefusal(failed, CancellationToken.None), CancellationToken.None)));
+        var results = await Task.WhenAll(
+            plans.Select(plan => TryAsync(plan, failed => FaultRules.IsRefusal(failed, CancellationToken.None), CancellationToken.None))
+        );
         var isConflict = one.Change is { } change && change.Subject == other.Change?.Subject;
         Plan[] acknowledged = [.. plans.Where((_, index) => results[index] && !isConflict).OrderBy(plan => plan.Change?.State == Facts.Absent)];
         Array.ForEach(acknowledged, plan => Acknowledge(plan, began));
@@ -192,7 +194,11 @@ internal sealed class StepRunner(Site site)
         (step.Fault == Fault.StoreFails ? site.Machine.Etcd : null)?.Kill();
 
         // Some commands wait until the fault has ended.
-        var running = TryAsync(plan, failed => (crashes && ending.IsCancellationRequested) || (HasBegun() && FaultRules.IsRefusal(failed, ending.Token)), ending.Token);
+        var running = TryAsync(
+            plan,
+            failed => (crashes && ending.IsCancellationRequested) || (HasBegun() && FaultRules.IsRefusal(failed, ending.Token)),
+            ending.Token
+        );
         await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(20)));
         var isBeforeCrash = running.IsCompleted && !ending.IsCancellationRequested;
         if (step.Fault is Fault.FullDisk or Fault.StoreFails && running.IsCompleted && HasBegun())

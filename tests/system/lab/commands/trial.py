@@ -103,6 +103,10 @@ class Trial:
     def _assert_refused(self, result: Result, before: dict[str, str], kept: str = "") -> None:
         assert result.code in (1, 2) and result.text and not CRASH.search(result.text), f"exit code {result.code}: {result.text}"
         changed = [name for name in traces.changes(before, self._read_state()) if not (kept and name.startswith(kept)) and not name.endswith(FAILED_LOGINS)]
+
+        # Some seconds after a rotation, the KMS encrypts all its keys again. No command changes several keys.
+        if len(keys := [name for name in changed if "-kms/records/keys/" in name and name in before]) > 1:
+            changed = [name for name in changed if name not in keys]
         assert not changed, f"the refusal has changed {changed[:8]}: {result.text}"
 
     def _read_state(self) -> dict[str, str]:
