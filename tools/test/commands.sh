@@ -35,16 +35,29 @@ build_for_windows() {
 with_own_mounts() { ${STRONGROOM_IN_LAYER:+unshare --mount} "$@"; } # PROGRAM [ARGUMENT…]
 
 # Runs the quick tests of a project, or its system tests. With filters, no trait Needs is added, because xunit combines -trait options with OR.
-xunit() { # PROJECT [FILTER…]
-    local name=Strongroom.$1.Tests options=(-noColor -longRunning 300)
+xunit() { # PROJECT [--half] [FILTER…]
+    local name=Strongroom.$1.Tests options=(-noColor -longRunning 300) is_halved=false class
+    local program=artifacts/bin/$name/release/$name
     shift
+    if [ "${1:-}" = --half ]; then
+        shift
+        if runs_samples; then is_halved=true; fi
+    fi
     if [ "$tier" = quick ]; then
         options+=(-trait- 'Needs=*')
     elif [ $# -eq 0 ]; then
         options+=(-trait 'Needs=*')
     fi
     [ -z "${STRONGROOM_SOAK:-}" ] || options+=(-explicit on)
-    short_lived with_own_mounts "artifacts/bin/$name/release/$name" "${options[@]}" -result-xml "$logs/$suite.xml" "$@"
+    if $is_halved; then
+        for class in $("$program" "${options[@]}" -list classes "$@" | grep '^Strongroom\.' | shuffled | sed -n 'n;p'); do
+            echo "left out in this run: $class"
+            options+=(-class- "$class")
+        done
+    fi
+    short_lived with_own_mounts "$program" "${options[@]}" -result-xml "$logs/$suite.xml" "$@" && return
+    echo "FAIL To repeat it, run: ./test ${tier/quick/} $suite" | tr -s ' '
+    return 1
 }
 
 # Runs the tests of the KMS's API with three servers. They include the sessions of roles. Each request goes to the next server.
@@ -84,13 +97,23 @@ build_lab_clients() {
 # All suites of a run share the snapshots. The lab makes its own network.
 lab() { # FILE… [OPTION-OF-PYTEST…]
     cd tests/system/lab || return
-    STRONGROOM_SUITE=$suite STRONGROOM_LAB=${STRONGROOM_LAB:-$TMPDIR/lab} STRONGROOM_SEED=${STRONGROOM_SEED:-$(source_commit | cut -c -8)} \
+    STRONGROOM_SUITE=$suite STRONGROOM_LAB=${STRONGROOM_LAB:-$TMPDIR/lab} STRONGROOM_SEED=$(seed) \
         PATH=$PATH:/usr/sbin:/sbin /usr/bin/python3 -B -m pytest -p no:cacheprovider "$@"
 }
 
 # The test programs of the C library mostly wait, so they run beside each other.
 library_tests() { # [VARIABLE=VALUE…]
     make -s -j2 -C native "$@" tests && make -s -j6 --keep-going --output-sync -C native "$@" test
+}
+
+# A sample has only one of the two builds.
+library_tests_with_sanitizers() {
+    local sanitizer sanitizers=("address,undefined" thread)
+    if runs_samples; then sanitizers=("$(printf '%s\n' "${sanitizers[@]}" | shuffled | sed -n 1p)"); fi
+    for sanitizer in "${sanitizers[@]}"; do
+        echo "with the sanitizers $sanitizer"
+        library_tests "SAN=$sanitizer" || { echo "FAIL To repeat it, run: ./test system $suite" && return 1; }
+    done
 }
 
 simulate() { tests/system/Strongroom.Simulation/run "$@"; }
