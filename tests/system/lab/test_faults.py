@@ -6,7 +6,7 @@ from contextlib import suppress
 
 import pytest
 
-from checks.advice import Operator, commands_in, read_statuses
+from checks.advice import ONLY_LOOKING, Operator, commands_in, read_statuses
 from checks.agreement import disagreements, read_claims
 from checks.faults import FAULTS, Fault
 from checks.findings import Findings
@@ -59,7 +59,8 @@ def test_fault(scene: Scene, findings: Findings, fault: Fault) -> None:
     with findings.rule("status names the cause"):
         assert within(fault.noticed_within, lambda: is_named(scene, fault))
     with findings.rule("the printed step names the harmed machine"):
-        places = {place for place, _ in commands_in(lab["a"].attempt("strongroom status").text, harmed.name)}
+        printed = commands_in(lab["a"].attempt("strongroom status").text, harmed.name)
+        places = {place for place, command in printed if not ONLY_LOOKING.match(command)}
         assert fault.stops_clients or places <= {harmed.name}, places
 
     # The other machines may react wrongly as late as the harmed one reacts rightly.
