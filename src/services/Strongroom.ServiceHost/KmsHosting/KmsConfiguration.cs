@@ -35,6 +35,9 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
 
             // An election in etcd takes less than 2 s. If no HSM reaches the store by then, this machine is cut off, so the call fails.
             CatchUpWithin = made.IsShared ? TimeSpan.FromSeconds(2) : null,
+
+            // An HSM without its store also refuses new connections. The caller can try another machine, so it must not wait for the usual time.
+            ReachWithin = made.IsShared ? TimeSpan.FromSeconds(8) : hsms.ReachWithin,
         };
         return new KmsSetup(files.Folder, client)
         {

@@ -1,5 +1,4 @@
-using System.IO.Pipes;
-using System.Runtime.InteropServices;
+using System.Reflection;
 using Strongroom.Deployment.Processes;
 using Strongroom.HsmHost.CommandLine;
 using Strongroom.HsmHost.Control;
@@ -10,7 +9,7 @@ using Strongroom.ServiceHost;
 namespace Strongroom.Simulation.Machines;
 
 /// <summary>Takes the supervisor's place, and runs the HSMs and the servers in this process.</summary>
-internal sealed partial class OneProcess(Layout layout) : IMachine
+internal sealed class OneProcess(Layout layout) : IMachine
 {
     // Standard input belongs to one command at a time.
     private static readonly SemaphoreSlim Input = new(1);
@@ -57,13 +56,9 @@ internal sealed partial class OneProcess(Layout layout) : IMachine
         await Input.WaitAsync();
         try
         {
-            using (var pipe = new AnonymousPipeServerStream())
-            {
-                pipe.Write(Encoding.UTF8.GetBytes(input));
-                _ = dup2(pipe.ClientSafePipeHandle, 0);
-                pipe.DisposeLocalCopyOfClientHandle();
-            }
-
+            // The program opens its standard input only once, so a new pipe would not reach it.
+            using var pipe = new MemoryStream(Encoding.UTF8.GetBytes(input));
+            typeof(SecretPipe).GetField("_input", BindingFlags.NonPublic | BindingFlags.Instance)!.SetValue(SecretPipe.Shared, pipe);
             var parsed = Arguments.Parse(arguments);
             var command = parsed.Verb switch
             {
@@ -133,7 +128,4 @@ internal sealed partial class OneProcess(Layout layout) : IMachine
         await Task.Delay(TimeSpan.FromSeconds(5), stop);
         throw new StateException(cause);
     }
-
-    [LibraryImport("libc")]
-    private static partial int dup2(SafeHandle from, int to);
 }
