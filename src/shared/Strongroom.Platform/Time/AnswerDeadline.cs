@@ -63,7 +63,7 @@ public sealed class AnswerDeadline : IDisposable
     /// the network, such as a refused connection.
     /// </summary>
     /// <typeparam name="T">The answer.</typeparam>
-    /// <typeparam name="TSilence">What the query throws when it gives up.</typeparam>
+    /// <typeparam name="TSilence">The exception with which the query gives up.</typeparam>
     public async Task<T> AskAsync<T, TSilence>(Func<CancellationToken, Task<T>> query)
         where TSilence : Exception
     {
