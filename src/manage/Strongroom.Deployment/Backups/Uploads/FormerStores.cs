@@ -13,7 +13,8 @@ namespace Strongroom.Deployment.Backups.Uploads;
 internal sealed class FormerStores(Layout layout, string region)
 {
     private const string Uncopied = "former-",
-        Copied = "copied-";
+        Copied = "copied-",
+        Download = ".copying";
 
     // A store that is switched off would hold up each round.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromHours(1);
@@ -41,6 +42,8 @@ internal sealed class FormerStores(Layout layout, string region)
     /// <exception cref="DeploymentException">Some backups were not copied.</exception>
     public async Task CopyToAsync(RegionRecord present, CancellationToken cancel)
     {
+        // A killed copy leaves its download, which would keep deleted keys for ever.
+        Array.ForEach(Directory.GetFiles(_folder, "*" + Download), File.Delete);
         string? failure = null;
         foreach (var file in Pending)
         {
@@ -165,7 +168,7 @@ internal sealed class FormerStores(Layout layout, string region)
     // A damaged original is left out, so that it does not hold up the others. The servers then report its backup as missing.
     private async Task CopyAsync(IRegionStore from, IRegionStore to, BackupEntry backup, CancellationToken cancel)
     {
-        var copy = Path.Combine(_folder, $"{backup.Backup}.copying");
+        var copy = Path.Combine(_folder, backup.Backup + Download);
         try
         {
             if (await from.DownloadAsync(backup.Backup + RegionUpload.Ending, null, copy, cancel) is var hash && hash == (backup.Sha256 ?? hash))
