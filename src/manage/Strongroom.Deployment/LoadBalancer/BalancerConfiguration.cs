@@ -3,14 +3,33 @@ using System.Text;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.LoadBalancer;
 
 /// <summary>Writes the configuration of other programs for the present machines.</summary>
-public sealed class BalancerConfiguration(Layout layout)
+public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
 {
-    private readonly Machine[] _machines = Array.FindAll(MachineList.Require(layout).Read(), machine => machine.Stage == MachineStage.Member);
+    private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(30);
+
+    /// <summary>After a restore or a new KMS, the servers need a moment to record this machine. A configuration without it would serve nobody.</summary>
+    public static async Task<BalancerConfiguration> ReadAsync(Layout layout, CancellationToken cancel)
+    {
+        var list = MachineList.Require(layout);
+        var hasKms = new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster;
+        for (var poll = new PollTimer(ListedWithin); !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            var members = Array.FindAll(list.Read(), machine => machine.Stage == MachineStage.Member);
+            if (members.Any(machine => machine.Name == list.Member.Name && (machine.KmsServer is not null || !hasKms)))
+            {
+                return new(layout, members);
+            }
+        }
+
+        throw new RefusalException($"The cluster's list of machines does not have {list.Member.Name} and its servers yet.", OwnCommand.In(layout, "status"));
+    }
 
     /// <summary>
     /// HAProxy passes TLS on. It notices a lost machine within two seconds, and then ends its connections, so clients retry elsewhere. The checks wait longer
@@ -50,7 +69,7 @@ public sealed class BalancerConfiguration(Layout layout)
             text.AppendJoin('\n', ["", $"listen {name}", $"    bind {bind}:{port}", $"    option httpchk GET {WatchedServer.HealthPath}/{name}", ""]);
             text.AppendJoin(
                 "",
-                _machines.Where(machine => machine.KmsServer is not null).Select(machine => $"    server {machine.Name} {machine.Address}:{port}\n")
+                machines.Where(machine => machine.KmsServer is not null).Select(machine => $"    server {machine.Name} {machine.Address}:{port}\n")
             );
         }
 
@@ -64,7 +83,7 @@ public sealed class BalancerConfiguration(Layout layout)
         string Job(string name, int port) =>
             $"  - job_name: {name}\n    static_configs:\n"
             + string.Concat(
-                _machines.Select(machine =>
+                machines.Select(machine =>
                     $"      - {{ targets: [\"{new IPEndPoint(IPAddress.Parse(machine.Address), port)}\"], labels: {{ machine: \"{machine.Name}\" }} }}\n"
                 )
             );

@@ -16,7 +16,7 @@ internal static class ConfigCommand
                     "haproxy",
                     "Print haproxy.cfg for the KMS, and for Vault's API and KMIP if they are served.",
                     "strongroom config haproxy >haproxy.cfg",
-                    (parsed, _) => Print(new BalancerConfiguration(parsed.Layout()).OfHaproxy(ReadBind(parsed))),
+                    async (parsed, cancel) => Print((await BalancerConfiguration.ReadAsync(parsed.Layout(), cancel)).OfHaproxy(ReadBind(parsed))),
                     CommandLineOptions.Directory,
                     Bind
                 ),
@@ -24,7 +24,7 @@ internal static class ConfigCommand
                     "prometheus",
                     "Print the targets for prometheus.yml.",
                     "strongroom config prometheus",
-                    (parsed, _) => Print(new BalancerConfiguration(parsed.Layout()).OfPrometheus()),
+                    async (parsed, cancel) => Print((await BalancerConfiguration.ReadAsync(parsed.Layout(), cancel)).OfPrometheus()),
                     CommandLineOptions.Directory
                 ),
             },
@@ -36,9 +36,9 @@ internal static class ConfigCommand
         : IPAddress.TryParse(text, out var address) ? address
         : throw new RefusalException($"'{text}' is not an IP address.");
 
-    private static Task<int> Print(string text)
+    private static int Print(string text)
     {
         Console.Out.Write(text);
-        return Task.FromResult(0);
+        return 0;
     }
 }
