@@ -16,6 +16,7 @@ import select
 import signal
 import subprocess
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Iterator
 
@@ -131,7 +132,10 @@ def test_no_call_fails_while_the_hsms_restart_or_hang_in_turn(programs: Programs
             try:
                 programs.expect("sign", "ok")
             finally:
-                os.kill(hsm["pid"], signal.SIGCONT)
+                # The supervisor ends an HSM that was stopped in the middle of a write, and starts it again.
+                with suppress(ProcessLookupError):
+                    os.kill(hsm["pid"], signal.SIGCONT)
+            programs.deployment.run("strongroom", "up")
     finally:
         programs.expect("calm", "ok")
 
