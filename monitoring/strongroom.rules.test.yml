@@ -215,3 +215,34 @@ tests:
             exp_annotations:
               summary: a refuses clients, because it has too many connections
               description: None of them is idle (docs/operate/monitoring.md).
+
+  - name: a busy HSM raises no alert about its heads, but one whose head stands still does
+    interval: 1m
+    input_series:
+      - { series: 'strongroom_audit_events_total{instance="busy"}', values: 100+3000x20 }
+      - { series: 'strongroom_audit_unkept_events{instance="busy"}', values: 50x20 }
+      - { series: 'strongroom_audit_events_total{instance="stuck"}', values: 100x20 }
+      - { series: 'strongroom_audit_unkept_events{instance="stuck"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS)
+        eval_time: 20m
+        exp_samples: [{ labels: '{alertname="AuditHeadNotKept", instance="stuck"}', value: 1 }]
+
+  - name: each finding that needs a person raises one alert
+    interval: 1m
+    input_series:
+      - { series: 'strongroom_findings{instance="a", machine="a", of="c", code="clock-wrong", severity="fault", alert="StrongroomFault"}', values: 1x20 }
+      - { series: 'strongroom_findings{instance="c", machine="c", of="c", code="clock-wrong", severity="fault", alert="StrongroomFault"}', values: 1x20 }
+      - { series: 'strongroom_findings{instance="a", of="a", code="receiver-failing", severity="warning", alert="StrongroomWarning"}', values: 1x20 }
+      - { series: 'strongroom_findings{instance="a", of="a", code="root-in-file", severity="note"}', values: 1x20 }
+      - { series: 'strongroom_findings{instance="a", of="b", code="disk-full", severity="fault", alert="HsmDiskFull"}', values: 1x20 }
+      - { series: 'strongroom_findings{instance="a", of="a", code="hsm-sealed", severity="fault", alert="HsmSealed"}', values: 1x20 }
+      - { series: 'strongroom_sealed{instance="a"}', values: 1x20 }
+    promql_expr_test:
+      - expr: count by (alertname, code) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="StrongroomFault", code="clock-wrong"}', value: 1 }
+          - { labels: '{alertname="StrongroomFault", code="disk-full"}', value: 1 }
+          - { labels: '{alertname="StrongroomWarning", code="receiver-failing"}', value: 1 }
+          - { labels: '{alertname="HsmSealed"}', value: 1 }

@@ -19,6 +19,7 @@ groups:
       - record: HsmSslCtxsOccupied
         expr: strongroom_connections * on (job, instance) group_left (cluster, hsm) strongroom_info
 
+  # The rules of this group and the next ones read single metrics, so most of them also work while a machine's servers are down.
   - name: strongroom-health
     rules:
       - alert: HsmNotReached
@@ -187,7 +188,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: keys were used without a record"
       - alert: AuditHeadNotKept
-        expr: min_over_time(strongroom_audit_unkept_events[5m]) > 0
+        # A busy HSM always has events after the last head. So the rule asks whether that head covers the events of five minutes ago.
+        expr: strongroom_audit_events_total - strongroom_audit_unkept_events < strongroom_audit_events_total offset 5m
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -244,3 +246,28 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: AWS KMS gives up one in a hundred requests to the external key store proxy"
           description: It waits 250 ms for each answer.
+
+  # Each fault and warning of `strongroom status` raises an alert. Its label `alert` names the rule above that usually does. If that rule is neither pending
+  # nor firing, one of these two fires. Several machines can report one finding, so the label `of` names the machine that has it.
+  - name: strongroom-findings
+    rules:
+      - alert: StrongroomFault
+        expr: >
+          max without (instance, machine, alert) (
+            strongroom_findings{severity="fault"}
+            unless on (alert) label_replace(ALERTS{alertname!~"Strongroom(Fault|Warning)"}, "alert", "$1", "alertname", "(.*)")
+          )
+        for: 5m
+        labels: { severity: critical }
+        annotations: &finding
+          summary: "{{ $labels.code }}{{ with $labels.of }} on {{ . }}{{ end }}"
+          description: "`strongroom status` prints the cause and the next step (docs/reference/findings.md)."
+      - alert: StrongroomWarning
+        expr: >
+          max without (instance, machine, alert) (
+            strongroom_findings{severity="warning"}
+            unless on (alert) label_replace(ALERTS{alertname!~"Strongroom(Fault|Warning)"}, "alert", "$1", "alertname", "(.*)")
+          )
+        for: 15m
+        labels: { severity: warning }
+        annotations: *finding

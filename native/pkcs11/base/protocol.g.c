@@ -4353,6 +4353,34 @@ bool sr_read_get_fips_module(sr_reader *r, sr_arena *a, sr_get_fips_module_reply
     return true;
 }
 
+bool sr_write_probe(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_probe_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_PROBE);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_probe(sr_reader *r, sr_arena *a, sr_probe_reply *out)
+{
+    (void)a;
+    if (!sr_get_text(r, &out->failure, 256u)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->time)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->share_set, 64u)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_get_quote(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_quote_request *r)
 {
     size_t mark = sr_frame_begin(w);

@@ -228,6 +228,7 @@
 #define SR_FUNCTION_GET_CLUSTER_HEALTH 181u
 #define SR_FUNCTION_GET_STORE_MEMBERS 184u
 #define SR_FUNCTION_GET_FIPS_MODULE 185u
+#define SR_FUNCTION_PROBE 197u
 #define SR_FUNCTION_GET_QUOTE 186u
 #define SR_FUNCTION_GET_TPM_CERTIFICATE 187u
 #define SR_FUNCTION_OPEN_TPM_CHALLENGE 188u
@@ -372,6 +373,7 @@
 #define SR_RETRY_OF_get_cluster_health SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_store_members SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_fips_module SR_RETRY_ALWAYS
+#define SR_RETRY_OF_probe SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_quote SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_tpm_certificate SR_RETRY_ALWAYS
 #define SR_RETRY_OF_open_tpm_challenge SR_RETRY_ALWAYS
@@ -2417,6 +2419,20 @@ typedef struct sr_get_fips_module_reply {
 } sr_get_fips_module_reply;
 bool sr_write_get_fips_module(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_fips_module_request *r);
 bool sr_read_get_fips_module(sr_reader *r, sr_arena *a, sr_get_fips_module_reply *out);
+
+/* Generates a key, encrypts and decrypts with it, and destroys it. Needs no login, and the audit log does not record it. */
+typedef struct sr_probe_request {
+    char unused; /* no fields */
+} sr_probe_request;
+
+/* Answers Probe. */
+typedef struct sr_probe_reply {
+    sr_bytes failure; /* why this HSM uses no key now; empty if the key has worked */
+    uint64_t time; /* the HSM's clock, in seconds since 1970 */
+    sr_bytes share_set; /* id of the set of shares that opens this HSM; empty if it has none */
+} sr_probe_reply;
+bool sr_write_probe(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_probe_request *r);
+bool sr_read_probe(sr_reader *r, sr_arena *a, sr_probe_reply *out);
 
 /* Returns a quote of the TPM that seals this HSM: the TPM signs the nonce and its PCRs with the HSM's key in the TPM. Needs no login, so that a client can check the machine before it sends a password. */
 typedef struct sr_get_quote_request {

@@ -72,6 +72,7 @@ public sealed partial class Module : IAsyncDisposable
         Mtls = new MtlsRequests(parts.State, parts.Journal, parts.Logins, parts.Gate, parts.Mtls);
         Renewals = new RenewalRequests(parts.Options.Cluster, parts.AdminCredentials, parts.Mtls, parts.Journal);
         Audit = new AuditRequests(parts.Mode, parts.State, parts.Log, parts.Journal, parts.Logins);
+        Probe = new KeyProbe(Audit, parts.Options.Clock);
         Membership = new MembershipRequests(parts.Options, parts.State, parts.Committer, parts.AdminCredentials, parts.Journal);
         Zeroization = new ZeroizationRequests(parts.Options, parts.Committer, parts.Journal, parts.Gate, Membership);
         KeyPartners = new KeyPartnerRequests(
@@ -186,6 +187,8 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Writes and reads the audit log.</summary>
     public AuditRequests Audit { get; }
+
+    public KeyProbe Probe { get; }
 
     /// <summary>Admits and removes HSMs of the cluster, and distributes certificate and keys to them.</summary>
     public MembershipRequests Membership { get; }
@@ -334,6 +337,8 @@ public sealed partial class Module : IAsyncDisposable
             .. Mode == ClusterMode.Fips ? _parts.Fips.ReadCounters() : [],
             new Counter("strongroom_users", (ulong)_parts.State.Users.Count, IsGauge: true),
             new Counter("strongroom_users_max", Accounts.MaxUsers, IsGauge: true),
+            new Counter("strongroom_approvers", (ulong)_parts.State.Users.All.Count(user => user is { Role: Role.Admin, Approves: true }), IsGauge: true),
+            new Counter("strongroom_approvals_needed", (ulong)_parts.State.Quorum.Highest, IsGauge: true),
             new Counter("strongroom_kms_servers", (ulong)_parts.State.Kms.Servers.Count, IsGauge: true),
             .. _parts.State.Kms.Servers.Keys.Select(server => new Counter(
                 $"strongroom_kms_server_lag_seconds{{server=\"{server}\"}}",

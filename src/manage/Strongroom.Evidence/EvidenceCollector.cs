@@ -1,6 +1,7 @@
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Trail;
@@ -19,6 +20,8 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
     public string? Until { get; init; }
 
     public required KeyRuleFile Rules { get; init; }
+
+    public required HealthReader Health { get; init; }
 
     /// <summary>The KMS whose keys are also checked.</summary>
     public KmsAccess? Kms { get; init; }
@@ -41,6 +44,7 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
             .. StoredLog.OfBackupTests(layout, cluster),
         ];
         using var folder = new EvidenceFolder(path);
+        var findings = (await Health.ReadAsync(cancel)).Diagnose();
         await using var admin = await logIn();
 
         // The logs are copied last, so that they contain the creation of every key and user that was seen.
@@ -62,7 +66,7 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
             gaps.Add("No audit log proves the login of this command, so the folder is not signed.");
         }
 
-        var report = ReportBuilder.Build(layout, state, new LogHistory(logs, Period.Parse(Since, Until, state.Time)), calls, Rules, gaps);
+        var report = ReportBuilder.Build(layout, state, new LogHistory(logs, Period.Parse(Since, Until, state.Time)), calls, Rules, findings, gaps);
         Write(folder, report, admin, seal);
         return (report, folder.Path);
     }

@@ -81,9 +81,6 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         }
     }
 
-    /// <summary>Says how this machine's clock is wrong; null if it is right.</summary>
-    public Func<string?> FindClockFault { get; set; } = () => null;
-
     internal RecordSync? Sync => _sync;
 
     /// <inheritdoc cref="RecordSync.Trouble"/>
@@ -122,21 +119,14 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                 )
             : (false, _trouble);
 
-    /// <summary>Like Status, but also checks whether calls would succeed now, for every key.</summary>
-    public async Task<(bool IsServing, string Text)> LookAsync(CancellationToken cancel) =>
-        !Status.IsServing ? Status
-        : await FindTroubleAsync(cancel) is { } trouble ? (false, trouble.Text)
-        : Running is { Work.Trouble: { } unusable } ? (false, unusable)
-        : _loops.Trouble is { } failure ? (false, failure)
-        : Status;
+    /// <summary>Says which keys the HSMs can't use. Not for load balancers, because the other keys still work.</summary>
+    public string? TroubleOfKeys => Running?.Work.Trouble;
+
+    /// <inheritdoc cref="WatchedLoops.Trouble"/>
+    public string? TroubleOfLoops => _loops.Trouble;
 
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
     {
-        if (FindClockFault() is { } fault)
-        {
-            return new Trouble("this machine's clock is wrong", fault);
-        }
-
         try
         {
             return Running is { Health: var health }

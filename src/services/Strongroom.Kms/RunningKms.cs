@@ -63,7 +63,7 @@ internal sealed class RunningKms : IAsyncDisposable
         var restores = new RestoreOperations(records, fleet, encryption, time);
         Work = new KmsWork(records, state, changes, rotating, _connections, uses, ends, renewal, check, events, passed, time, log);
         Reset = setup.IsDevelopment ? new KeyReset(records, uses) : null;
-        Health = new KmsHealth(records, state, fleet, _connections, trail.Folder);
+        Health = new KmsHealth(records, state, fleet, _connections, trail);
         Databases = new DatabaseHealth(state, access, missing);
         Api = new KmsApi(
             KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, objects, scopes, restores, passed, time, setup),

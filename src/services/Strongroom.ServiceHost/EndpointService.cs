@@ -44,6 +44,9 @@ internal sealed class EndpointService(
     /// <summary>Null: only the KMS logs its calls.</summary>
     public Aws.Logging.CallLog? Calls { get; init; }
 
+    /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>
+    public Func<Trouble?> FindOutage { get; init; } = () => null;
+
     /// <summary>The APIs that are served now, without STS.</summary>
     public IEnumerable<IAwsApi> Apis => _clusters is { } clusters ? [clusters, .. apis] : apis;
 
@@ -96,7 +99,7 @@ internal sealed class EndpointService(
         var owner = identities.Read().Record.Accounts[0];
         var certificate = endpoint.PlainHttp ? null : new ServedCertificate(_files.Certificate, _files.Key, _log);
         await control.AskAsync(ControlRequests.OpenClusterApi, stop);
-        var clusters = new ForwardedClusterApi(control);
+        var clusters = new ForwardedClusterApi(control, FindOutage);
         using var handler = Development?.Serve(unknown => new ApiHandler(identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, unknown, Calls));
         await using var server = handler is not null
             ? null

@@ -9,7 +9,7 @@ using Strongroom.Deployment.ControlPlane;
 namespace Strongroom.ServiceHost;
 
 /// <summary>The CloudHSM API at the endpoint. The endpoint authorises and logs each call, and the control plane carries it out.</summary>
-internal sealed class ForwardedClusterApi(ControlPlaneClient control) : IAwsApi
+internal sealed class ForwardedClusterApi(ControlPlaneClient control, Func<Trouble?> findOutage) : IAwsApi
 {
     public ServiceModel Model => ServiceModel.CloudHsm;
 
@@ -28,5 +28,5 @@ internal sealed class ForwardedClusterApi(ControlPlaneClient control) : IAwsApi
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
         control.AskAsync(ControlRequests.CallClusterApi, ForwardedCall.Of(call), cancel);
 
-    public Task<Trouble?> FindTroubleAsync(CancellationToken cancel) => control.AskAsync(ControlRequests.CheckClusterApi, cancel);
+    public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel) => findOutage() ?? await control.AskAsync(ControlRequests.CheckClusterApi, cancel);
 }

@@ -8,6 +8,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers;
@@ -53,8 +54,12 @@ internal sealed class NetworkServers : IDisposable
         _loops = new WatchedLoops(_log, TimeProvider.System);
         _logged = kms.Calls = new CallLog(new TrailFolders(layout).Prepare, time);
         _trail = new TrailService(layout, _logged, control, loggers.CreateLogger("trail"), time);
-        _endpoint = new EndpointService(layout, control, [kms], loggers, time, calls) { Development = development, Calls = _logged };
-        kms.FindClockFault = () => control.Ask(ControlRequests.DescribeState).ClockFault;
+        _endpoint = new EndpointService(layout, control, [kms], loggers, time, calls)
+        {
+            Development = development,
+            Calls = _logged,
+            FindOutage = () => FindOutage(Calls.Aws),
+        };
         var xks = new XksServer(
             XksSetup.FileOf(layout),
             files.Records,
@@ -65,18 +70,20 @@ internal sealed class NetworkServers : IDisposable
         )
         {
             Calls = _logged,
+            FindOutage = () => FindOutage(Calls.Xks),
             FindFile = new LentFiles(layout).Find,
         };
         var vault = new VaultServer(files.Records, () => files.Read() is { PlainHttp: false } own ? own.Listens.Address : null, kms, loggers, time, calls)
         {
             Versions = kms.Versions,
+            FindOutage = () => FindOutage(Calls.Vault),
             Calls = _logged,
         };
         var kmip = new KmipServer(files.Records, () => files.AddressOf(ServiceSettings.Kmip), kms, calls, loggers.CreateLogger("kmip"), time)
         {
             Calls = _logged,
         };
-        _health = new ServersHealth(kms, xks, vault, kmip, calls, DescribeLoops, time);
+        _health = new ServersHealth(_endpoint, kms, xks, vault, kmip, calls, DescribeLoops, time);
         var metrics = new MetricsServer(() => AddressOf(xks), calls, _health, control, loggers, time);
         _servers =
         [
@@ -111,7 +118,7 @@ internal sealed class NetworkServers : IDisposable
                 ("taking repairs of the KMS", ending =>
                     ServeAsync(
                         maintenance,
-                        (connection, cancel) => MaintenanceSocket.AnswerAsync(_kms, new KmsFiles(_layout).Folder, TrailFailures, connection, cancel),
+                        (connection, cancel) => MaintenanceSocket.AnswerAsync(_kms, new KmsFiles(_layout).Folder, connection, cancel),
                         ending
                     )
                 ),
@@ -155,15 +162,15 @@ internal sealed class NetworkServers : IDisposable
         try
         {
             var state = _control.Ask(ControlRequests.DescribeState);
-            return state with { Trouble = _loops.Trouble ?? state.Trouble };
+            return state with { Trouble = _loops.Trouble ?? state.Trouble, Findings = [.. state.Findings, .. _trail.Findings] };
         }
         catch (DeploymentException) when (_loops.Trouble is { } own)
         {
-            return new(null, own, []);
+            return new([], [], own);
         }
     }
 
-    private string[] TrailFailures() => [.. _trail.Failures.Concat(_control.Ask(ControlRequests.DescribeState).TrailFailures).Order(StringComparer.Ordinal)];
+    private Trouble? FindOutage(Calls calls) => DeploymentHealth.FindOutage(_control.Ask(ControlRequests.DescribeState).Outages, calls);
 
     // The change may affect the access key that DIR/env exports.
     private Dictionary<string, string> Run(IdentityOperation operation)

@@ -22,11 +22,15 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
 
     public required Func<(string Machine, string Server)> Writer { get; init; }
 
+    /// <summary>Called when somebody has deleted or shortened the newest part.</summary>
+    public Action NoteCut { get; init; } = () => { };
+
     /// <param name="isLast">Whether the server stops, so that nothing may wait.</param>
     public async Task RunAsync(bool isLast, CancellationToken cancel)
     {
         if (log.IsDeleted)
         {
+            NoteCut();
             log.BeginPart();
         }
 
@@ -105,6 +109,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         using var content = part.Open(bytes);
         if (part.Form == PartForm.Plain && content.Length < bytes && log.IsWriting(part))
         {
+            NoteCut();
             log.BeginPart(); // The part was cut, which its marks show.
         }
 

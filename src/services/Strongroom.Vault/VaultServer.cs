@@ -31,6 +31,9 @@ public sealed class VaultServer(
     /// <summary>Null: requests are not logged. The KMS logs the calls that they cause in any case.</summary>
     public Aws.Logging.CallLog? Calls { get; init; }
 
+    /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>
+    public Func<Trouble?> FindOutage { get; init; } = () => null;
+
     /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
@@ -72,7 +75,7 @@ public sealed class VaultServer(
     {
         var (identities, endpoint) = (new IdentityStore(records), records.Folder);
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), _log);
-        var health = WatchedServer.Check(FindTroubleAsync, time);
+        var health = WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
         Users = new UserCalls(identities, kms, time);
         var api = new VaultApi(records, settings.Region, Users, Versions, health, _log);
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync) { Log = Calls };

@@ -43,6 +43,9 @@ public sealed class XksServer(
     /// <summary>Returns the path at which a file of the settings can be read.</summary>
     public Func<string, string> FindFile { get; init; } = path => path;
 
+    /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>
+    public Func<Trouble?> FindOutage { get; init; } = () => null;
+
     /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
@@ -113,7 +116,15 @@ public sealed class XksServer(
         }
 
         var api = new XksApi(records, record.Cluster, keys, _log, time);
-        var watched = new WatchedServer("xks", _calls, WatchedServer.Check(FindTroubleAsync, time), api.AnswerAsync) { Log = Calls };
+        var watched = new WatchedServer(
+            "xks",
+            _calls,
+            WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time),
+            api.AnswerAsync
+        )
+        {
+            Log = Calls,
+        };
         var listens = IPEndPoint.Parse(record.Listens);
         var tls = new TlsServer(
             () => certificate.Current,

@@ -262,6 +262,7 @@ public enum Function : ulong
     GetClusterHealth = 181,
     GetStoreMembers = 184,
     GetFipsModule = 185,
+    Probe = 197,
     GetQuote = 186,
     GetTpmCertificate = 187,
     OpenTpmChallenge = 188,
@@ -7102,6 +7103,51 @@ public readonly record struct GetFipsModuleReply(string Name, string Version, ul
         Fields.Write(writer, Name);
         Fields.Write(writer, Version);
         Fields.Write(writer, Certificate);
+    }
+}
+
+/// <summary>Generates a key, encrypts and decrypts with it, and destroys it. Needs no login, and the audit log does not record it.</summary>
+public readonly record struct ProbeRequest() : IWireRequest<ProbeRequest, ProbeReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ProbeRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ProbeRequest, ProbeReply>.Function => Function.Probe;
+
+    public static ProbeRequest Read(CborReader reader)
+    {
+        return new ProbeRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers Probe.</summary>
+/// <param name="Failure">why this HSM uses no key now; empty if the key has worked</param>
+/// <param name="Time">the HSM's clock, in seconds since 1970</param>
+/// <param name="ShareSet">id of the set of shares that opens this HSM; empty if it has none</param>
+public readonly record struct ProbeReply(string Failure, ulong Time, string ShareSet) : IWireFields<ProbeReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<ProbeReply>.Count => FieldCount;
+
+    public static ProbeReply Read(CborReader reader)
+    {
+        var @failure = Fields.Text(reader, 256, "ProbeReply.Failure");
+        var @time = Fields.UInt(reader);
+        var @shareSet = Fields.Text(reader, 64, "ProbeReply.ShareSet");
+        return new ProbeReply(@failure, @time, @shareSet);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Failure);
+        Fields.Write(writer, Time);
+        Fields.Write(writer, ShareSet);
     }
 }
 

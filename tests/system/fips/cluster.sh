@@ -116,7 +116,7 @@ evidence_names_each_run() {
 
 # An update replaces the file, so the running HSM keeps the old one.
 changed_module_is_noticed() {
-    mv fips.so good.so && { cat good.so && echo; } >fips.so && refused 'would fail at its next start.*does not load' strongroom doctor &&
+    mv fips.so good.so && { cat good.so && echo; } >fips.so && refused 'would fail at its next start.*does not load' strongroom status &&
         refused 'is not restarted' restart && refused 'Nothing was changed' strongroom fips use "${fips[@]}" && sign_rsa sha256
     local status=$?
     mv good.so fips.so

@@ -1,7 +1,8 @@
-"""During each lasting fault and after it, "ok" agrees with the probe. The step that the product prints ends the fault."""
+"""During each lasting fault and after it, all outputs agree with each other and with the probe. The step that the product prints ends the fault."""
 
 import re
 import time
+from collections.abc import Iterator
 from contextlib import suppress
 
 import pytest
@@ -10,6 +11,8 @@ from checks.advice import ONLY_LOOKING, Operator, commands_in, read_statuses
 from checks.agreement import disagreements, read_claims
 from checks.faults import FAULTS, Fault
 from checks.findings import Findings
+from checks.outputs import Prometheus, differences, read_findings
+from machines.lab import at_once
 from machines.waiting import within
 from probe.outcomes import Unavailable
 from probe.probe import assert_kept, faults_of, probe
@@ -45,6 +48,31 @@ def compare(scene: Scene, fault: Fault, findings: Findings) -> None:
         findings.add(rule, cause)
 
 
+def compare_lists(scene: Scene, prometheus: Prometheus, fault: Fault, findings: Findings, is_over: bool) -> None:
+    machines = [scene.lab[name] for name in scene.lab.members if scene.lab[name].is_on and (is_over or name != "b")]
+    broken: list[tuple[str, str]] = []
+
+    def check() -> Iterator[tuple[str, str]]:
+        lists = at_once(read_findings, machines)
+        for machine, found in zip(machines, lists):
+            codes = [one["code"] for one in found if one["fault"] or fault.is_warning]
+
+            # Only the harmed machine must know the cause. It is the last one, unless it is off.
+            if not is_over and (len(set(codes)) > 1 or (machine is machines[-1] and codes != fault.codes.split())):
+                yield "one fault gives one finding", f"on {machine.name}: {codes}"
+        for some in at_once(lambda job: list(differences(*job)), zip(machines, lists)):
+            yield from some
+        yield from prometheus.disagreements([one for found in lists for one in found])
+
+    def agrees() -> bool:
+        broken[:] = check()
+        return not broken
+
+    within(fault.noticed_within + AGREES_WITHIN, agrees)
+    for rule, cause in broken:
+        findings.add(rule, cause)
+
+
 def write(scene: Scene) -> None:
     """Each write may be refused. The probe later asks for a key that was acknowledged."""
     with suppress(Unavailable):
@@ -54,6 +82,7 @@ def write(scene: Scene) -> None:
 @pytest.mark.parametrize("fault", FAULTS, ids=lambda fault: str(fault.name))
 def test_fault(scene: Scene, findings: Findings, fault: Fault) -> None:
     lab, harmed = scene.lab, scene.lab["c"]
+    prometheus = Prometheus(lab)
     fault.begin(scene, harmed)
     began = time.monotonic()
     with findings.rule("status names the cause"):
@@ -66,6 +95,7 @@ def test_fault(scene: Scene, findings: Findings, fault: Fault) -> None:
     # The other machines may react wrongly as late as the harmed one reacts rightly.
     time.sleep(max(0, began + SLOWEST_LOOP - time.monotonic()))
     compare(scene, fault, findings)
+    compare_lists(scene, prometheus, fault, findings, is_over=False)
     write(scene)
 
     operator = Operator(scene, fault, harmed)
@@ -83,4 +113,7 @@ def test_fault(scene: Scene, findings: Findings, fault: Fault) -> None:
         assert within(AGREES_WITHIN, lambda: all(read_claims(lab).values())), [claim for claim, is_ok in read_claims(lab).items() if not is_ok]
         assert_kept(lab, scene.promises, starting=AGREES_WITHIN)
         lab.client.run("strongroom backup list --from /media/offsite")
+    if harmed.name not in lab.members:
+        prometheus.follow_machines()
+    compare_lists(scene, prometheus, fault, findings, is_over=True)
     findings.assert_as_expected()

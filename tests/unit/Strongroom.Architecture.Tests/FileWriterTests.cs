@@ -15,7 +15,7 @@ public sealed partial class FileWriterTests
         "EtcdCertificates HsmDraft HsmMembership HsmSettings KmsFiles OwnCluster PoolHosts RefusedPassword RemoteJoining SealedFile ServerRoot",
         "FipsChoice LentFiles MachineJoin MemberFiles ServersFolders",
         // This machine's logs, counters and processes.
-        "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms KmsHealth MachineChecks PidFile ServiceSandbox TrailKeeping TrailLog",
+        "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms HostFacts PidFile ServiceSandbox TrailKeeping TrailLog",
         "CommandEvents LogFetcher MarkFile TrailAnchoring TrailForwarder TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
         "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles RegionStoreChange SettingFile",

@@ -44,6 +44,7 @@ public sealed partial class FolderOrderTests
         [
             ".",
             "Reporting",
+            "Findings",
             "Development",
             "ProcessLogs",
             "Processes",
@@ -89,7 +90,7 @@ public sealed partial class FolderOrderTests
             "MachineJoining",
             "MachineChanges",
             "Approvals",
-            "Diagnosis",
+            "Health",
             "Init",
             "Apply",
         ],

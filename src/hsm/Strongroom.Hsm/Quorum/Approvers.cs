@@ -28,7 +28,7 @@ internal static class Approvers
     public static bool AreEnoughWithout(UserRecord admin, ClusterView state, ISealedView view)
     {
         view.Version(QuorumRecord.Path);
-        int most = Math.Max(state.Quorum.User, Math.Max(state.Quorum.Quorum, state.Quorum.Cluster));
+        int most = state.Quorum.Highest;
         return !admin.Approves || admin.Role != Role.Admin || most < 2 || AmongAdmins(state.Users, view, admin.Id) >= most;
     }
 

@@ -11,6 +11,9 @@ public sealed record QuorumSettings(int User, int Quorum, int Cluster, TimeSpan 
     /// <summary>The settings of a new cluster: no approvals needed, ten minutes.</summary>
     public static QuorumSettings Initial { get; } = new(1, 1, 1, TimeSpan.FromMinutes(10), TimeSpan.FromMinutes(10));
 
+    /// <summary>The most approvals that any service needs.</summary>
+    public int Highest => Math.Max(User, Math.Max(Quorum, Cluster));
+
     /// <summary>Returns the number of approvals that a service of the admins needs.</summary>
     public int Of(QuorumService service) =>
         service switch

@@ -114,6 +114,7 @@ internal sealed class ControlListener : IAsyncDisposable
                 head.Function
                 is not (
                     Function.DescribeHsm
+                    or Function.GetCertificates
                     or Function.ReadSharedRecords
                     or Function.CountNewKeys
                     or Function.CompareBackups
@@ -142,7 +143,12 @@ internal sealed class ControlListener : IAsyncDisposable
 
         void Refuse(Cause cause)
         {
-            Log.ControlRefused(_logger, head.Function, cause.Text);
+            // Each health check asks for the certificates, also while the HSM is sealed.
+            if (head.Function != Function.GetCertificates)
+            {
+                Log.ControlRefused(_logger, head.Function, cause.Text);
+            }
+
             writer.Refusal(output, head.Id, (ulong)cause.Rv, 0, 0, cause.Text);
         }
     }

@@ -36,6 +36,8 @@ internal static class MetricsHelp
         ["strongroom_fips_provider"] = "In FIPS mode: whether this HSM uses a FIPS provider.",
         ["strongroom_fips_provider_required"] = "In FIPS mode: whether the setting require-fips-provider is on.",
         ["strongroom_users"] = "Users of the cluster.",
+        ["strongroom_approvers"] = "Admins who have registered an approval key.",
+        ["strongroom_approvals_needed"] = "The most approvals that a change by admins needs; 1 without a quorum.",
         ["strongroom_kms_servers"] = "KMS servers that are enrolled in the cluster.",
         ["strongroom_kms_server_lag_seconds"] = "For how long a KMS server has not confirmed a new domain key. The HSMs keep the old keys until it does.",
         ["strongroom_users_max"] = "Maximum number of users in the cluster.",

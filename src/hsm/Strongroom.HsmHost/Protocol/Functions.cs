@@ -75,6 +75,7 @@ internal static class Functions
         Immediate<GetFullDisksRequest, GetFullDisksReply>(Health.GetFullDisks).FromAnyView(),
         Deferred<GetClusterHealthRequest, GetClusterHealthReply>(Health.GetOfClusterAsync).FromAnyView(),
         Deferred<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(Health.GetEarlierGcmUseAsync).FromAnyView(),
+        Immediate<ProbeRequest, ProbeReply>(Health.Probe),
         Immediate<GetFipsModuleRequest, GetFipsModuleReply>(Health.GetFipsModule).FromAnyView(),
         Deferred<GetQuoteRequest, GetQuoteReply>(Quotes.GetAsync).FromAnyView(),
         Deferred<GetTpmCertificateRequest, GetTpmCertificateReply>(Quotes.GetCertificateAsync),

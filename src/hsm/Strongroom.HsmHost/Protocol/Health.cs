@@ -36,6 +36,13 @@ internal static class Health
         );
     }
 
+    public static Outcome<ProbeReply> Probe(Exchange exchange, ProbeRequest request)
+    {
+        _ = exchange.Caller;
+        var probe = exchange.Module.Probe;
+        return new ProbeReply(probe.Run() ?? "", (ulong)Math.Max(0, probe.Now.ToUnixTimeSeconds()), exchange.Peer.Hsm.ShareSet() ?? "");
+    }
+
     public static Outcome<GetFullDisksReply> GetFullDisks(Exchange exchange, GetFullDisksRequest request)
     {
         _ = exchange.Caller;

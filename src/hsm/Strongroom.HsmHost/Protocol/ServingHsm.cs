@@ -36,6 +36,9 @@ internal sealed record ServingHsm(
     /// <summary>The number of the FIPS module's certificate, as the operator states it.</summary>
     public int? FipsCertificate { get; init; }
 
+    /// <summary>Returns the id of the set of shares that opens this HSM, or null.</summary>
+    public Func<string?> ShareSet { get; init; } = () => null;
+
     /// <summary>Returns the HSM's entries in its TPM. Returns null if its present root of trust has no TPM.</summary>
     public Func<TpmSlot?> Tpm { get; init; } = () => null;
 

@@ -20,6 +20,24 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
 
     public bool Has(string id) => Setting.Read(_files.Records.Read(), Prefix + id) is not null;
 
+    /// <summary>Returns the replaced keys that programs have used on this machine since a time, with their users' names.</summary>
+    internal (string Key, string User, DateTimeOffset Used)[] ListUsedSince(DateTimeOffset since)
+    {
+        if (!_files.Exist)
+        {
+            return [];
+        }
+
+        return
+        [
+            .. from use in AccessKeyUses.Read(_files.Folder)
+            where use.Value.Time > since && Has(use.Key)
+            from user in _files.Identities.Read().Record.Users
+            where user.Keys.Any(key => key.Id == use.Key)
+            select (use.Key, user.Name, use.Value.Time),
+        ];
+    }
+
     public Task RunAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(TimeSpan.FromSeconds(5), TimeProvider.System, EndDueAsync, stop);
 
     private async Task EndDueAsync(CancellationToken cancel)

@@ -19,10 +19,9 @@ public static class ClusterKeyStatus
                 progress.Line($"{hsm.Cluster}: {left} records are not yet encrypted under the newest cluster key.");
             }
 
-            var lacking = hsm.Counters.Keys.Where(name => name.StartsWith($"{Prefix}waits_for{{", StringComparison.Ordinal)).Select(name => name.Split('"')[1]);
-            if (Read("old_keys") > 0)
+            if (Read("old_keys") > 0 && AwaitedBy(hsm) is "")
             {
-                ReportOldKeys(hsm.Cluster, string.Join(", ", lacking), Read("destruction_timestamp_seconds"), progress);
+                ReportOldKeys(hsm.Cluster, "", Read("destruction_timestamp_seconds"), progress);
             }
 
             ReportNext(hsm.Cluster, Read("next_timestamp_seconds"), progress);
@@ -30,6 +29,15 @@ public static class ClusterKeyStatus
             ulong Read(string name) => hsm.Counters.GetValueOrDefault(Prefix + name);
         }
     }
+
+    /// <summary>Lists the HSMs for which an HSM keeps old cluster keys.</summary>
+    internal static string AwaitedBy(HsmStatus hsm) =>
+        hsm.Counters.GetValueOrDefault($"{Prefix}old_keys") == 0
+            ? ""
+            : string.Join(
+                ", ",
+                hsm.Counters.Keys.Where(name => name.StartsWith($"{Prefix}waits_for{{", StringComparison.Ordinal)).Select(name => name.Split('"')[1])
+            );
 
     internal static void ReportOldKeys(string cluster, string lacking, ulong keptUntil, IProgress<ProgressReport> progress)
     {

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Metrics;
 using Strongroom.Trail;
@@ -80,6 +81,8 @@ public static class ControlRequests
 
     public static ControlRequest<string, HsmLoad[]> ReadLoad { get; } = new(nameof(ReadLoad));
 
+    public static ControlRequest<string, Counter[]> ReadFindingMetrics { get; } = new(nameof(ReadFindingMetrics));
+
     public static ControlRequest<string, Counter[]> ReadBackupMetrics { get; } = new(nameof(ReadBackupMetrics));
 
     public static ControlRequest<string, Counter[]> ReadCertificateMetrics { get; } = new(nameof(ReadCertificateMetrics));
@@ -92,10 +95,11 @@ public static class ControlRequests
     public static ControlRequest<string, string> ReadEndpointCa { get; } = new(nameof(ReadEndpointCa));
 }
 
-/// <param name="ClockFault">Null unless most machines agree that this one's clock is wrong.</param>
+/// <param name="Outages">The codes of the faults that make calls fail although the servers work.</param>
+/// <param name="Findings">What the control plane's loops have found.</param>
 /// <param name="Trouble">Describes a loop that has failed recently.</param>
 /// <param name="Limits">The limits of the console and of the port for other machines, if they serve.</param>
-public sealed record ControlState(string? ClockFault, string? Trouble, string[] TrailFailures, LimitUse[]? Limits = null);
+public sealed record ControlState(string[] Outages, ReportedFinding[] Findings, string? Trouble, LimitUse[]? Limits = null);
 
 /// <param name="Name">The machine's name in the log of calls.</param>
 /// <param name="HsmAddress">The address of its first HSM.</param>

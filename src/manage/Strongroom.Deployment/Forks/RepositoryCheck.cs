@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Heads;
@@ -31,13 +32,10 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     private DateTime _started;
     private bool _isCompared;
 
-    public static IEnumerable<DoctorFinding> FindWarnings(Layout layout, IEnumerable<HsmId> hsms) =>
+    public static IEnumerable<Finding> FindWarnings(Layout layout, IEnumerable<HsmId> hsms) =>
         from text in hsms.Select(hsm => ReadWarning(FileOf(layout, hsm))).Distinct()
         where text is { Length: > 0 }
-        select new DoctorFinding(text, "If a disk or a snapshot was put back, see docs/operate/old-disks.md.")
-        {
-            Summary = "The store may be older than a backup.",
-        };
+        select new Finding(FindingKind.StoreMayBeOld, "store", text);
 
     /// <summary>Does the work that is due. It is quick while the HSM keeps running.</summary>
     public async Task StepAsync(DeployedCluster cluster, CancellationToken cancel)

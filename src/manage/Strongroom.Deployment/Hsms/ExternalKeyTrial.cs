@@ -7,24 +7,6 @@ namespace Strongroom.Deployment.Hsms;
 /// <summary>Tries the external keys of HSMs. A running HSM does not use its key, so a lost key would otherwise show only at the next start.</summary>
 internal static class ExternalKeyTrial
 {
-    public static async Task<List<DoctorFinding>> RunAsync(Layout layout, IEnumerable<HsmStatus> hsms, CancellationToken cancel)
-    {
-        List<DoctorFinding> findings = [];
-        foreach (var hsm in hsms)
-        {
-            if (await FindFaultAsync(layout, hsm, cancel) is { } fault)
-            {
-                findings.Add(new($"{hsm.Hsm} may need its recovery shares at its next start: {fault}", HowToRepair(layout, hsm), IsFault: true));
-            }
-            else if (RootsOfTrust.ExternalKeyOf(layout.Hsm(hsm.Id)) is { } key)
-            {
-                findings.Add(new($"the key {key} unseals {hsm.Hsm}"));
-            }
-        }
-
-        return findings;
-    }
-
     /// <summary>Returns null if the key works, or if the HSM has none.</summary>
     public static async Task<string?> FindFaultAsync(Layout layout, HsmStatus hsm, CancellationToken cancel)
     {

@@ -13,4 +13,7 @@ public sealed record HsmDescription(string Hsm, CloudHsmState State, string Caus
     /// <summary>The version that an HSM on another machine runs. Null if it does not answer, and for an HSM of this machine.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Version { get; init; }
+
+    /// <summary>Null unless an HSM on another machine has answered the probe.</summary>
+    internal HsmProbe? Probe { get; init; }
 }

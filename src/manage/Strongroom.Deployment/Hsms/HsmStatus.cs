@@ -36,6 +36,9 @@ public sealed record HsmStatus(
     /// <summary>The root of trust that needs no passphrase.</summary>
     public const string KeyInFile = "file";
 
+    /// <summary>Whether it counts as down only because its process has not answered. It may be slow.</summary>
+    public bool IsSilent { get; init; }
+
     /// <summary>Whether it is new, and other HSMs on this machine must admit it to their cluster.</summary>
     public bool JoinsHere { get; init; }
 

@@ -39,13 +39,50 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     public Task<HsmDescription[]> DescribeAsync(HsmPlace[] places, CancellationToken cancel) =>
         Task.WhenAll(places.Select(place => DescribeAsync(place, cancel)));
 
+    /// <summary>Uses a key at one HSM. Returns null if that can't be tried, because the HSM is too old or this machine has no client certificate.</summary>
+    public async Task<HsmProbe?> ProbeAsync(IPEndPoint hsm, CancellationToken cancel)
+    {
+        HsmProbe? probe = null;
+        var trouble = await AskAsync(
+            cluster with
+            {
+                Hsms = [hsm],
+                FollowCluster = false,
+                StopsWhenCertificateIsRefused = true,
+            },
+            TryAsync,
+            AnswerWithin,
+            cancel
+        );
+        return trouble is "" ? probe : new(cluster.ClusterId!, trouble);
+
+        async Task<HsmProbe?> TryAsync(HsmClient client, CancellationToken within)
+        {
+            try
+            {
+                return probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
+            }
+            catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
+            {
+                return null;
+            }
+        }
+    }
+
     private async Task<HsmDescription> DescribeAsync(HsmPlace place, CancellationToken cancel)
     {
         var only = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false };
         string? version = null;
-        var trouble = await AskAsync(only, async (client, within) => version = (await client.GetClusterInfoAsync(within)).Version, AnswerWithin, cancel);
+        HsmProbe? probe = null;
+        var trouble = await AskAsync(
+            only,
+            async (client, within) =>
+                (version, probe) = ((await client.GetClusterInfoAsync(within)).Version, await HsmProbe.RunAsync(client, cluster.ClusterId!, within)),
+            AnswerWithin,
+            cancel
+        );
         return trouble.Length == 0
-            ? new HsmDescription(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone) { Version = version }
+            ? new HsmDescription(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone) { Version = version, Probe = probe }
             : new HsmDescription(
                 place.Hsm,
                 CloudHsmState.Degraded,

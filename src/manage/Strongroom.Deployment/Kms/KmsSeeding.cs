@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Kms.Maintenance;
 
@@ -33,25 +34,32 @@ public static class KmsSeeding
     }
 
     /// <param name="report">The KMS's answer to a check of its policies. Null if it does not run.</param>
-    internal static IEnumerable<DoctorFinding> FindSeededKeys(Layout layout, MaintenanceReport? report)
+    internal static IEnumerable<Finding> FindSeededKeys(Layout layout, MaintenanceReport? report)
     {
-        const string Remedy = "Use seeded keys only for tests. Before production, re-encrypt their data under new keys, and delete them.";
+        var kind = FindingKind.SeededKey;
         foreach (var arn in report?.SeededKeys ?? [])
         {
-            yield return new($"{arn} comes from a seed file, so its material is not secret", Remedy);
+            yield return new(kind, arn, $"{arn} comes from a seed file, so its material is not secret");
         }
 
         foreach (var label in ReadHsmKeys(layout))
         {
             yield return new(
+                kind,
+                label,
                 $"the HSM key {label} comes from a seed file, so its material is not secret",
-                $"{Remedy} Then remove its line from {HsmKeysFile(layout)}."
+                $"{kind.Step} Then remove its line from {HsmKeysFile(layout)}."
             );
         }
 
         if (new KmsFiles(layout).SeedFile is var file && File.Exists(file))
         {
-            yield return new($"an earlier release has seeded the keys in {file}, which has their material in plaintext", $"{Remedy} Then delete the file.");
+            yield return new(
+                kind,
+                file,
+                $"an earlier release has seeded the keys in {file}, which has their material in plaintext",
+                $"{kind.Step} Then delete the file."
+            );
         }
     }
 

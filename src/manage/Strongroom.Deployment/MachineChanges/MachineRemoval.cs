@@ -99,7 +99,7 @@ public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> prog
     private async Task RequireMajorityAsync(Machine leaving, CancellationToken cancel)
     {
         var machines = _list.Read();
-        await MachinesStatus.RequireDiskRoomAsync(machines.Where(machine => machine.Name != leaving.Name), cancel);
+        await MachinesReader.RequireDiskRoomAsync(machines.Where(machine => machine.Name != leaving.Name), cancel);
         using var etcd = MemberView.Connect(_list.Files);
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         var staying = machines.Where(machine => machine.Name != leaving.Name && view.Find(machine) is { IsLearner: false }).ToArray();

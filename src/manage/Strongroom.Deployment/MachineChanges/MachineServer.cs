@@ -10,6 +10,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
@@ -26,10 +27,12 @@ namespace Strongroom.Deployment.MachineChanges;
 /// have approved.
 /// </summary>
 /// <param name="servers">Returns the state of this machine's servers.</param>
+/// <param name="diagnose">Returns the findings of this machine.</param>
 public sealed class MachineServer(
     Layout layout,
     MachineKeeper keeper,
-    Func<CancellationToken, Task<ChildReport[]>> servers,
+    Func<CancellationToken, Task<ChildReport[]?>> servers,
+    Func<DeploymentStatus, FindingList> diagnose,
     ILoggerFactory loggers,
     TimeProvider time
 )
@@ -49,6 +52,12 @@ public sealed class MachineServer(
 
     private static Task WriteAsync<T>(HttpContext http, T answer, JsonTypeInfo<T> type) =>
         http.Response.Body.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(answer, type), http.RequestAborted).AsTask();
+
+    // Anybody can ask, so only the HSMs of the cluster's own machines are tried.
+    private static Task<PortState> KnockAsync(MachineList list, string? name, CancellationToken cancel) =>
+        Array.Find(list.Known, machine => machine.Name == name) is { } known
+            ? MachinePort.KnockAsync(known.Address, HsmAddress.Port, cancel)
+            : throw new RefusalException("There is no such machine.");
 
     private async Task<bool> ServeAsync(CancellationToken stop)
     {
@@ -107,6 +116,7 @@ public sealed class MachineServer(
                         MachineJson.Default.MachineState
                     ),
                     "/time" => WriteAsync(http, $"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
+                    "/reach" => WriteAsync(http, $"{await KnockAsync(list, http.Request.Query["machine"], cancel)}", MachineJson.Default.String),
                     "/offer" => WriteAsync(
                         http,
                         await new Invitation(layout, list, time).OfferAsync(
@@ -173,27 +183,41 @@ public sealed class MachineServer(
 
     private async Task<MachineState?> ReadStateAsync(CancellationToken cancel)
     {
-        var (cluster, asked) = (MachineList.Require(layout).Cluster.Cluster, servers(cancel));
-        var (hsm, hasFullLog) = (MachineState.WithoutStore, false); // An HSM without its store can take seconds to answer.
-        try
+        var (cluster, reader) = (MachineList.Require(layout).Cluster.Cluster, new StatusReader(layout, time));
+        var (hsms, reports) = (reader.ReadHsmsAsync(cancel), servers(cancel));
+
+        // An HSM without its store can take longer to answer than the other machine waits.
+        await Task.WhenAll(hsms, reports).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), one => one.Cluster == cluster);
+        var state = new MachineState(
+            InstalledPrograms.Version,
+            MachineState.WithoutStore,
+            MachineState.Failing,
+            "",
+            false,
+            backups?.LastOfAnyMachine,
+            backups?.IsFailing == true
+        );
+        if (!hsms.IsCompletedSuccessfully)
         {
-            var hsms = Array.FindAll((await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms, one => one.Cluster == cluster);
-            hasFullLog = hsms.Any(one => one.HasFullLog);
-            hsm = hsms.FirstOrDefault(one => !one.IsServing) switch
+            return state;
+        }
+
+        var status = await hsms;
+        status = status with { Hsms = Array.FindAll(status.Hsms, one => one.Cluster == cluster), Backups = backups is null ? [] : [backups] };
+        var findings = diagnose(new ServersReader(layout).Add(status, reports.IsCompletedSuccessfully ? await reports : null));
+        var isFailing = findings.FindObstacle(Calls.ToServers) is not null || findings.Of(FindingKind.ServerFailing, FindingKind.EndpointOnLoopback).Any();
+        var apis = isFailing ? MachineState.Failing : "ok";
+        return state with
+        {
+            Hsm = status.Hsms.FirstOrDefault(one => !one.IsServing) switch
             {
                 null => MachineState.Active,
                 { State: HsmRunState.Active } => MachineState.WithoutStore,
                 var other => other.State.ToText(),
-            };
-        }
-        catch (OperationCanceledException) { }
-
-        await ((Task)asked).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var apis =
-            !new EndpointFiles(layout).Exist ? "none"
-            : asked.IsCompletedSuccessfully && (await asked).All(server => server.State == ChildState.Running) ? "ok"
-            : MachineState.Failing;
-        var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), one => one.Cluster == cluster);
-        return new(InstalledPrograms.Version, hsm, apis, "", false, backups?.LastOfAnyMachine, backups?.IsFailing == true) { HasFullLog = hasFullLog };
+            },
+            Apis = new EndpointFiles(layout).Exist ? apis : "none",
+            Faults = [.. findings.AtLeast(Severity.Fault).Select(finding => finding.Kind.Code).Distinct()],
+        };
     }
 }

@@ -74,15 +74,32 @@ public sealed class StoreMove(Layout layout, IHsmCommands commands, IProgress<Pr
         }
     }
 
+    /// <summary>Returns the commands that take the endpoint off loopback. Empty if it is not there.</summary>
+    internal static string[] ToMoveEndpoint(Layout layout, string address)
+    {
+        var files = new EndpointFiles(layout);
+        if (files.Read() is not { } endpoint || !IPAddress.IsLoopback(endpoint.Listens.Address))
+        {
+            return [];
+        }
+
+        string[] options = ["--port", $"{endpoint.Port}", "--region", endpoint.Region, .. endpoint.AllNames.SelectMany(name => new[] { "--name", name })];
+        return
+        [
+            $"rm {ShellWord.Quote(Path.Combine(files.Folder, "endpoint.json"))}",
+            OwnCommand.In(layout, "endpoint create", ["--address", address, .. options]),
+        ];
+    }
+
     private void WarnOfLocalEndpoint(string address)
     {
         var files = new EndpointFiles(layout);
-        if (files.Read() is { } endpoint && IPAddress.IsLoopback(endpoint.Listens.Address))
+        if (ToMoveEndpoint(layout, address) is [_, ..] commands)
         {
-            string[] options = ["--port", $"{endpoint.Port}", "--region", endpoint.Region, .. endpoint.AllNames.SelectMany(name => new[] { "--name", name })];
-            progress.Warning($"A load balancer can't reach {endpoint.Url}. To move the endpoint with its users and keys, run this, and update the bundles:");
-            progress.Command($"rm {ShellWord.Quote(Path.Combine(files.Folder, "endpoint.json"))}");
-            progress.Command(OwnCommand.In(layout, "endpoint create", ["--address", address, .. options]));
+            progress.Warning(
+                $"A load balancer can't reach {files.Read()!.Url}. To move the endpoint with its users and keys, run this, and update the bundles:"
+            );
+            Array.ForEach(commands, progress.Command);
             if (File.Exists(files.InstalledAuthority))
             {
                 progress.Warning("That replaces your own certificate. Install one for the new address with `strongroom endpoint install-certificate`.");

@@ -131,7 +131,7 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
             return $"{other.Name} is {(other.Stage == MachineStage.Joining ? "joining" : "being removed")}, and machines change one at a time";
         }
 
-        await MachinesStatus.RequireDiskRoomAsync(machines, cancel);
+        await MachinesReader.RequireDiskRoomAsync(machines, cancel);
 
         // A restart of the others could stop etcd while a member is away.
         if (

@@ -142,7 +142,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
             new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster ? new EndpointFiles(layout).Read() : null,
             (await EtcdVersion.FindAsync(cancel))?.ToString() ?? "",
             list.Cluster.Mode == "FIPS",
-            Diagnosis.FipsFindings.RequiresProvider(
+            FipsTrial.RequiresProvider(
                 (await new ClusterControl(layout).DescribeHsmAsync(hsm, cancel)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value)
             )
         );

@@ -52,7 +52,7 @@ public sealed class MachineJoin(
         Machine.CheckName(wanted.Zone);
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var list = FindBegun() ?? await PrepareAsync(cancel);
-        if (list.Cluster.Mode != DeployedCluster.UnknownMode && (await MachinesStatus.ReadAsync(list, cancel)).IsRemoved)
+        if (list.Cluster.Mode != DeployedCluster.UnknownMode && (await MachinesReader.ReadAsync(list, cancel)).IsRemoved)
         {
             throw new RefusalException($"{name} was removed from the cluster.", MachineList.HowToBeginAgain);
         }
@@ -291,9 +291,9 @@ public sealed class MachineJoin(
         for (var poll = new PollTimer(MaxStandstill, time); ; await Task.Delay(TimeSpan.FromSeconds(0.5), time, cancel))
         {
             var list = MachineList.Require(layout);
-            var own = Array.Find((await MachinesStatus.ReadAsync(list, cancel)).Machines, machine => machine.Name == name);
+            var own = Array.Find((await MachinesReader.ReadAsync(list, cancel)).Machines, machine => machine.Name == name);
             if (
-                own is { Trouble: null }
+                own is { Works: true }
                 && new EndpointFiles(layout).Read() is not { AwaitsCertificate: true }
                 && (own.Store != MachineStatus.Learner || list.Known.Length < 3)
             )

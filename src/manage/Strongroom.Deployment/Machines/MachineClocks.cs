@@ -1,9 +1,13 @@
+using Strongroom.Deployment.Hsms;
+
 namespace Strongroom.Deployment.Machines;
 
 /// <summary>The clocks of the machines that answer. No single one is trusted, because any of them can be wrong.</summary>
 /// <param name="Offsets">How far each clock is ahead of this machine's, by the machines' names.</param>
 public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets)
 {
+    internal const string Own = "this machine";
+
     /// <summary>Well below the five minutes after which signed AWS requests are refused.</summary>
     public static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(2);
 
@@ -27,6 +31,14 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
                 )
         );
         return new(asked.Where(one => one.Offset is not null).ToDictionary(one => one.Name, one => one.Offset!.Value));
+    }
+
+    /// <summary>For a cluster without a list of machines. Each zone of the other machines' HSMs has one vote, and this machine is named <see cref="Own"/>.</summary>
+    internal static MachineClocks OfHsms(IEnumerable<HsmDescription> others)
+    {
+        var offsets = others.Where(hsm => hsm.Probe is { Failure: "" }).DistinctBy(hsm => hsm.Zone).ToDictionary(hsm => hsm.Hsm, hsm => hsm.Probe!.ClockOffset);
+        offsets[Own] = TimeSpan.Zero;
+        return new(offsets);
     }
 
     /// <summary>Says how a machine's clock differs from most others. Of two machines that differ, it names both.</summary>

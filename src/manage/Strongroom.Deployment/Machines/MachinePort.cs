@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -24,6 +25,9 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     private static readonly TimeSpan StateWithin = TimeSpan.FromSeconds(3),
         AnswerWithin = TimeSpan.FromSeconds(60);
 
+    // Long enough for the kernel to repeat one lost packet.
+    private static readonly TimeSpan KnockWithin = TimeSpan.FromSeconds(1.5);
+
     public MachinePort(Machine machine)
         : this(IPAddress.Parse(machine.Address), PinOf(machine.Certificate)) { }
 
@@ -40,6 +44,33 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     /// <inheritdoc cref="FindStateAsync"/>
     public static async Task<DateTimeOffset?> FindTimeAsync(Machine machine, CancellationToken cancel) =>
         DateTimeOffset.TryParse(await FindAsync(machine, "time", MachineJson.Default.String, cancel), CultureInfo.InvariantCulture, out var time) ? time : null;
+
+    /// <summary>Asks a machine whether it reaches the HSM of the named one. Null if it does not answer.</summary>
+    internal static async Task<bool?> AskToReachAsync(Machine asked, string name, CancellationToken cancel) =>
+        Enum.TryParse<PortState>(await FindAsync(asked, $"reach?machine={name}", MachineJson.Default.String, cancel), out var state)
+            ? state == PortState.Open
+            : null;
+
+    /// <summary>Opens a TCP connection, and closes it without sending anything.</summary>
+    internal static async Task<PortState> KnockAsync(string address, int port, CancellationToken cancel)
+    {
+        var place = new IPEndPoint(IPAddress.Parse(address), port);
+        using var deadline = new AnswerDeadline(KnockWithin, cancel);
+        using var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            await socket.ConnectAsync(place, deadline.Token);
+            return PortState.Open;
+        }
+        catch (SocketException failed)
+        {
+            return failed.SocketErrorCode == SocketError.ConnectionRefused ? PortState.Closed : PortState.Unreachable;
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return PortState.Unreachable;
+        }
+    }
 
     /// <exception cref="DeploymentException">The machine does not answer, or can't do it now.</exception>
     /// <exception cref="RefusalException">The machine refuses, or is another one.</exception>

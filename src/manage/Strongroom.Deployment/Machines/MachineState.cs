@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Findings;
 
 namespace Strongroom.Deployment.Machines;
 
@@ -17,10 +18,10 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
     /// <summary>The hashes of the certificates of the machines that it counts as a part of the cluster.</summary>
     public string[] Trusts { get; init; } = [];
 
-    public bool IsDiskFull { get; init; }
+    /// <summary>The codes of its own faults. Null before release 0.10, and if its HSM has not answered in time.</summary>
+    public string[]? Faults { get; init; }
 
-    /// <inheritdoc cref="Hsms.HsmStatus.HasFullLog"/>
-    public bool HasFullLog { get; init; }
+    public bool IsDiskFull { get; init; }
 
     /// <summary>Whether its HSM has accepted a side of a fork, and its KMS server still waits for that decision.</summary>
     public bool IsAccepting { get; init; }
@@ -31,6 +32,20 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
     /// <summary>Null unless it has seen commits that the cluster's store lacks.</summary>
     public ForkReport? Fork { get; init; }
 
+    /// <summary>Whether clients can use its HSM and its servers.</summary>
+    internal bool Serves => Hsm == Active && Apis != Failing && !ListFaults().Any(kind => kind.Stops != Calls.None);
+
     /// <summary>Whether its HSMs are unsealed, so that it notices changes of the list of machines.</summary>
     internal bool FollowsRecords => Hsm is Active or WithoutStore;
+
+    internal FindingKind[] ListFaults() =>
+        this switch
+        {
+            { Faults: { } codes } => Array.ConvertAll(codes, code => FindingKind.Find(code) ?? FindingKind.MachineFailing),
+            { IsDiskFull: true } => [FindingKind.DiskFull],
+            { Hsm: "sealed" } => [FindingKind.HsmSealed],
+            { Hsm: not Active } or { Apis: Failing } => [FindingKind.MachineFailing],
+            { AreBackupsFailing: true } => [FindingKind.BackupIncomplete],
+            _ => [],
+        };
 }

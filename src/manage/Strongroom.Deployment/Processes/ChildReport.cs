@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Findings;
 using Strongroom.Metrics;
 
 namespace Strongroom.Deployment.Processes;
@@ -19,4 +20,10 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
 
     /// <summary>The limits of all listeners of the servers. Only the report of the KMS has them.</summary>
     public LimitUse[]? Limits { get; init; }
+
+    /// <summary>The code of the finding, if the part fails only for some keys or jobs. Null if all its calls fail, or none.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>What the servers' own loops have found. Only the report of the KMS has this.</summary>
+    public ReportedFinding[]? Findings { get; init; }
 }

@@ -14,7 +14,7 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
     // No other process serves this path: there is only one supervisor, and it starts only one process for the servers.
     private readonly UnixSocketServer _server = new(path, backlog: 16);
 
-    public Task ServeAsync(CancellationToken stop) => _server.ServeAsync(AnswerAsync, maxConnections: 1, error => log.RequestFailed(error.Message), stop);
+    public Task ServeAsync(CancellationToken stop) => _server.ServeAsync(AnswerAsync, maxConnections: 16, error => log.RequestFailed(error.Message), stop);
 
     /// <summary>Sends a request to the supervisor of a DIR. Null if none answers.</summary>
     public static Task<ChildReport[]?> AskAsync(Layout layout, SupervisorVerb verb, CancellationToken cancel) =>

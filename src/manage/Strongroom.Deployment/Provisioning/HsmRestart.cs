@@ -143,12 +143,9 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     private async Task RequireOthersAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
     {
         var own = (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.Single(one => one.Hsm == hsm.Hsm);
-        if (await Diagnosis.FipsFindings.FindObstacleAsync(layout, own, cancel) is { } obstacle)
+        if (await FipsTrial.FindObstacleAsync(layout, own, cancel) is { } obstacle)
         {
-            throw new RefusalException(
-                $"{hsm.Hsm} is not restarted, because it would not start again: {obstacle}.",
-                Diagnosis.FipsFindings.HowToRepair(layout)
-            );
+            throw new RefusalException($"{hsm.Hsm} is not restarted, because it would not start again: {obstacle}.", FipsTrial.HowToRepair(layout));
         }
 
         // A busy HSM that serves can be reported as down.

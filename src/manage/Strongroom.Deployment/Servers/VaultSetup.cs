@@ -7,6 +7,7 @@ using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Supervision;
+using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Servers;
 
@@ -75,6 +76,23 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                 ? all.Without(VaultToken.Kind, token => token.Name == name)
                 : throw new RefusalException($"There is no token {name}.")
         );
+
+    /// <summary>Refuses a key that the running KMS does not have. A database would notice that only at its first start.</summary>
+    public async Task RequireKeyAsync(string kmsKey, CancellationToken cancel)
+    {
+        // A key that another machine has just created arrives within a second.
+        for (
+            var poll = new PollTimer(TimeSpan.FromSeconds(1), time);
+            await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindKey = kmsKey }, cancel) is { IsKeyMissing: true };
+            await poll.PauseAsync(cancel)
+        )
+        {
+            if (poll.IsOver)
+            {
+                throw new RefusalException($"The KMS has no key {kmsKey}.", "Create the key and its alias first: aws kms create-key");
+            }
+        }
+    }
 
     /// <summary>Adds a secret. Its data key is generated when a program reads it for the first time.</summary>
     public void AddSecret(string mount, string id, string kmsKey)

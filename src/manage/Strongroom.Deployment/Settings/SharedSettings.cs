@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Sharing;
@@ -102,11 +103,11 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 
     /// <summary>Returns the settings that are invalid, not committed, in conflict, or not in effect.</summary>
     /// <param name="serves">Whether an HSM of this machine serves a cluster. Other clusters are not asked.</param>
-    public DoctorFinding[] Check(DateTimeOffset now, Func<string, bool> serves)
+    public Finding[] Check(DateTimeOffset now, Func<string, bool> serves)
     {
         return [.. OfClusters(serves).Append(OfKms).SelectMany(FindingsOf).Distinct()];
 
-        DoctorFinding[] FindingsOf(SettingMerge merge)
+        Finding[] FindingsOf(SettingMerge merge)
         {
             try
             {

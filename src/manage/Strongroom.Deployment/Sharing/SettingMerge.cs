@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Settings;
 
@@ -120,14 +121,12 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     }
 
     /// <inheritdoc cref="SharedSettings.Check"/>
-    public DoctorFinding[] Check(DateTimeOffset now) =>
-        store.Read() is var (records, changed)
-            ? [.. settingsIn(records).Select(setting => FindingOf(setting, records, changed, now)).OfType<DoctorFinding>()]
-            : [];
+    public Finding[] Check(DateTimeOffset now) =>
+        store.Read() is var (records, changed) ? [.. settingsIn(records).Select(setting => FindingOf(setting, records, changed, now)).OfType<Finding>()] : [];
 
     private static SharedValue? Find(RecordSet records, SharedSetting setting) => records.Find(SharedValue.Kind, setting.Name);
 
-    private DoctorFinding? FindingOf(SharedSetting setting, RecordSet records, DateTimeOffset changed, DateTimeOffset now)
+    private Finding? FindingOf(SharedSetting setting, RecordSet records, DateTimeOffset changed, DateTimeOffset now)
     {
         try
         {
@@ -135,14 +134,16 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             var logs = $"This machine's servers do that. To see why they don't, run: {OwnCommand.In(layout, "logs")}";
             return Compare(setting, records).Step switch
             {
-                Step.Conflict => Finding($"{setting.Title} differs from the value that the deployment has from elsewhere", setting.ConflictRemedy) with
-                {
-                    IsFault = setting.IsEssential,
-                },
-                Step.Commit when setting.PendingCheck is { } command => Finding($"the edit of {setting.Title} is not in effect yet", $"Run: {command}"),
-                Step.Commit when isLate => Finding($"the edit of {setting.Title} is not committed for all machines yet", logs),
-                Step.Follow when isLate => Finding($"{setting.Title} does not have the deployment's value yet", logs),
-                _ when CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Finding(
+                Step.Conflict => new Finding(
+                    setting.IsEssential ? FindingKind.SettingConflict : FindingKind.SettingPending,
+                    setting.Name,
+                    $"{setting.Title} differs from the value that the deployment has from elsewhere",
+                    setting.ConflictRemedy
+                ),
+                Step.Commit when setting.PendingCheck is { } command => Pending($"the edit of {setting.Title} is not in effect yet", $"Run: {command}"),
+                Step.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", logs),
+                Step.Follow when isLate => Pending($"{setting.Title} does not have the deployment's value yet", logs),
+                _ when CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Pending(
                     $"{setting.Title} has got the deployment's value, which is not in effect yet",
                     $"Run: {command}"
                 ),
@@ -151,10 +152,10 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
         catch (Exception failed) when (IsFailure(failed))
         {
-            return Finding($"{setting.FileName} is not valid, so it is not shared with other machines: {failed.Message.TrimEnd('.')}", "Correct it.");
+            return Pending($"{setting.FileName} is not valid, so it is not shared with other machines: {failed.Message.TrimEnd('.')}", "Correct it.");
         }
 
-        static DoctorFinding Finding(string text, string remedy) => new(text, remedy) { Summary = "A setting is not the same on all machines." };
+        Finding Pending(string text, string remedy) => new(FindingKind.SettingPending, setting.Name, text, remedy);
     }
 
     private (Step Step, string? Own) Compare(SharedSetting setting, RecordSet records)

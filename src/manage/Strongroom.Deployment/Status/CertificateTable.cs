@@ -20,11 +20,24 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
 {
     /// <summary>Returns the certificates, ordered by their expiry dates.</summary>
     /// <param name="hsms">The state of the HSMs. Only they know the trust anchors for clients.</param>
-    public async Task<DatedCertificate[]> ReadAsync(IReadOnlyList<HsmStatus> hsms, CancellationToken cancel)
+    public async Task<DatedCertificate[]> ReadAsync(IReadOnlyList<HsmStatus> hsms, CancellationToken cancel) =>
+        [.. ReadFiles(hsms).Concat(await AskMembersAsync(cancel)).OrderBy(one => one.Expires)];
+
+    /// <summary>Returns the certificates of those members of a separate etcd that answer.</summary>
+    internal async Task<DatedCertificate[]> AskMembersAsync(CancellationToken cancel)
+    {
+        var members = await Task.WhenAll(DeploymentFile.Read(layout).Clusters.SelectMany(cluster => Readable(() => OfEtcdMembers(cluster, cancel))));
+        return [.. members.Where(member => member.Expires is not null).Distinct()];
+    }
+
+    /// <summary>Returns the certificates of the endpoint and of the other servers.</summary>
+    internal static IEnumerable<DatedCertificate> OfServers(Layout layout) => ServerPart.All.SelectMany(part => Readable(() => part.Certificates(layout)));
+
+    /// <summary>Like <see cref="ReadAsync"/>, but asks no other machine.</summary>
+    internal DatedCertificate[] ReadFiles(IReadOnlyList<HsmStatus> hsms)
     {
         var deployment = DeploymentFile.Read(layout);
         var clusters = deployment.Clusters;
-        var members = await Task.WhenAll(clusters.SelectMany(cluster => Readable(() => OfEtcdMembers(cluster, cancel))));
         DatedCertificate[] all =
         [
             .. clusters.SelectMany(OfCluster),
@@ -32,23 +45,12 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
             .. deployment.Hsms.SelectMany(OfIdentity),
             .. deployment.Hsms.SelectMany(hsm => Readable(() => OfReceivers(hsm))),
             .. clusters.SelectMany(cluster => Readable(() => OfEtcd(cluster))),
-            .. members.Where(member => member.Expires is not null), // `status` reports the members that don't answer
             .. Readable(OfClients),
-            .. ServerPart.All.SelectMany(part => Readable(() => part.Certificates(layout))),
+            .. OfServers(layout),
             .. Readable(console),
         ];
         return [.. all.Distinct().OrderBy(one => one.Expires)];
     }
-
-    /// <summary>Returns a finding for each certificate that needs attention. An expired one is a fault.</summary>
-    public IEnumerable<DoctorFinding> Findings(IEnumerable<DatedCertificate> certificates, DateTimeOffset now) =>
-        from one in certificates
-        where one.NeedsAttention(now)
-        select new DoctorFinding(one.Describe(now), one.Renewal(layout, now), one.IsInvalid(now)) { Summary = one.Summarize(now) };
-
-    /// <summary>Reads the certificates, and returns their <see cref="Findings"/>.</summary>
-    public async Task<IEnumerable<DoctorFinding>> FindingsAsync(IReadOnlyList<HsmStatus> hsms, DateTimeOffset now, CancellationToken cancel) =>
-        Findings(await ReadAsync(hsms, cancel), now);
 
     private IEnumerable<DatedCertificate> OfCluster(DeployedCluster cluster)
     {

@@ -2,9 +2,11 @@ using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Kms.Machines;
 using Strongroom.Metrics;
@@ -46,7 +48,11 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     public HsmDescription[] Elsewhere { get; init; } = [];
 
     /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
-    public MachinesStatus? Machines { get; init; }
+    public MachinesStatus? Machines
+    {
+        get => MayLackKeys ? field?.Advising(mayRemove: false) : field;
+        init;
+    }
 
     /// <summary>The clusters whose stores lack acknowledged commits.</summary>
     public ForkStatus[] Forks { get; init; } = [];
@@ -57,17 +63,14 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>The HSMs on other machines that the table of machines does not show.</summary>
     public IEnumerable<HsmDescription> OtherHsms => Elsewhere.Where(hsm => Machines?.Hsms.Contains(hsm.Hsm) != true);
 
-    /// <summary>Whether an etcd of the customer's own would stop if one more member failed.</summary>
-    public bool IsEtcdAtRisk =>
-        Etcd.Where(member => !member.IsOwn && !member.Name.EndsWith(Store.StoreMember.LearnerEnding, StringComparison.Ordinal)).ToArray()
-            is { Length: > 1 } voters
-        && voters.Count(member => member.State == EtcdState.Healthy) <= (voters.Length / 2) + 1;
-
     /// <summary>The state of each cluster's backups.</summary>
     public BackupStatus[] Backups { get; init; } = [];
 
     /// <summary>The settings of the whole deployment that are not in order on this machine.</summary>
-    public DoctorFinding[] Settings { get; init; } = [];
+    public Finding[] Settings { get; init; } = [];
+
+    /// <summary>Whether neither the supervisor nor an HSM runs.</summary>
+    public bool IsStopped => SupervisorPid == 0 && Hsms.All(hsm => hsm is { State: HsmRunState.Down, IsSilent: false });
 
     /// <summary>Whether applications can use every HSM.</summary>
     public bool IsServing => Hsms.Length > 0 && Hsms.All(hsm => hsm.IsServing);
@@ -75,29 +78,22 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     /// <summary>Whether the endpoint, the KMS and the other servers answer. Those that the deployment does not have are ignored.</summary>
     public bool ServersServe => Endpoint is null or { IsServing: true } && Kms is null or { IsServing: true } && Servers.All(server => server.IsServing);
 
-    /// <summary>
-    /// HSMs that have their key in a file, although other HSMs of their cluster need a passphrase. This file opens what the passphrase protects.
-    /// </summary>
-    public IEnumerable<HsmStatus> WeakerRoots =>
-        Hsms.Where(hsm =>
-            hsm.RootOfTrust == HsmStatus.KeyInFile && Hsms.Any(other => other.Cluster == hsm.Cluster && other.RootOfTrust != HsmStatus.KeyInFile)
-        );
+    /// <summary>The supervisor's processes by their names. Null if no supervisor has answered.</summary>
+    internal IReadOnlyDictionary<string, ChildReport>? Processes { get; init; } = new Dictionary<string, ChildReport>();
+
+    /// <summary>Whether <see cref="Elsewhere"/> and <see cref="Machines"/> were read.</summary>
+    internal bool HasAskedOthers { get; init; }
+
+    /// <summary>Whether the process of the servers has not answered.</summary>
+    internal bool AreServersSilent { get; init; }
+
+    /// <inheritdoc cref="ChildReport.Findings"/>
+    internal Finding[] Reported { get; init; } = [];
+
+    // Whether the disk of a machine that is away may have keys that the store lacks.
+    private bool MayLackKeys => Forks is not [] || Backups.SelectMany(backups => backups.Problems).Any(problem => problem.Kind == BackupProblemKind.Outranked);
 
     /// <summary>How many commits an HSM is behind the newest commit that any HSM of its cluster has. Null if the HSM does not report it.</summary>
     public ulong? BehindOf(HsmStatus hsm) =>
         hsm.Sequence == 0 ? null : Hsms.Where(other => other.Cluster == hsm.Cluster).Max(other => other.Sequence) - hsm.Sequence;
-
-    /// <summary>Whether <c>strongroom status</c> exits with 0.</summary>
-    public bool IsHealthy(IEnumerable<DatedCertificate> certificates, DateTimeOffset now) =>
-        IsServing
-        && !Hsms.Any(hsm => hsm.HasFullLog)
-        && ServersServe
-        && SupervisorPid != 0
-        && Unfinished is null
-        && Forks is []
-        && Machines?.IsHealthy != false
-        && !OtherHsms.Any(hsm => hsm.Cause is not ("" or HsmDescription.Sealed))
-        && !certificates.Any(one => one.IsInvalid(now))
-        && !Backups.Any(backups => backups.IsFailing)
-        && !Settings.Any(setting => setting.IsFault);
 }

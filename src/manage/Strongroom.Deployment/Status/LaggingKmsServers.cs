@@ -21,16 +21,4 @@ public static class LaggingKmsServers
         where name is not null
         group counter.Value by (hsm.Cluster, Name: name) into server
         select (server.Key.Cluster, server.Key.Name, server.Max(), server.Max() > MaxLagSeconds);
-
-    public static IEnumerable<DoctorFinding> Find(DeploymentStatus status) =>
-        from server in Enrolled(status)
-        where server.IsLagging
-        select new DoctorFinding(
-            $"the KMS server {server.Name} has not confirmed a new domain key for {server.LagSeconds / 3600} h, so the HSMs can't destroy deleted KMS keys and old metadata keys",
-            "Check `strongroom status` on its machine. If the server is lost, withdraw it:\n    "
-                + OwnCommand.Of("kms withdraw", "--dir", status.Directory, "--cluster", server.Cluster, "--name", server.Name)
-        )
-        {
-            Summary = $"The KMS server {server.Name} delays the destruction of deleted keys.",
-        };
 }

@@ -25,6 +25,7 @@ public static class NextCommand
             HsmRunState.Down when FindMember(directory, hsm)?.Transfer is { } command => In(directory, command),
             HsmRunState.Unaccepted when MayHaveNewerCopy(directory, hsm) => In(directory, "status"),
             HsmRunState.Unaccepted => In(directory, "store accept", "--cluster", hsm.Cluster),
+            HsmRunState.Down when hsm.IsSilent => In(directory, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm),
             HsmRunState.Down when !hsm.IsSupervised => OwnService.StartCommand(directory),
             HsmRunState.Down or HsmRunState.Failed => In(directory, "logs", "--hsm", hsm.Hsm),
             _ => "",

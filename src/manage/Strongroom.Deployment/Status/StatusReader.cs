@@ -21,6 +21,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly ServersReader _servers = new(layout);
 
     /// <summary>Whether to wait up to a minute for an HSM that runs but does not answer. Otherwise it counts as down after a few seconds.</summary>
     public bool WaitsForBusyHsms { get; init; }
@@ -30,15 +31,18 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     public async Task<DeploymentStatus> ReadAsync(CancellationToken cancel)
     {
-        // All three run at the same time, because each takes several seconds if an HSM does not answer.
-        var (hsms, servers, elsewhere) = (ReadHsmsAsync(cancel), ServersAsync(cancel), ReadElsewhereAsync(cancel));
+        // All questions run at the same time, because each takes several seconds if an HSM does not answer.
+        var (own, elsewhere) = (ReadOwnAsync(cancel), ReadElsewhereAsync(cancel));
         var list = MachineList.Find(layout);
-        var machines = list is { Member: { Transfer: null, Peers: not null } } ? MachinesStatus.ReadAsync(list, cancel) : null;
+        var machines = list is { Member: { Transfer: null, Peers: not null } } ? MachinesReader.ReadAsync(list, cancel) : null;
         var forks = ForkStatus.ReadAsync(layout, machines, cancel);
-        var here = await AddEtcdAsync(AddServers(await hsms, await servers), cancel);
+        var here = await AddEtcdAsync(AddWorkOfServers(await own), cancel);
         var backups = here.Backups.Select(async one =>
         {
-            if (one is not { Position: { } position, Last: { } made } || !here.Hsms.Any(hsm => hsm.Cluster == one.Cluster && hsm.State == HsmRunState.Active))
+            if (
+                (one.Position, one.LastOfAnyMachine ?? one.Last) is not ({ } position, { } made)
+                || !here.Hsms.Any(hsm => hsm.Cluster == one.Cluster && hsm.State == HsmRunState.Active)
+            )
             {
                 return one;
             }
@@ -52,7 +56,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Elsewhere = await elsewhere,
             Machines = machines is null ? null : await machines,
             Forks = await forks,
-            Unfinished = list?.Member.Unfinished,
+            HasAskedOthers = true,
         };
     }
 
@@ -67,7 +71,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         var children = await ChildrenAsync(supervisor, cancel);
         var clusters = deployment.Clusters.ToDictionary(cluster => cluster.Cluster);
         var asked = deployment.Hsms.Where(hsm => only is null || hsm.Hsm == only);
-        var rows = await Task.WhenAll(asked.Select(hsm => ReadAsync(hsm, children.GetValueOrDefault(hsm.Hsm), cancel)));
+        var rows = await Task.WhenAll(asked.Select(hsm => ReadAsync(hsm, children?.GetValueOrDefault(hsm.Hsm), cancel)));
         return new DeploymentStatus(
             layout.Root,
             supervisor ?? 0,
@@ -80,69 +84,36 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
                     }
                 ),
             ]
-        );
+        )
+        {
+            Processes = children,
+            Unfinished = deployment.Clusters.Select(cluster => cluster.Member?.Unfinished).FirstOrDefault(command => command is not null),
+        };
     }
 
-    /// <summary>Returns why clients can't use this machine; null if they can. Only its own processes are asked.</summary>
-    public async Task<string?> FindObstacleAsync(CancellationToken cancel)
+    /// <summary>Asks only this machine's HSMs and servers.</summary>
+    internal async Task<DeploymentStatus> ReadOwnAsync(CancellationToken cancel)
     {
-        var (hsms, servers) = (ReadHsmsAsync(cancel), ServersAsync(cancel));
-        var (status, (reports, trouble)) = (await hsms, await servers);
-        if (status.Hsms is [])
-        {
-            return "there is no HSM";
-        }
-
-        if (Array.Find(status.Hsms, one => !one.IsServing) is { } hsm)
-        {
-            return $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}";
-        }
-
-        if (StatusWarnings.OfFullLogs(status).ToArray() is [var full, ..])
-        {
-            return full.Text;
-        }
-
-        if (ReadEndpoint(reports, trouble) is { IsServing: false } endpoint)
-        {
-            return $"the endpoint does not serve: {endpoint.Cause}";
-        }
-
-        return ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble) is { IsServing: false } kms ? $"the KMS does not serve: {kms.Text}" : null;
+        var (hsms, servers) = (ReadHsmsAsync(cancel), _servers.AskAsync(cancel));
+        return _servers.Add(await hsms, await servers);
     }
 
     /// <summary>Adds the endpoint, the KMS, the other servers and the backups that they make.</summary>
     public async Task<DeploymentStatus> AddServersAsync(DeploymentStatus status, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(status);
-        return AddServers(status, await ServersAsync(cancel));
+        return AddWorkOfServers(await AskServersAsync(status, cancel));
     }
 
-    private DeploymentStatus AddServers(DeploymentStatus status, (Dictionary<string, ChildReport> Reports, string? Trouble) servers)
-    {
-        var (reports, trouble) = servers;
-        var others = reports
-            .Values.Where(report => report.Name is not (ChildReport.EndpointName or ChildReport.KmsName))
-            .Select(report => new ServerStatus(report.Name, report.State == ChildState.Running, report.Cause));
-        var (endpoint, kms) = (ReadEndpoint(reports, trouble), ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble));
-
-        // The state of the endpoint and the KMS already shows the cause. Without them, the process runs only other servers or measures use, so it is listed
-        // itself.
-        var isTold = trouble is null or "" || endpoint is not null || kms is not null || status.SupervisorPid == 0;
-        return status with
+    private DeploymentStatus AddWorkOfServers(DeploymentStatus status) =>
+        status with
         {
-            Endpoint = endpoint,
-            Kms = kms,
-            ServersVersion = reports.Values.Select(report => report.SenderVersion ?? InstalledPrograms.UnreportedVersion).FirstOrDefault(),
-            ServerLimits = [.. reports.Values.SelectMany(report => report.Limits ?? [])],
-            OtherServers = kms is { IsServing: true } ? ReadOtherServers(status) : [],
+            OtherServers = status.Kms is { IsServing: true } ? ReadOtherServers(status) : [],
             Backups = BackupCheck.Run(layout, _time.GetUtcNow(), status.Hsms),
             Settings = new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster =>
-                status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.State == HsmRunState.Active)
+                status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.IsServing)
             ),
-            Servers = [.. others, .. isTold ? Array.Empty<ServerStatus>() : [new ServerStatus(ServersProgram.Name, false, trouble!)]],
         };
-    }
 
     /// <summary>Adds the members of etcd.</summary>
     public async Task<DeploymentStatus> AddEtcdAsync(DeploymentStatus status, CancellationToken cancel)
@@ -166,7 +137,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             Etcd =
             [
                 .. await Task.WhenAll(
-                    etcd.SelectMany(own => own.Members.Select(member => ReadAsync(own, member, children.GetValueOrDefault(member.Name), cancel)))
+                    etcd.SelectMany(own => own.Members.Select(member => ReadAsync(own, member, children?.GetValueOrDefault(member.Name), cancel)))
                 ),
                 .. Foreign(
                     status.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster is { Etcd: null, Member: null }))
@@ -181,7 +152,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         return others is [] ? [] : [.. new EndpointFiles(layout).Records.Read().All(ServerVersion.Kind).Where(one => others.Contains(one.Server))];
     }
 
-    private async Task<HsmDescription[]> ReadElsewhereAsync(CancellationToken cancel)
+    /// <summary>Asks the HSMs of other machines.</summary>
+    public async Task<HsmDescription[]> ReadElsewhereAsync(CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout);
         var found = DeploymentFile.Read(layout).Clusters.Select(cluster => clusters.DescribeElsewhereAsync(cluster, cancel));
@@ -207,8 +179,9 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     internal static bool JoinsOneOf(HsmStatus[] all, HsmStatus hsm) =>
         hsm.State == HsmRunState.Blank && Array.Exists(all, other => other.Cluster == hsm.Cluster && other.State != HsmRunState.Blank);
 
-    private async Task<Dictionary<string, ChildReport>> ChildrenAsync(int? supervisor, CancellationToken cancel) =>
-        (supervisor is null ? [] : await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? []).ToDictionary(child => child.Name);
+    // Returns null if no supervisor answers.
+    private async Task<Dictionary<string, ChildReport>?> ChildrenAsync(int? supervisor, CancellationToken cancel) =>
+        supervisor is null ? null : (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel))?.ToDictionary(child => child.Name);
 
     private static async Task<EtcdStatus> ReadAsync(OwnEtcd own, EtcdMember member, ChildReport? child, CancellationToken cancel)
     {
@@ -220,72 +193,13 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     }
 
     /// <summary>Reads only the state of the endpoint, without asking the HSMs.</summary>
-    public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel)
-    {
-        var (reports, trouble) = await ServersAsync(cancel);
-        return ReadEndpoint(reports, trouble);
-    }
+    public async Task<EndpointStatus?> ReadEndpointAsync(CancellationToken cancel) =>
+        (await AskServersAsync(new(layout.Root, PidFile.Holder(layout) ?? 0, []), cancel)).Endpoint;
 
-    // The servers' own reports. If their process does not answer, Trouble says why. An empty text means that the process is starting.
-    private async Task<(Dictionary<string, ChildReport> Reports, string? Trouble)> ServersAsync(CancellationToken cancel)
-    {
-        if (await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) is { } reports)
-        {
-            return (reports.ToDictionary(report => report.Name), null);
-        }
-
-        if (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not { } children)
-        {
-            return ([], "it is not started");
-        }
-
-        // A supervisor that reports no process for the servers runs them itself.
-        return Array.Find(children, child => child.Name == ServersProgram.Name) is { } process
-            ? ([], process.Cause)
-            : (children.ToDictionary(child => child.Name).Where(child => child.Key is ChildReport.EndpointName or ChildReport.KmsName).ToDictionary(), null);
-    }
-
-    private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)
-    {
-        try
-        {
-            var report = reports.GetValueOrDefault(ChildReport.EndpointName);
-            if (new EndpointFiles(layout).Read() is not { } endpoint)
-            {
-                return null;
-            }
-
-            // Until the KMS serves, its own state names the cause.
-            if (endpoint.AwaitsCertificate && reports.GetValueOrDefault(ChildReport.KmsName)?.State == ChildState.Running)
-            {
-                return new EndpointStatus(endpoint.Url, endpoint.Region, false, EndpointStatus.AwaitsCertificate);
-            }
-
-            return new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "");
-        }
-        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
-        {
-            return new EndpointStatus("", "", false, broken.Message);
-        }
-    }
-
-    private KmsStatus? ReadKms(ChildReport? report, string? trouble)
-    {
-        try
-        {
-            return new KmsFiles(layout).Read() is { } kms
-                ? new KmsStatus(
-                    kms.Cluster,
-                    report?.State == ChildState.Running,
-                    report?.Cause ?? (trouble is { Length: > 0 } ? trouble : "it is just starting")
-                )
-                : null;
-        }
-        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
-        {
-            return new KmsStatus("", false, broken.Message);
-        }
-    }
+    private async Task<DeploymentStatus> AskServersAsync(DeploymentStatus status, CancellationToken cancel) =>
+        await _servers.AskAsync(cancel) is { } answer
+            ? _servers.Add(status, answer)
+            : _servers.Add(status with { Processes = await ChildrenAsync(PidFile.Holder(layout), cancel) }, null);
 
     private async Task<HsmStatus> ReadAsync(HsmRecord hsm, ChildReport? child, CancellationToken cancel)
     {
@@ -308,11 +222,15 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         }
         catch (HsmUnreachableException unreachable)
         {
-            return Row(hsm, child, HsmRunState.Down, DownCause(child, unreachable.Message));
+            var isSilent = unreachable.MayHaveTakenEffect || child is { State: ChildState.Running, Cause: "" };
+            return Row(hsm, child, HsmRunState.Down, isSilent && child is null ? unreachable.Message : DownCause(child, unreachable.Message)) with
+            {
+                IsSilent = isSilent,
+            };
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return Row(hsm, child, HsmRunState.Down, $"it did not answer within {AnswerWithin.TotalSeconds:0} s");
+            return Row(hsm, child, HsmRunState.Down, $"it did not answer within {AnswerWithin.TotalSeconds:0} s") with { IsSilent = true };
         }
     }
 

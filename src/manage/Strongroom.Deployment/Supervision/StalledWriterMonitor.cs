@@ -10,6 +10,7 @@ namespace Strongroom.Deployment.Supervision;
 internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxStall = TimeSpan.FromMilliseconds(300);
 
     private readonly Dictionary<string, (TurnHolder Holder, long Since)> _seen = [];
@@ -17,21 +18,18 @@ internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILo
     /// <summary>Checks regularly until it is cancelled.</summary>
     /// <param name="clusters">Returns the clusters that have several HSMs on this machine.</param>
     /// <param name="children">Returns the process ids of the supervisor's HSMs. No other process is ended.</param>
-    public Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop) =>
-        Background.RepeatAfterPauseAsync(
-            Interval,
-            time,
-            _ =>
+    public async Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            foreach (var cluster in clusters())
             {
-                foreach (var cluster in clusters())
-                {
-                    Look(cluster, children);
-                }
+                Look(cluster, children);
+            }
 
-                return Task.CompletedTask;
-            },
-            stop
-        );
+            await Background.PauseAsync(clusters() is [] ? IdleInterval : Interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     private void Look(ClusterId cluster, Func<IReadOnlyCollection<int>> children)
     {

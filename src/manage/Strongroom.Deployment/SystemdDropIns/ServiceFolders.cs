@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
 
@@ -21,13 +22,13 @@ public static class ServiceFolders
     }
 
     /// <summary>Returns what is wrong with the stores of all regions, for <c>strongroom doctor</c>.</summary>
-    public static IEnumerable<DoctorFinding> Check(Layout layout)
+    public static IEnumerable<Finding> Check(Layout layout)
     {
         var regions = new RegionFiles(layout);
-        return regions.Stored.Select(region => Fault(layout, regions.Read(region)!)).OfType<DoctorFinding>();
+        return regions.Stored.Select(region => Fault(layout, regions.Read(region)!)).OfType<Finding>();
     }
 
-    private static DoctorFinding? Fault(Layout layout, RegionRecord record)
+    private static Finding? Fault(Layout layout, RegionRecord record)
     {
         if (ServiceUnit.Running(layout) is not { } service)
         {
@@ -36,14 +37,15 @@ public static class ServiceFolders
 
         if (record.Bucket is null && !ServiceUnit.CanWrite(layout, record.Store))
         {
-            return new DoctorFinding($"the service {service} can't write to {record.Store}", Allow(service, record.Store), IsFault: true);
+            return new Finding(FindingKind.BackupsNotStored, service, $"the service {service} can't write to {record.Store}", Allow(service, record.Store));
         }
 
         return record.Credentials is { } file && !ServiceUnit.CanRead(layout, file)
-            ? new DoctorFinding(
+            ? new Finding(
+                FindingKind.BackupsNotStored,
+                service,
                 $"the service {service} can't read {file}",
-                $"Move the file to {layout.Root}, and let the service's user read it.",
-                IsFault: true
+                $"Move the file to {layout.Root}, and let the service's user read it."
             )
             : null;
     }

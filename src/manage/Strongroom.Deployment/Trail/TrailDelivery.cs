@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.AuditReceivers;
 using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Findings;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Trail;
@@ -36,7 +37,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         ];
 
     /// <summary>The jobs that fail now, each with its cause.</summary>
-    public string[] Failures => _jobs.Failures;
+    public ReportedFinding[] Failures => _jobs.Failures;
 
     /// <summary>The machine's name in the log.</summary>
     public string Machine =>
@@ -55,6 +56,8 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
 
     /// <summary>Says that the log gets no more marks, so that its end is sent.</summary>
     public void End() => _lastMark.TrySetResult();
+
+    private static string JobOf(ForwardSettings receiver) => $"forwarding calls to {receiver.Name}";
 
     private async Task<string?> SignAsync(TrailMark mark, CancellationToken cancel)
     {
@@ -134,6 +137,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
             foreach (var (settings, (forwarder, _)) in running.Where(one => one.Value.Sending.IsCompleted && !wanted.Contains(one.Key)).ToArray())
             {
                 running.Remove(settings);
+                _jobs.Forget(JobOf(settings));
                 await forwarder.DisposeAsync();
             }
 
@@ -142,7 +146,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
                 var forwarder = running.TryGetValue(settings, out var known) ? known.Forwarder : new(_folders.Own, Machine, settings);
                 running[settings] = (
                     forwarder,
-                    Task.Run(() => _jobs.TryAsync($"forwarding calls to {settings.Name}", forwarder.SendAsync, cancel), CancellationToken.None)
+                    Task.Run(() => _jobs.TryAsync(JobOf(settings), forwarder.SendAsync, cancel, settings.Name), CancellationToken.None)
                 );
             }
         }

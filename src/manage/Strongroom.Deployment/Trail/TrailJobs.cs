@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Findings;
 
 namespace Strongroom.Deployment.Trail;
 
@@ -7,17 +8,21 @@ namespace Strongroom.Deployment.Trail;
 internal sealed class TrailJobs(ILogger log)
 {
     // The last failure of each job that fails now.
-    private readonly ConcurrentDictionary<string, string> _failures = [];
+    private readonly ConcurrentDictionary<string, ReportedFinding> _failures = [];
 
     /// <summary>The jobs that fail now, each with its cause.</summary>
-    public string[] Failures => [.. _failures.Select(job => $"{job.Key} fails: {job.Value}").Order(StringComparer.Ordinal)];
+    public ReportedFinding[] Failures => [.. _failures.Values.OrderBy(failure => failure.Text, StringComparer.Ordinal)];
+
+    /// <summary>Ends the failure of a job that is no longer wanted.</summary>
+    public void Forget(string job) => _failures.TryRemove(job, out _);
 
     public bool Fails(string job) => _failures.ContainsKey(job);
 
     public Task RepeatAsync(string job, TimeSpan interval, Func<CancellationToken, Task> step, CancellationToken stop) =>
         Background.RepeatAsync(interval, TimeProvider.System, cancel => TryAsync(job, step, cancel), stop);
 
-    public async Task TryAsync(string job, Func<CancellationToken, Task> step, CancellationToken cancel)
+    /// <param name="receiver">The receiver that the job sends to, or null.</param>
+    public async Task TryAsync(string job, Func<CancellationToken, Task> step, CancellationToken cancel, string? receiver = null)
     {
         try
         {
@@ -39,12 +44,13 @@ internal sealed class TrailJobs(ILogger log)
                         or ArgumentException
             )
         {
-            if (_failures.GetValueOrDefault(job) != failed.Message)
+            var failure = new ReportedFinding(FindingKind.TrailJobFailing.Code, receiver ?? job, $"{job} fails: {failed.Message}");
+            if (_failures.GetValueOrDefault(job) != failure)
             {
                 log.TrailJobFailed(job, failed.Message);
             }
 
-            _failures[job] = failed.Message;
+            _failures[job] = failure;
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Logging;
 using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Kms;
 using Strongroom.Trail;
 
@@ -15,11 +16,17 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     private readonly TrailFolders _folders = new(layout);
     private readonly TrailJobs _jobs = new(log);
 
+    // Until when a cut of the log is reported, by Environment.TickCount64.
+    private long _cutUntil;
+
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops => [("signing the log of calls", SignAsync), ("compressing the log of calls", KeepAsync)];
 
-    /// <summary>The jobs that fail now, each with its cause.</summary>
-    public string[] Failures => _jobs.Failures;
+    /// <summary>The jobs that fail now, and a cut of the log within the last day.</summary>
+    public ReportedFinding[] Findings =>
+        Environment.TickCount64 < Volatile.Read(ref _cutUntil)
+            ? [.. _jobs.Failures, new(FindingKind.TrailCut.Code, "trail", FindingKind.TrailCut.Clause)]
+            : _jobs.Failures;
 
     private async Task SignAsync(CancellationToken stop)
     {
@@ -36,6 +43,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
             {
                 marker ??= new(calls.Open(), SignMarkAsync, TimeProvider.System)
                 {
+                    NoteCut = () => Volatile.Write(ref _cutUntil, Environment.TickCount64 + TimeSpan.MillisecondsPerDay),
                     Writer = () => (control.Ask(ControlRequests.DescribeMachine).Name, new KmsFiles(layout).Read()?.Server ?? ""),
                 };
                 var now = time.GetUtcNow();

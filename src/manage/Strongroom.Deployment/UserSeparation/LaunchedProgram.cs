@@ -45,6 +45,10 @@ public static class LaunchedProgram
         }
     }
 
+    /// <summary>Returns the command that starts the launcher's unit.</summary>
+    internal static string StartCommand(Layout layout) =>
+        $"systemctl start {(ServiceUnit.NameFor(layout.Root) ?? "strongroom").Replace("strongroom", "strongroom-servers", StringComparison.Ordinal)}";
+
     // The program must not stop because its log's disk is full.
     private static async Task CopyAsync(NetworkStream program, Stream output)
     {
@@ -73,8 +77,7 @@ public static class LaunchedProgram
 
             if (poll.IsOver)
             {
-                var unit = (ServiceUnit.NameFor(layout.Root) ?? "strongroom").Replace("strongroom", "strongroom-servers", StringComparison.Ordinal);
-                throw new DeploymentException($"The servers' unit does not run. As root, run: systemctl start {unit}");
+                throw new DeploymentException($"The servers' unit does not run. As root, run: {StartCommand(layout)}");
             }
         }
 

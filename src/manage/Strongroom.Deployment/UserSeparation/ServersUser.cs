@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
@@ -24,7 +25,7 @@ public static class ServersUser
         : throw new DeploymentException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
 
     /// <summary>Warns if the servers of a production deployment run as DIR's owner.</summary>
-    internal static IEnumerable<DoctorFinding> Check(Layout layout)
+    internal static IEnumerable<Finding> Check(Layout layout)
     {
         var isProduction = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.RootOfTrust != RootsOfTrust.InFile);
         var hasServers = new EndpointFiles(layout).Exist || Directory.Exists(XksSetup.FolderOf(layout));
@@ -36,8 +37,10 @@ public static class ServersUser
         return
         [
             user != UnixUser.Own
-                ? new DoctorFinding("the servers run as another user than the HSMs")
-                : new DoctorFinding(
+                ? Finding.Passed("the servers run as another user than the HSMs")
+                : new Finding(
+                    FindingKind.HostAdvice,
+                    "servers",
                     "the servers and the HSMs run as one user, so a fault in a server can expose the HSMs' files",
                     FindObstacle(layout) is { } obstacle
                         ? $"{obstacle}, and restart the service."

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.Deployment.Diagnosis;
+using Strongroom.Deployment.Init;
 using Strongroom.Devices.Pkcs11;
 
 namespace Strongroom.Devices.ExternalKeys;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Diagnosis;
+using Strongroom.Deployment.Init;
 
 namespace Strongroom.Devices.ExternalKeys;
 

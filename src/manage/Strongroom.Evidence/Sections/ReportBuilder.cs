@@ -1,4 +1,5 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.KeyRules;
 
 namespace Strongroom.Evidence.Sections;
@@ -13,6 +14,7 @@ internal static class ReportBuilder
         LogHistory history,
         Deployment.Trail.DeploymentLogs? logs,
         KeyRuleFile rules,
+        FindingList findings,
         List<string> gaps
     )
     {
@@ -42,6 +44,7 @@ internal static class ReportBuilder
             new("backups", "Backups and restores", [.. BackupStatements.All(history), .. BackupStatements.FailedTests(layout, state.Cluster, history.Period)]),
             new("logs", "Verification of the logs", [.. LogStatements.Verification(history, gaps)]),
             new("time", "Clocks", [.. LogStatements.Clocks(state, history, KernelClock.IsSynchronised())]),
+            new("health", "Present faults and warnings", HealthStatements.Of(findings)),
         ];
         return new EvidenceReport(state.Cluster, history.Period, state.Time, gaps, sections);
 

@@ -4,6 +4,7 @@ using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Status;
 using Strongroom.WebConsole;
 using Strongroom.Wire;
@@ -86,17 +87,8 @@ internal static class CertificateCommand
     }
 
     /// <summary>Prints a warning for each certificate that needs attention, and how to renew it.</summary>
-    public static void Warn(Layout layout, IEnumerable<DatedCertificate> certificates)
-    {
-        foreach (
-            var same in new CertificateTable(layout, new ConsoleFiles(layout).Certificates)
-                .Findings(certificates, DateTimeOffset.UtcNow)
-                .GroupBy(finding => finding.Remedy)
-        )
-        {
-            Screen.Warning($"{string.Join('\n', same.Select(finding => $"{finding.Text}."))}\n    {same.Key}");
-        }
-    }
+    public static void Warn(Layout layout, IEnumerable<DatedCertificate> certificates) =>
+        Status.FindingText.Show(CertificateRules.Find(layout, certificates, DateTimeOffset.UtcNow), Screen.Warning);
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {

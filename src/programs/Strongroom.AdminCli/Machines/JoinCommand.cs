@@ -72,7 +72,7 @@ internal static class JoinCommand
             Array.ForEach([.. new ServiceHandOver(layout, service).Commands()], Screen.Command);
         }
 
-        Screen.Line((await MachinesStatus.ReadAsync(MachineList.Require(layout), cancel)).Summary);
+        Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(layout), cancel)).Summary);
         return 0;
     }
 }

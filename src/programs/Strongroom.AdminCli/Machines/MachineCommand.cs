@@ -82,7 +82,7 @@ internal static class MachineCommand
             IsStolen = parsed.GetValue(Stolen),
             Waits = !parsed.GetValue(MachineOptions.NoWait),
         }.RunAsync(parsed.GetValue(Name)!, cancel);
-        Screen.Line((await MachinesStatus.ReadAsync(MachineList.Require(parsed.Layout()), cancel)).Summary);
+        Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel)).Summary);
         return 0;
     }
 

@@ -92,7 +92,7 @@ internal static class VaultCommand
                     "add-secret",
                     "Add a data key that programs read as a secret (KV engine, version 2). It is generated when it is read for the first time.",
                     "strongroom vault add-secret --mount mariadb --id 1 --key alias/databases",
-                    AddSecret,
+                    AddSecretAsync,
                     CommandLineOptions.Directory,
                     Mount,
                     Id,
@@ -155,13 +155,14 @@ internal static class VaultCommand
         return Task.FromResult(0);
     }
 
-    private static Task<int> AddSecret(ParseResult parsed, CancellationToken cancel)
+    private static async Task<int> AddSecretAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (mount, id) = (parsed.GetValue(Mount)!, parsed.GetValue(Id)!);
+        await Setup(parsed).RequireKeyAsync(parsed.GetValue(Key)!, cancel);
         Setup(parsed).AddSecret(mount, id, parsed.GetValue(Key)!);
         Screen.Done($"programs read it at /v1/{mount}/data/{id}");
         Screen.Warning("The first read generates the data key. Back up the KMS after that read: an earlier backup can't decrypt your data.");
-        return Task.FromResult(0);
+        return 0;
     }
 
     private static Task<int> RenameSecret(ParseResult parsed, CancellationToken cancel)

@@ -1,6 +1,8 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Diagnosis;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Status;
+using Strongroom.ServiceHost.Monitoring;
 using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Status;
@@ -20,41 +22,22 @@ internal static class DoctorCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var layout = parsed.Layout();
-        var searchPath = Environment.GetEnvironmentVariable("PATH") ?? "";
-        var findings = await Doctor.RunAsync(
-            layout,
-            new CertificateTable(layout, new ConsoleFiles(layout).Certificates),
-            searchPath,
-            TimeProvider.System,
-            cancel
-        );
+        var findings = await DeploymentHealth.ReaderOf(parsed.Layout()).ExamineAsync(Environment.GetEnvironmentVariable("PATH") ?? "", cancel);
         if (parsed.GetValue(CommandLineOptions.Json))
         {
-            Results.Print(
-                parsed,
-                ["text", "remedy", "fault"],
-                [.. findings.Select(finding => new Cell[] { finding.Text, finding.Remedy ?? "", new("", Data: JsonValue.Create(finding.IsFault)) })]
-            );
-            return findings.Any(finding => finding.IsFault) ? 1 : 0;
+            Screen.Line(JsonSerializer.Serialize([.. findings.AtLeast(Severity.Ok).Select(PrintedFinding.Of)], PrintedJson.Default.PrintedFindingArray));
         }
-
-        foreach (var finding in findings.OrderBy(finding => finding.IsFault).ThenBy(finding => finding.Remedy is not null))
+        else
         {
-            if (finding.Remedy is null)
+            foreach (var passed in findings.Of(FindingKind.Passed))
             {
-                Screen.Done(finding.Text);
+                Screen.Done(passed.Text);
             }
-            else if (finding.IsFault)
-            {
-                Screen.Error(finding.Text, finding.Remedy);
-            }
-            else
-            {
-                Screen.Warning($"{finding.Text}\n    {finding.Remedy}");
-            }
+
+            // The faults come last, so that they stay on the screen.
+            FindingText.Show(findings.AtLeast(Severity.Advice).OrderBy(finding => finding.Kind.Severity), Screen.Warning);
         }
 
-        return findings.Any(finding => finding.IsFault) ? 1 : 0;
+        return findings.HasFault ? 1 : 0;
     }
 }

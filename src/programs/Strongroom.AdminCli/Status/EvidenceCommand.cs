@@ -2,6 +2,7 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.Aws.Clients;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Evidence;
+using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.AdminCli.Status;
 
@@ -54,6 +55,7 @@ internal static class EvidenceCommand
         _ = Period.Parse(since, until, DateTimeOffset.UtcNow);
         var collector = new EvidenceCollector(layout, cluster, TimeProvider.System)
         {
+            Health = DeploymentHealth.ReaderOf(layout),
             Since = since,
             Until = until,
             Rules = parsed.GetValue(Rules) is { } file ? KeyRuleFile.Read(file) : KeyRuleFile.Read(layout),

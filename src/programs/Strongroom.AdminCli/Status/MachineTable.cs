@@ -1,4 +1,3 @@
-using Strongroom.Deployment.Diagnosis;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Status;
 
@@ -15,19 +14,13 @@ internal static class MachineTable
             Screen.Table(["machine", "zone", "address", "store", "HSM", "APIs"], [.. all.Machines.Select(RowOf)]);
             Screen.Line(
                 all.OffSiteBackup is { } made
-                    ? $"The newest off-site backup is {StatusCommand.Duration((DateTimeOffset.UtcNow - made).Duration())} old."
+                    ? $"The newest off-site backup is {StatusTables.Duration((DateTimeOffset.UtcNow - made).Duration())} old."
                     : "No machine knows of an off-site backup."
             );
             if (status.Forks is [])
             {
                 Screen.Line(all.Summary);
             }
-        }
-
-        foreach (var finding in MachineFindings.Of(status).Where(finding => finding.Remedy is not null && finding.Remedy != status.Machines?.Summary))
-        {
-            var separator = finding.Remedy!.Contains('\n', StringComparison.Ordinal) ? '\n' : ' ';
-            Screen.Warning($"{char.ToUpperInvariant(finding.Text[0])}{finding.Text[1..]}.{separator}{finding.Remedy}");
         }
     }
 

@@ -1,5 +1,7 @@
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 
@@ -29,6 +31,8 @@ internal sealed record PrintedStatus(
     bool IsDevelopment
 )
 {
+    public PrintedFinding[] Findings { get; init; } = [];
+
     /// <summary>The certificates that have expired or expire within 90 days. <c>certificate list</c> shows all.</summary>
     public string[] CertificateWarnings { get; init; } = [];
 
@@ -55,7 +59,7 @@ internal sealed record PrintedStatus(
     /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
     public Deployment.Machines.MachinesStatus? Machines { get; init; }
 
-    public static PrintedStatus Of(DeploymentStatus status) =>
+    public static PrintedStatus Of(DeploymentStatus status, FindingList findings) =>
         new(
             status.Directory,
             status.SupervisorPid,
@@ -73,10 +77,14 @@ internal sealed record PrintedStatus(
             ServersVersion = status.ServersVersion,
             Machines = status.Machines,
             Forks = status.Forks,
-            Limits = [.. NearLimits.All(status)],
-            LimitWarnings = [.. NearLimits.Find(status).Select(finding => finding.Text)],
-            SettingWarnings = [.. status.Settings.Select(finding => finding.Text)],
-            AuditWarnings = [.. StatusWarnings.OfAuditReceivers(status).Select(finding => finding.Text)],
-            VersionWarnings = [.. OlderPrograms.Find(status, InstalledPrograms.Version).Select(finding => finding.Text)],
+            Limits = [.. LimitStatus.All(status)],
+            Findings = [.. findings.AtLeast(Severity.Note).Select(PrintedFinding.Of)],
+            CertificateWarnings = TextsOf(findings, CertificateRules.Kinds),
+            LimitWarnings = TextsOf(findings, FindingKind.LimitNear),
+            SettingWarnings = TextsOf(findings, FindingKind.SettingConflict, FindingKind.SettingPending),
+            AuditWarnings = TextsOf(findings, FindingKind.ReceiverFailing),
+            VersionWarnings = TextsOf(findings, FindingKind.OlderProgram),
         };
+
+    private static string[] TextsOf(FindingList findings, params FindingKind[] kinds) => [.. findings.Of(kinds).Select(finding => finding.Text)];
 }

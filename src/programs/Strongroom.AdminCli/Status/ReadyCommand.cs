@@ -1,13 +1,17 @@
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Status;
+using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.AdminCli.Status;
 
-/// <summary><c>strongroom ready</c> is for probes. Unlike <c>status</c>, it does not depend on other machines, backups or certificates.</summary>
+/// <summary><c>strongroom ready</c> is for probes. Unlike <c>status</c>, it fails only if calls to this machine fail.</summary>
 internal static class ReadyCommand
 {
     private static readonly Option<bool> Container = new("--container")
     {
-        Description = "for a container's health check: one active HSM is enough, and `strongroom dev` is found in any folder",
+        Description =
+            "for a container's health check: one active HSM is enough, an outage of the store does not count, and `strongroom dev` is found in any folder",
     };
 
     public static Command Create() =>
@@ -22,12 +26,10 @@ internal static class ReadyCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var obstacle = await (
-            parsed.GetValue(Container)
-                ? ContainerHealth.FindObstacleAsync(parsed.Layout(), cancel)
-                : new StatusReader(parsed.Layout()).FindObstacleAsync(cancel)
-        );
-        Screen.Line(obstacle is null ? "ready" : $"not ready: {obstacle}");
+        var isContainer = parsed.GetValue(Container);
+        var facts = await DeploymentHealth.ReaderOf(isContainer ? ContainerHealth.FindDeployment(parsed.Layout()) : parsed.Layout()).ReadOwnAsync(cancel);
+        var obstacle = isContainer ? ContainerHealth.FindObstacle(facts.Status, facts.Diagnose()) : facts.Diagnose().FindObstacle(Calls.Hsm | Calls.Aws);
+        Screen.Line(obstacle is null ? "ready" : $"not ready: {obstacle.Text}");
         return obstacle is null ? 0 : 1;
     }
 }

@@ -5,12 +5,14 @@ using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Backups.TestRestore;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.ProcessLogs;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
+using Strongroom.ServiceHost.Monitoring;
 using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Supervision;
@@ -88,15 +90,15 @@ internal static class SupervisorCommands
         var otherVersion = await new SupervisorControl(layout).TakeOverAsync(cancel);
         await OwnService.RequireAsync(layout, TimeProvider.System, cancel);
         var status = await Screen.StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null);
-        StatusCommand.Show(status);
-        CertificateCommand.Warn(layout, await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).ReadAsync(status.Hsms, cancel));
+        var findings = StatusCommand.Show(status.IsServing ? await DeploymentHealth.ReaderOf(layout).ReadStatusAsync(cancel) : status);
         if (otherVersion is not null)
         {
             Screen.Warning($"{otherVersion.Message} {otherVersion.Remedy}");
         }
 
-        // HSMs that wait for a person (sealed, not activated) were started as requested. Only HSMs that fail are an error.
-        return status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
+        // HSMs that wait for a person (sealed, not activated) were started as requested. Only processes that fail are an error.
+        var areServersDown = status.IsServing && findings.Of(FindingKind.ServersDown).Any();
+        return areServersDown || status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
     }
 
     // Quickstart deployments of older releases have no endpoint, so create one. If the endpoint's files are damaged, the HSMs are

@@ -79,14 +79,7 @@ internal static class UnsealCommand
             Screen.Line("No HSM is sealed.");
         }
 
-        var after = await reader.ReadAsync(cancel);
-        StatusCommand.Show(after);
-        foreach (var hsm in after.Hsms.Where(hsm => hsm.State != HsmRunState.Sealed && RootsOfTrust.IsTpmUnused(hsm.Counters)))
-        {
-            Screen.Line($"{hsm.Hsm} runs without its TPM. If you trust the present state of this machine, seal the key to it again:");
-            Screen.Command(NextCommand.ToSealAgain(layout.Root, hsm));
-        }
-
+        StatusCommand.Show(await reader.ReadAsync(cancel));
         return 0;
     }
 }

@@ -51,7 +51,7 @@ public static class LastingServer
                 retry = retry.Next;
             }
 
-            await Task.Delay(pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Background.PauseAsync(pause, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -89,7 +89,7 @@ public static class LastingServer
         log.Serves(what);
         while (isSame())
         {
-            await Task.Delay(Interval, stop);
+            await Background.PauseAsync(Interval, TimeProvider.System, stop);
         }
     }
 }

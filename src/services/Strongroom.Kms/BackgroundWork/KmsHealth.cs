@@ -7,9 +7,10 @@ using Strongroom.Trail;
 namespace Strongroom.Kms.BackgroundWork;
 
 /// <summary>Checks whether calls would succeed now. The check of the KMS itself is not logged, because load balancers repeat it every few seconds.</summary>
-internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fleet, KeyStoreConnections connections, string trailFolder)
+internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fleet, KeyStoreConnections connections, TrailLog trail)
 {
     private const int Tries = 3;
+    private const int EventBytes = 2048;
 
     /// <returns>Null if calls succeed; otherwise the cause.</returns>
     public async Task<Trouble?> FindTroubleAsync(CancellationToken cancel)
@@ -78,22 +79,13 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
         return null;
     }
 
-    // Checks whether the disk has space, and whether the newest part can be written.
+    // Reserves room for an event, as a call does.
     private string? FindTroubleOfTrail()
     {
         try
         {
-            if (DiskRoom.IsFull(trailFolder))
-            {
-                return "the disk is full, or the quota used up";
-            }
-
-            if (TrailPart.In(trailFolder) is [.., { Form: PartForm.Plain } newest])
-            {
-                using var file = File.OpenHandle(newest.File, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
-            }
-
-            return null;
+            trail.Promise(EventBytes).Dispose();
+            return Directory.Exists(trail.Folder) ? null : $"the folder {trail.Folder} is gone";
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {

@@ -92,11 +92,15 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
     {
         var call = BeginDecrypt(users, new Caller(client.Account, client.UserArn, client.UserId), client.Region);
         return client.HasUser(call)
-            && Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => call.Rights.Forecast(action, "*", Known.Session) == Decision.Allowed)
             && state
                 .Kmip.In(client.Place)
                 .Where(one => one.Deletion is null && one.Key == key.Record.Id)
                 .Take(MaxTriedObjects)
+                .Where(one =>
+                    Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action =>
+                        call.Rights.Forecast(action, one.Arn, Known.Session) == Decision.Allowed
+                    )
+                )
                 .Any(one => !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), ObjectEncryption.ContextOf(one.Scope, one.Id)));
     }
 }

@@ -50,18 +50,12 @@ internal sealed partial class KeyFleet
             HsmRefusedException { Rv: Ckr.KeyTypeInconsistent or Ckr.MechanismInvalid or Ckr.DataInvalid } refusal => KmsErrors.Unsupported(
                 Sentence(refusal.Cause)
             ),
-            HsmRefusedException refusal => Fail(refusal),
+            HsmRefusedException refusal => KmsErrors.Internal(refusal.Cause),
             HsmUnreachableException unreachable => Miss(unreachable),
             HsmNotTrustedException foreign => Distrust(foreign),
             ObjectDisposedException => KmsErrors.Unavailable("this server is connecting to the HSMs again"),
             _ => null,
         };
-
-    private AwsException Fail(HsmRefusedException refusal)
-    {
-        _hadNoRoom |= refusal.Rv == Ckr.DeviceMemory;
-        return KmsErrors.Internal(refusal.Cause);
-    }
 
     private AwsException Miss(HsmUnreachableException unreachable)
     {

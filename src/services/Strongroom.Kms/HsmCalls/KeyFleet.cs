@@ -20,9 +20,6 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
 
     private readonly TaskCompletionSource _unknown = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Whether an HSM has reported that it has no room. This can mean that its audit log is full. Without the audit log, HSMs do not use keys.
-    private volatile bool _hadNoRoom;
-
     // 1 while this object checks whether the cluster has other HSMs.
     private int _searching;
 
@@ -44,15 +41,19 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
         try
         {
             await KeepFromAsync(0, cancel);
-            if (_hadNoRoom)
+            if (await Hsms.CallAsync<ProbeRequest, ProbeReply>(new(), cancel) is { Failure: "" })
             {
-                // An echo moves the client to an HSM that has space, if there is one.
-                await Hsms.CallAsync<EchoRequest, EchoReply>(new(default), cancel);
-                var health = await Hsms.CallAsync<GetHealthRequest, GetHealthReply>(new(), cancel);
-                _hadNoRoom = health.AuditFull || health.AuditFailing;
+                return null;
             }
 
-            return _hadNoRoom ? new Trouble("the HSMs can't write their audit log") : null;
+            // An echo moves the client to an HSM whose log has space, if there is one.
+            await Hsms.CallAsync<EchoRequest, EchoReply>(new(default), cancel);
+            var probe = await Hsms.CallAsync<ProbeRequest, ProbeReply>(new(), cancel);
+            return probe.Failure is "" ? null : new Trouble("the HSM uses no key", probe.Failure);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            return null; // HSMs before release 0.10 have no probe.
         }
         catch (Exception failed) when (failed is AwsException or HsmRefusedException or HsmUnreachableException or HsmNotTrustedException)
         {

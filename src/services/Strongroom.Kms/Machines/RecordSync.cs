@@ -22,7 +22,7 @@ internal sealed class RecordSync(
 )
 #pragma warning restore CA1001
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200),
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250),
         MachinesEvery = TimeSpan.FromSeconds(1),
         PrepareEvery = TimeSpan.FromSeconds(2);
 

@@ -29,8 +29,8 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
     /// <summary>The ARNs of the first keys with material from a seed file. The server looks for them when it checks the policies.</summary>
     public string[]? SeededKeys { get; init; }
 
-    /// <summary>The jobs of the log of calls that fail now, each with its cause.</summary>
-    public string[]? TrailFailures { get; init; }
+    /// <summary>Whether no account has the key. False while the KMS does not serve.</summary>
+    public bool IsKeyMissing { get; init; }
 
     /// <summary>Why the request was not carried out; null if it was.</summary>
     public string? Failure { get; init; }

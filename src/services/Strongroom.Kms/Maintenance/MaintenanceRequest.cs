@@ -20,4 +20,7 @@ public sealed record MaintenanceRequest
 
     /// <summary>Whether to fill <see cref="MaintenanceReport.IdleStatements"/>.</summary>
     public bool ChecksPolicies { get; init; }
+
+    /// <summary>The id, alias or ARN for <see cref="MaintenanceReport.IsKeyMissing"/>.</summary>
+    public string? FindKey { get; init; }
 }

@@ -21,8 +21,8 @@ public static class MaintenanceSocket
         (await Calls.AskAsync(path, request, cancel)).Answer;
 
     /// <param name="folder">See <see cref="KmsSetup.Folder"/>.</param>
-    public static Task AnswerAsync(KmsServer kms, string folder, Func<string[]> trailFailures, Socket connection, CancellationToken stop) =>
-        Calls.AnswerAsync(connection, (request, cancel) => Task.Run(() => Answer(kms, folder, request) with { TrailFailures = trailFailures() }, cancel), stop);
+    public static Task AnswerAsync(KmsServer kms, string folder, Socket connection, CancellationToken stop) =>
+        Calls.AnswerAsync(connection, (request, cancel) => Task.Run(() => Answer(kms, folder, request), cancel), stop);
 
     private static MaintenanceReport Answer(KmsServer kms, string folder, MaintenanceRequest request)
     {
@@ -60,7 +60,7 @@ public static class MaintenanceSocket
                 setAside.Forget(paths);
             }
 
-            if (request with { CountKeysAfter = null, ChecksPolicies = false } != new MaintenanceRequest())
+            if (request with { CountKeysAfter = null, ChecksPolicies = false, FindKey = null } != new MaintenanceRequest())
             {
                 kms.Wake();
             }
@@ -72,6 +72,7 @@ public static class MaintenanceSocket
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
                 LastChange = kms.State?.LastChange.Sequence,
                 Sequence = kms.Sequence,
+                IsKeyMissing = request.FindKey is { } name && kms.State?.HasKeyInAnyAccount(name) == false,
                 MissingHeads = Array.ConvertAll(fork.Missing, head => head.ToString()),
                 AbandonedHead = fork.Abandoned?.ToString(),
                 SeededKeys = request.ChecksPolicies

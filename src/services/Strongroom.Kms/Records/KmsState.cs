@@ -39,6 +39,13 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
     /// <summary>Returns a key with this id, of any account and region.</summary>
     public KeyRecord? AnyKey(string id) => _regions.Keys.Select(region => Written(new KeyName(region, id))).FirstOrDefault(key => key is not null);
 
+    /// <param name="name">An id, an alias, or the ARN of either.</param>
+    public bool HasKeyInAnyAccount(string name)
+    {
+        var resource = name.Split(':', 6)[^1];
+        return _aliases.Values.Any(alias => alias.Name == resource) || AnyKey(resource.Split('/')[^1]) is not null;
+    }
+
     public AliasRecord? Alias(string region, string account, string name) => _aliases.GetValueOrDefault(AliasRecord.PathOf(region, account, name));
 
     public StoredDeployment Deployment

@@ -1,41 +1,26 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Deployment.Diagnosis;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Usage;
+using Strongroom.ServiceHost.Monitoring;
 using Strongroom.WebConsole;
 
 namespace Strongroom.ServiceHost.ConsoleApis;
 
 /// <summary>The operation DescribeDeployment: what <c>strongroom status</c>, <c>doctor</c> and <c>usage</c> show, for all accounts.</summary>
-internal sealed class DeploymentReport(Layout layout, TimeProvider time)
+internal sealed class DeploymentReport(Layout layout, HealthWatch health)
 {
     public async Task<JsonObject> WriteAsync(CancellationToken cancel)
     {
-        var status = await new StatusReader(layout, time).ReadAsync(cancel);
-        var now = time.GetUtcNow();
-        var findings = Doctor
-            .Check(status)
-            .Where(finding => finding.Remedy is not null)
-            .Concat(await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).FindingsAsync(status.Hsms, now, cancel))
-            .Concat(
-                ClockStatus.Read(layout) is { } clock ? [new DoctorFinding(clock.Text) { Summary = "Deletions will happen later than their dates say." }] : []
-            );
+        var facts = await health.ReadAsync(cancel);
+        var (status, now) = facts;
         return new JsonObject
         {
-            ["Findings"] = Members.Array(
-                findings.Select(one => new JsonObject
-                {
-                    ["Text"] = one.Text,
-                    ["Summary"] = one.Summary ?? one.Text,
-                    ["NewCluster"] = one.NewCluster,
-                    ["Remedy"] = one.Remedy,
-                    ["IsFault"] = one.IsFault,
-                })
-            ),
+            ["Findings"] = DeploymentHealth.ToConsole(facts.Diagnose()),
             ["Parts"] = Members.Array(DeploymentParts.Of(status)),
             ["Hsms"] = Members.Array(status.Hsms.Select(Write)),
             ["Kms"] = status.Kms is { } kms ? new JsonObject { ["IsServing"] = kms.IsServing, ["Text"] = kms.Text } : null,

@@ -6,7 +6,9 @@ using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Forks;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
@@ -30,7 +32,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
     private readonly WatchedLoops _loops = new(loggers.CreateLogger("servers"), TimeProvider.System);
     private readonly ClusterApi _api = new(layout, loggers.CreateLogger("cloudhsm"), time);
     private readonly TrailDelivery _trail = new(layout, loggers.CreateLogger("trail"), time);
-    private readonly ClockWatch _clock = new(layout);
+    private readonly HealthWatch _health = new(layout, DeploymentHealth.ReaderOf(layout, time), loggers.CreateLogger("health"));
     private readonly ConsoleLimit _console = new(TimeProvider.System);
 
     /// <summary>Sends a request to the servers. Returns null if they don't answer.</summary>
@@ -44,7 +46,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
     public async Task RunAsync(AskServers askServers, Func<Task> runServers, CancellationToken stop)
     {
         using var member = new MachineKeeper(layout, loggers.CreateLogger("machines"));
-        var machines = new MachineServer(layout, member, ReportAsync, loggers, time);
+        var machines = new MachineServer(layout, member, cancel => askServers(SupervisorVerb.Report, cancel), _health.Diagnose, loggers, time);
         using var forks = new ForkService(layout, loggers.CreateLogger("forks"));
         answers.Add(ControlRequests.ListKmsHeads, (_, cancel) => forks.ListKmsHeadsAsync(cancel));
         answers.Add(ControlRequests.ListForkedHsms, (_, _) => Task.FromResult(forks.ListForkedHsms()));
@@ -67,7 +69,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
                 ("following the records", new RecordFollower(layout, time, _log).RunAsync),
                 ("sharing settings", new SettingFollower(layout, askServers, _log).RunAsync),
                 ("keeping the member of etcd", member.RunAsync),
-                ("comparing the machines' clocks", _clock.RunAsync),
+                .. _health.Loops,
                 ("answering other machines", machines.RunAsync),
                 ("ending replaced access keys", new ReplacedKeys(layout, time).RunAsync),
                 ("measuring use", new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync),
@@ -84,12 +86,13 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
             await ended.CancelAsync();
             await Task.WhenAll(working, answering);
         }
-
-        async Task<ChildReport[]> ReportAsync(CancellationToken cancel) =>
-            await askServers(SupervisorVerb.Report, cancel) ?? [new(ChildReport.EndpointName, ChildState.Waiting, 0, 0, "the servers do not answer")];
     }
 
-    public void Dispose() => _api.Dispose();
+    public void Dispose()
+    {
+        _api.Dispose();
+        _health.Dispose();
+    }
 
     private void AddAnswers(MachineServer machines)
     {
@@ -105,7 +108,12 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         });
         answers.AddAction(ControlRequests.WriteEnvironment, () => EndpointEnvironment.Write(layout));
         answers.Add(ControlRequests.DescribeState, _ =>
-            new(_clock.Fault, _loops.Trouble, _trail.Failures, [.. _console.Read(), .. machines.Load?.ReadLimits() ?? []])
+            new(
+                [.. _health.ListOutages().Select(outage => outage.Kind.Code)],
+                [.. _health.OfPeers.Select(ReportedFinding.Of), .. _trail.Failures],
+                _loops.Trouble,
+                [.. _console.Read(), .. machines.Load?.ReadLimits() ?? []]
+            )
         );
         answers.Add(ControlRequests.NoteConsoleLimit, use =>
         {
@@ -113,11 +121,12 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
             return true;
         });
         answers.Add(ControlRequests.DescribeMachine, _ => new(_trail.Machine, DeploymentFile.Read(layout).Hsms.FirstOrDefault()?.Address));
-        answers.Add(ControlRequests.DescribeDeployment, (_, cancel) => new DeploymentReport(layout, time).WriteAsync(cancel));
+        answers.Add(ControlRequests.DescribeDeployment, (_, cancel) => new DeploymentReport(layout, _health).WriteAsync(cancel));
         answers.Add(ControlRequests.LookUpEvents, (call, cancel) =>
             activity.LookUpAsync(call.ToCall("cloudtrail", endpoint.Identities.Read(), time.GetUtcNow()), cancel)
         );
         answers.Add(ControlRequests.VerifyTrail, (_, cancel) => activity.VerifyAsync(cancel));
+        answers.Add(ControlRequests.ReadFindingMetrics, async (_, cancel) => DeploymentHealth.ToMetrics(await _health.ReadRecentAsync(cancel), _trail.Machine));
         answers.Add(ControlRequests.ReadBackupMetrics, _ => [.. MetricsServer.Backups(BackupCheck.Run(layout, time.GetUtcNow()))]);
         answers.Add(ControlRequests.ReadCertificateMetrics, (_, cancel) => MetricsServer.ReadCertificatesAsync(new(layout, console.Certificates), cancel));
         answers.Add(ControlRequests.ListBackupRegions, _ =>

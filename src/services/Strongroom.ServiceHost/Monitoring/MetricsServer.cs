@@ -8,6 +8,7 @@ using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.ControlPlane;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Status;
+using Strongroom.Files;
 using Strongroom.Metrics;
 
 namespace Strongroom.ServiceHost.Monitoring;
@@ -55,7 +56,7 @@ internal sealed class MetricsServer(
                 await using var server = LazyWebServer.Start(new IPEndPoint(known, EndpointRecord.MetricsPort), null, AnswerAsync, loggers, load: _load);
                 while (IsStill(known))
                 {
-                    await Task.Delay(Interval, time, cancel);
+                    await Background.PauseAsync(Interval, time, cancel);
                 }
 
                 return true;
@@ -109,9 +110,11 @@ internal sealed class MetricsServer(
         [
             .. from one in await table.ReadAsync([], cancel)
             let of = one.Kind == CertificateKind.KmipClient || one.Kind == CertificateKind.OldKmipClient ? "kmip" : one.Of // often named after users
-            group one.Expires?.ToUnixTimeSeconds() ?? 0 by (one.Kind.Name, Of: of.Replace('"', '_').Replace('\\', '_').Replace('\n', '_')) into same
+            group one.Expires?.ToUnixTimeSeconds() ?? 0 by (one.Kind.Name, Of: Label(of)) into same
             select new Counter($"{CertificateMetric}{{certificate=\"{same.Key.Name}\",of=\"{same.Key.Of}\"}}", (ulong)Math.Max(0, same.Min()), IsGauge: true),
         ];
+
+    internal static string Label(string text) => text.Replace('"', '_').Replace('\\', '_').Replace('\n', '_');
 
     internal static IEnumerable<Counter> Backups(BackupStatus[] clusters) =>
         [
@@ -125,6 +128,7 @@ internal sealed class MetricsServer(
 
     private async Task<string> ReadAsync()
     {
+        var findings = control.AskAsync(ControlRequests.ReadFindingMetrics, CancellationToken.None);
         var servers = await Task.WhenAll(health.Checks.Select(async check => (Name: check.Key, Trouble: await check.Value.AskAsync())));
         return MetricsText.Render(
             [
@@ -138,6 +142,7 @@ internal sealed class MetricsServer(
                     : Array.Empty<Counter>(),
                 .. await control.AskAsync(ControlRequests.ReadBackupMetrics, CancellationToken.None),
                 .. await _certificates.AskAsync(),
+                .. await findings,
                 .. calls.Read(),
                 .. calls.Listeners.SelectMany(listener => listener.Read()),
                 .. ((await control.AskAsync(ControlRequests.DescribeState, CancellationToken.None)).Limits ?? []).SelectMany(limit => limit.ToCounters()),

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Processes;
 using Strongroom.Files;
 using Strongroom.Kmip;
@@ -12,6 +13,7 @@ namespace Strongroom.ServiceHost.Monitoring;
 
 /// <summary>Checks whether the servers of this process work. <c>strongroom status</c>, the metrics and load balancers use the results.</summary>
 internal sealed class ServersHealth(
+    EndpointService endpoint,
     KmsServer kms,
     XksServer xks,
     VaultServer vault,
@@ -31,10 +33,10 @@ internal sealed class ServersHealth(
     public FrozenDictionary<string, CachedCheck<Trouble?>> Checks { get; } =
         new Dictionary<string, CachedCheck<Trouble?>>
         {
-            ["kms"] = WatchedServer.Check(kms.FindTroubleAsync, time),
-            ["xks"] = WatchedServer.Check(xks.FindTroubleAsync, time),
-            ["vault"] = WatchedServer.Check(vault.FindTroubleAsync, time),
-            ["kmip"] = WatchedServer.Check(kmip.FindTroubleAsync, time),
+            ["kms"] = Check(Calls.Aws, async cancel => await kms.FindTroubleAsync(cancel) ?? TroubleOf(endpoint.Report), describeLoops, time),
+            ["xks"] = Check(Calls.Xks, xks.FindTroubleAsync, describeLoops, time),
+            ["vault"] = Check(Calls.Vault, vault.FindTroubleAsync, describeLoops, time),
+            ["kmip"] = Check(Calls.Kmip, kmip.FindTroubleAsync, describeLoops, time),
         }.ToFrozenDictionary();
 
     /// <summary>The number of custom key stores that can't be used. Null if it is not known now.</summary>
@@ -45,7 +47,7 @@ internal sealed class ServersHealth(
     {
         using var deadline = new AnswerDeadline(Within, cancel);
         var (ofKms, ofXks, ofVault, ofKmip, ofStores) = (
-            kms.LookAsync(deadline.Token),
+            kms.FindTroubleAsync(deadline.Token),
             xks.FindTroubleAsync(deadline.Token),
             vault.FindTroubleAsync(deadline.Token),
             kmip.FindTroubleAsync(deadline.Token),
@@ -54,24 +56,60 @@ internal sealed class ServersHealth(
         var loops = describeLoops();
         return
         [
-            Report(ChildReport.KmsName, await ofKms) with
+            ReportKms(await ofKms) with
             {
+                Findings = loops.Findings,
                 Limits = [.. calls.Listeners.SelectMany(listener => listener.ReadLimits()), .. loops.Limits ?? []],
             },
-            .. Report("external key stores", xks.State.Now, await ofXks),
-            .. Report("Vault's clients", vault.State.Now, await ofVault ?? vault.FindTroubleOfSecrets() ?? kms.FindTroubleOfSecrets(vault.Users)),
-            .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip ?? kms.FindTroubleOfClients(kmip.Users)),
-            .. kms.TroubleOfImport is { } late ? [Report("import", (false, late))] : Array.Empty<ChildReport>(),
-            .. loops.Trouble is { } failure ? [Report("background work", (false, failure))] : Array.Empty<ChildReport>(),
-            .. (await ofStores).Select(one => Report($"custom key store {one.Store}", (false, one.Cause))),
+            .. Report("external key stores", xks.State.Now, await ofXks, () => null),
+            .. Report("Vault's clients", vault.State.Now, await ofVault, () => vault.FindTroubleOfSecrets() ?? kms.FindTroubleOfSecrets(vault.Users)),
+            .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip, () => kms.FindTroubleOfClients(kmip.Users)),
+            .. Failing("import", FindingKind.BackgroundWorkFailing, kms.TroubleOfImport),
+            .. Failing("background work", FindingKind.BackgroundWorkFailing, loops.Trouble ?? kms.TroubleOfLoops),
+            .. (await ofStores).SelectMany(one => Failing($"custom key store {one.Store}", FindingKind.KeyStoreFailing, one.Cause)),
         ];
     }
 
-    private static ChildReport[] Report(string name, (bool IsServing, string Text)? state, Trouble? trouble) =>
-        state is not { } now ? []
-        : now.IsServing && trouble is not null && trouble != Trouble.Absent ? [Report(name, (false, trouble.Text))]
-        : [Report(name, now)];
-
     public static ChildReport Report(string name, (bool IsServing, string Text) state) =>
         new(name, state.IsServing ? ChildState.Running : ChildState.Waiting, 0, 1, state.Text);
+
+    private static CachedCheck<Trouble?> Check(Calls calls, Func<CancellationToken, Task<Trouble?>> find, Func<ControlState> describe, TimeProvider time) =>
+        WatchedServer.Check(async cancel => await find(cancel) ?? DeploymentHealth.FindOutage(describe().Outages, calls), time);
+
+    private static Trouble? TroubleOf(ChildReport? endpoint) => endpoint is { State: ChildState.Running } ? null : new(FindingKind.EndpointFailing.Clause);
+
+    private static ChildReport[] Failing(string name, FindingKind kind, string? cause) =>
+        cause is null ? [] : [Report(name, (false, cause)) with { Code = kind.Code }];
+
+    private static ChildReport[] Report(string name, (bool IsServing, string Text)? state, Trouble? trouble, Func<Trouble?> findTroubleOfKeys)
+    {
+        if (state is not { } now)
+        {
+            return [];
+        }
+
+        if (!now.IsServing || trouble == Trouble.Absent)
+        {
+            return [Report(name, now)];
+        }
+
+        if (trouble is not null)
+        {
+            return [Report(name, (false, trouble.Text))];
+        }
+
+        return findTroubleOfKeys() is { } ofKeys ? Failing(name, FindingKind.DatabaseKeyUnusable, ofKeys.Text) : [Report(name, now)];
+    }
+
+    private ChildReport ReportKms(Trouble? trouble)
+    {
+        const string Name = ChildReport.KmsName;
+        var state = kms.Status;
+        if (state.IsServing && trouble is not null)
+        {
+            return Report(Name, (false, trouble.Text));
+        }
+
+        return Failing(Name, FindingKind.KmsKeysUnusable, state.IsServing ? kms.TroubleOfKeys : null).FirstOrDefault(Report(Name, state));
+    }
 }

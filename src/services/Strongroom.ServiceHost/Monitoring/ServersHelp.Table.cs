@@ -10,6 +10,7 @@ internal static class ServersHelp
     private static readonly FrozenDictionary<string, string> Texts = new Dictionary<string, string>
     {
         ["strongroom_servers_info"] = "Always 1; the label says which version runs.",
+        [DeploymentHealth.Metric] = "The findings of strongroom status by code, severity, the machine that has them (of), and the alert that they raise.",
         ["strongroom_server_up"] = "1 if a server can do its work: kms, kmip, xks (external key store proxy), vault (Vault's clients).",
         ["strongroom_key_stores_failing"] = "Custom key stores of the KMS whose keys can't be used, although nobody has disconnected them.",
         ["strongroom_backup_failing"] = "1 if a cluster's backups are overdue, do not reach their region's store, or lack the KMS.",

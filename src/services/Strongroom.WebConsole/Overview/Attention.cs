@@ -26,7 +26,11 @@ internal static class Attention
     {
         // The HSM of a new cluster does not serve yet, and that is normal.
         var clusters = seen.Clusters ?? [];
-        foreach (var finding in seen.Report.Items("Findings").Where(one => !clusters.Any(cluster => cluster.IsNew && cluster.Id == one.Text("NewCluster"))))
+        foreach (
+            var finding in seen
+                .Report.Items("Findings")
+                .Where(one => !one.Flag("IsNote") && !clusters.Any(cluster => cluster.IsNew && cluster.Id == one.Text("NewCluster")))
+        )
         {
             yield return (finding.Flag("IsFault"), finding.Text("Summary"), "See what to do", "health");
         }

@@ -22,9 +22,9 @@ internal static class HealthPage
         Card(
             finding.Text("Summary"),
             Join(
-                H($"<p>{finding.Text("Text")}</p>"),
+                H($"<p><code>{finding.Text("Code")}</code> {finding.Text("Text")}</p>"),
                 When(finding["Remedy"] is not null, Join(Hint("On the deployment's machine:"), Code(finding.Text("Remedy"))))
             ),
-            finding.Flag("IsFault") ? Badge("Fault", "bad") : Badge("Warning")
+            finding.Flag("IsFault") ? Badge("Fault", "bad") : Badge(finding.Flag("IsNote") ? "Note" : "Warning")
         );
 }

@@ -5,6 +5,15 @@ namespace Strongroom.Files;
 /// </summary>
 public static class Background
 {
+    private static readonly long Started = Environment.TickCount64;
+
+    /// <summary>
+    /// Waits between two steps of a loop. Waking up costs an idle process more than its steps do. So with the system's clock, all loops wake at the same
+    /// moments. That moves the end by at most half the interval, and by at most half a second.
+    /// </summary>
+    public static Task PauseAsync(TimeSpan interval, TimeProvider time, CancellationToken stop) =>
+        Task.Delay(time == TimeProvider.System ? Align(interval, Environment.TickCount64 - Started) : interval, time, stop);
+
     /// <summary>Runs a step at once, and repeats it after each pause, until it is stopped or throws.</summary>
     public static Task RepeatAsync(TimeSpan interval, TimeProvider time, Func<CancellationToken, Task> step, CancellationToken stop) =>
         RepeatAsync(interval, time, step, _ => false, _ => { }, stop);
@@ -12,7 +21,7 @@ public static class Background
     /// <summary>Runs a step after each pause, until it is stopped or throws.</summary>
     public static async Task RepeatAfterPauseAsync(TimeSpan interval, TimeProvider time, Func<CancellationToken, Task> step, CancellationToken stop)
     {
-        await Task.Delay(interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await PauseAsync(interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await RepeatAsync(interval, time, step, stop).ConfigureAwait(false);
     }
 
@@ -47,7 +56,14 @@ public static class Background
                 report(error.Message);
             }
 
-            await Task.Delay(interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await PauseAsync(interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    internal static TimeSpan Align(TimeSpan interval, long nowMs)
+    {
+        var pause = (long)interval.TotalMilliseconds;
+        var grid = Math.Min(pause, 1000);
+        return grid <= 0 ? interval : TimeSpan.FromMilliseconds(((nowMs + pause + (grid / 2)) / grid * grid) - nowMs);
     }
 }

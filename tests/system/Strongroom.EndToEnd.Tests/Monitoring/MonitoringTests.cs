@@ -68,7 +68,8 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
             () =>
             {
                 servers = Programs.Run("curl", ["--silent", "--fail", $"http://{Endpoint.Host}:9224/metrics"]).MustSucceed().Output;
-                return servers.Contains("strongroom_server_up{server=\"kms\"} 1\n", StringComparison.Ordinal);
+                return servers.Contains("strongroom_findings{code=\"root-in-file\"", StringComparison.Ordinal)
+                    && servers.Contains("strongroom_server_up{server=\"kms\"} 1\n", StringComparison.Ordinal);
             },
             "the metrics say that the KMS is up"
         );

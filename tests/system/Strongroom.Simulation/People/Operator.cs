@@ -1,6 +1,8 @@
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 using Strongroom.Kms;
@@ -84,7 +86,11 @@ internal sealed class Operator(Site site)
             ],
             Elsewhere = [.. status.Elsewhere.Where(hsm => !IsAway(hsm))],
         };
-        if ((status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }).IsHealthy(certificates, now))
+        if (
+            !new HealthFacts(status with { Hsms = Wanted(status), Backups = site.IsRegionAway ? [] : status.Backups }, now) { Certificates = certificates }
+                .Diagnose()
+                .HasFault
+        )
         {
             _withoutWarning[site.Here] = certificates.Any(one => one.NeedsAttention(now)) ? default : now;
             return status;
@@ -161,12 +167,5 @@ internal sealed class Operator(Site site)
     private HsmStatus[] Wanted(DeploymentStatus status) => [.. status.Hsms.Where(hsm => !site.Model.LeftSealed.Contains(hsm.Hsm))];
 
     private IEnumerable<string> Problems(DeploymentStatus status) =>
-        [
-            .. Wanted(status).Where(hsm => !hsm.IsServing).Select(hsm => $"{hsm.Hsm} is {hsm.State}: {hsm.Cause}"),
-            .. status.OtherHsms.Where(hsm => hsm.Cause is not "").Select(hsm => $"{hsm.Hsm} on another machine: {hsm.Cause}"),
-            .. status.ServersServe ? [] : new[] { $"KMS: {status.Kms?.Text}", $"endpoint: {status.Endpoint?.Cause}" },
-            .. status.Servers.Where(server => !server.IsServing).Select(server => server.Text),
-            .. status.Settings.Where(setting => setting.IsFault).Select(setting => $"{setting}"),
-            .. status.Backups.SelectMany(backups => backups.Problems).Where(problem => problem.IsFault).Select(problem => problem.Text),
-        ];
+        [.. new HealthFacts(status with { Hsms = Wanted(status) }, DateTimeOffset.UtcNow).Diagnose().AtLeast(Severity.Fault).Select(finding => finding.Text)];
 }

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.Simulation.Rules;
@@ -38,7 +39,8 @@ internal static class FaultRules
     }
 
     private static async Task<bool> IsOkAsync(Site site) =>
-        File.Exists(site.Layout.DeploymentFile) && (await new StatusReader(site.Layout).ReadAsync(CancellationToken.None)).IsHealthy([], DateTimeOffset.UtcNow);
+        File.Exists(site.Layout.DeploymentFile)
+        && !new HealthFacts(await new StatusReader(site.Layout).ReadAsync(CancellationToken.None), DateTimeOffset.UtcNow).Diagnose().HasFault;
 
     private static async Task<Exception?> FindFailureAsync(Site site)
     {

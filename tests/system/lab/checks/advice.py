@@ -10,7 +10,7 @@ from machines.machine import Machine, Result
 from machines.waiting import within
 from snapshots import Scene
 
-COMMAND = re.compile(r"`(strongroom [^`]+)`|(?:: |^ *(?:\$ )?)(strongroom .*)")
+COMMAND = re.compile(r"`(strongroom [^`]+)`|(?:: |^ *(?:\$ )?)((?:strongroom|kill) .*)")
 ONLY_LOOKING = re.compile(r"strongroom (status|doctor|logs)")
 ROUNDS, SECONDS_OF_A_ROUND = 5, 12
 
@@ -23,11 +23,11 @@ def read_statuses(lab: Lab, names: str) -> dict[str, Result]:
     return dict(zip(running, at_once(lambda name: lab[name].attempt("strongroom status"), running)))
 
 
-def commands_in(text: str, reader: str) -> Iterator[tuple[str, str]]:
-    """Yields a machine and a command. A sentence that begins with a condition is for another situation."""
-    for line in text.splitlines():
+def commands_in(text: str, reader: str, situation: str = "(?!)") -> Iterator[tuple[str, str]]:
+    """Yields a machine and a command. A sentence that begins with a condition counts only if `situation` matches that condition."""
+    for line in re.sub(r":\n +(\$ )?", ": ", re.sub(f"If {situation}", "", text)).splitlines():
         place = re.search(r"On (\w), run", line)
-        for found in COMMAND.finditer(re.split(r"\. (?:Only if|If) ", line)[0]):
+        for found in COMMAND.finditer(re.split(r"(?:^ *|\. )(?:Only if|If) ", line)[0]):
             yield place[1] if place else reader, found[1] or found[2]
 
 
@@ -43,7 +43,7 @@ class Operator:
             self._take_next_step()
             if not self.has_acted:
                 break
-            if within(SECONDS_OF_A_ROUND, self._is_repaired):
+            if within(max(SECONDS_OF_A_ROUND, self._fault.noticed_within / 4), self._is_repaired):
                 return
         raise AssertionError("".join(status.text for status in self._read().values()))
 
@@ -62,10 +62,10 @@ class Operator:
         if not self.has_ended_fault and any(re.search(self._fault.request, text) for _, text in texts):
             self._fault.end(self._scene, self._harmed)
             self.has_ended_fault = self.has_acted = True
-            texts = [(name, status.text) for name, status in self._read().items() if "machine remove" not in status.text]
+            texts = [(name, status.text) for name, status in self._read().items()]
 
         for reader, text in texts:
-            if steps := [step for step in commands_in(text, reader) if not ONLY_LOOKING.match(step[1])]:
+            if steps := [step for step in commands_in(text, reader, self._fault.situation) if not ONLY_LOOKING.match(step[1])]:
                 self._run(steps)
                 self.has_acted = True
                 return

@@ -42,4 +42,14 @@ public sealed class BackgroundTests
         RetryPause[] pauses = [first, first.Next, first.Next.Next, first.Next.Next.Next];
         Assert.Equal([(1, false), (2, false), (3, true), (3, true)], pauses.Select(pause => (pause.Length.Seconds, pause.IsLongest)));
     }
+
+    [Theory]
+    [InlineData(1000, 3, 997)]
+    [InlineData(1000, 998, 1002)]
+    [InlineData(250, 1100, 150)]
+    [InlineData(60_000, 1700, 60_300)]
+    [InlineData(0, 17, 0)]
+    [InlineData(-1, 17, -1)]
+    public void Pause_ends_at_the_nearest_moment_at_which_other_loops_wake(int interval, long now, int pause) =>
+        Assert.Equal(TimeSpan.FromMilliseconds(pause), Background.Align(TimeSpan.FromMilliseconds(interval), now));
 }

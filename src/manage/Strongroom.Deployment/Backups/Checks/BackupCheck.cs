@@ -109,6 +109,14 @@ public sealed class BackupCheck
         var foreign = _record.Backups.Where(backup =>
             backup is { IsForeign: true, State: BackupState.Ready, IsDeleted: false, Origin: null } && backup.Content == _cluster.Cluster && Counts(backup)
         );
+
+        // A restore takes any machine's backup, so the newest of them decides which keys are at risk.
+        var ofOthers = _store is null ? null : BackupOrder.Newest(foreign.Where(backup => backup.Position?.Epoch <= _epoch));
+        if (ofOthers is not null && (last is null || ofOthers.Created > last))
+        {
+            newest = ofOthers.Position;
+        }
+
         return new BackupStatus(_cluster.Cluster, _region, _store, last, problems)
         {
             Position = newest,

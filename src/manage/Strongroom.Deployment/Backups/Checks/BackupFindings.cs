@@ -1,5 +1,6 @@
 using System.Globalization;
 using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 
@@ -11,19 +12,24 @@ public static class BackupFindings
     internal const string ToRepairKeys =
         "`strongroom logs` names the unusable keys. To keep them, take them from a backup in which they work: docs/operate/repair.md. Otherwise, delete them or schedule their deletion.";
 
-    public static IEnumerable<DoctorFinding> Of(string directory, IEnumerable<BackupStatus> backups) =>
+    public static IEnumerable<Finding> Of(string directory, IEnumerable<BackupStatus> backups) =>
         backups.SelectMany(status =>
             status is { Problems: [], Last: { } last }
                 ?
                 [
-                    new DoctorFinding(
+                    Finding.Passed(
                         string.Create(
                             CultureInfo.InvariantCulture,
                             $"{status.Cluster} was backed up on {last.UtcDateTime:yyyy-MM-dd}, {(status.Store is null ? "on this machine only" : $"to {status.Store}")}"
                         ) + (status.NewKeys > 0 ? $". Keys and KMIP objects that are newer than this backup: {status.NewKeys}" : "")
                     ),
                 ]
-                : status.Problems.Select(problem => new DoctorFinding(problem.Text, Remedy(new Layout(directory), status, problem.Kind), problem.IsFault)
+                : status.Problems.Select(problem => new Finding(
+                    KindOf(problem),
+                    status.Cluster,
+                    problem.Text,
+                    Remedy(new Layout(directory), status, problem.Kind)
+                )
                 {
                     Summary = Summary(status.Cluster, problem.Kind),
                 })
@@ -55,6 +61,17 @@ public static class BackupFindings
     /// <param name="retry">The command that tries again.</param>
     public static string ToReachStore(string retry) =>
         $"Repair the store, or choose another with `strongroom backup region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
+
+    private static FindingKind KindOf(BackupProblem problem) =>
+        problem.Kind switch
+        {
+            BackupProblemKind.NotStored => FindingKind.BackupsNotStored,
+            BackupProblemKind.Missing or BackupProblemKind.Damaged => problem.IsFault ? FindingKind.BackupLost : FindingKind.OlderBackupsLost,
+            BackupProblemKind.Outranked => FindingKind.BackupOutranked,
+            BackupProblemKind.Scheduled => FindingKind.BackupsDeletedEarly,
+            BackupProblemKind.KmsNotRestored => FindingKind.KmsNotRestored,
+            _ => problem.IsFault ? FindingKind.BackupIncomplete : FindingKind.BackupDue,
+        };
 
     private static string Summary(string cluster, BackupProblemKind kind) =>
         kind switch

@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Backups.Checks;
@@ -7,9 +8,9 @@ namespace Strongroom.Deployment.Backups.Checks;
 /// <summary>Reads the newest backups from their stores now, for <c>strongroom doctor</c>.</summary>
 internal static class StoredBackupCheck
 {
-    public static async Task<DoctorFinding[]> RunAsync(Layout layout, CancellationToken cancel)
+    public static async Task<Finding[]> RunAsync(Layout layout, CancellationToken cancel)
     {
-        var (regions, findings) = (new RegionFiles(layout), new List<DoctorFinding>());
+        var (regions, findings) = (new RegionFiles(layout), new List<Finding>());
         try
         {
             // The status already names the damage that the servers have found.
@@ -26,7 +27,7 @@ internal static class StoredBackupCheck
         return [.. findings];
     }
 
-    private static async Task<DoctorFinding> CheckAsync(Layout layout, RegionFiles regions, BackupEntry backup, CancellationToken cancel)
+    private static async Task<Finding> CheckAsync(Layout layout, RegionFiles regions, BackupEntry backup, CancellationToken cancel)
     {
         var name = regions.StoreOf(backup)!;
         var (settings, again) = (regions.Read(name)!, OwnCommand.In(layout, "backup", "--cluster", backup.Content, "--region", backup.Region));
@@ -37,24 +38,30 @@ internal static class StoredBackupCheck
             if (damage is not null)
             {
                 regions.CheckSoon(name);
+                return new(
+                    FindingKind.BackupLost,
+                    backup.Content,
+                    $"{backup.Backup} of {backup.Content} is damaged in {settings.Store}: {damage}",
+                    $"Find out what has changed the file. To make a new backup:\n{again}"
+                );
             }
 
-            return damage is not null
-                    ? new(
-                        $"{backup.Backup} of {backup.Content} is damaged in {settings.Store}: {damage}",
-                        $"Find out what has changed the file. To make a new backup:\n{again}",
-                        IsFault: true
-                    )
-                : backup.Sha256 is null
-                    ? new($"{backup.Backup} of {backup.Content} is from an earlier release, and has no hash to compare", $"Make a new backup:\n{again}")
-                : new($"{backup.Backup} of {backup.Content} was read back from {settings.Store}, and is whole");
+            return backup.Sha256 is null
+                ? new(
+                    FindingKind.BackupDue,
+                    backup.Content,
+                    $"{backup.Backup} of {backup.Content} is from an earlier release, and has no hash to compare",
+                    $"Make a new backup:\n{again}"
+                )
+                : Finding.Passed($"{backup.Backup} of {backup.Content} was read back from {settings.Store}, and is whole");
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or FormatException)
         {
             return new(
+                FindingKind.BackupsNotStored,
+                backup.Content,
                 $"{backup.Backup} of {backup.Content} can't be read from {settings.Store}: {failed.Message}",
-                BackupFindings.ToReachStore(again),
-                IsFault: true
+                BackupFindings.ToReachStore(again)
             );
         }
     }

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Backups.Checks;
@@ -10,7 +11,7 @@ public static class UnexpiringBackups
 {
     private const int MaxNamed = 3;
 
-    public static DoctorFinding[] Find(Layout layout, DateTimeOffset now)
+    public static Finding[] Find(Layout layout, DateTimeOffset now)
     {
         try
         {
@@ -23,11 +24,11 @@ public static class UnexpiringBackups
         }
         catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
         {
-            return [new($"the expiry of backups can't be checked: {broken.Message}", "Put back a good copy of the file, or correct its permissions.")];
+            return [Unexpiring($"the expiry of backups can't be checked: {broken.Message}", "Put back a good copy of the file, or correct its permissions.")];
         }
     }
 
-    private static IEnumerable<DoctorFinding> OfOthers(Layout layout, ApiRecord record, string region, DateTimeOffset now)
+    private static IEnumerable<Finding> OfOthers(Layout layout, ApiRecord record, string region, DateTimeOffset now)
     {
         var (requests, lost) = (ExpiryRequest.ReadAll(layout, region), new LostBackups(layout, region));
         foreach (var made in ForeignBackups.In(record, region).Where(made => made.IsSilent(now)))
@@ -37,30 +38,33 @@ public static class UnexpiringBackups
             var ready = made.Backups.Where(IsMeantToExpire).ToArray();
             if (Names(ready.Select(backup => backup.Backup).Except(requests.Keys)) is { } unrequested)
             {
-                yield return new($"{subject} do not expire: {unrequested}", $"If that deployment is lost: {expire}");
+                yield return Unexpiring($"{subject} do not expire: {unrequested}", $"If that deployment is lost: {expire}");
             }
             else if (
                 Names(ready.Where(backup => lost.WhyKept(made, backup, requests[backup.Backup], record) is not null).Select(backup => backup.Backup)) is
                 { } last
             )
             {
-                yield return new($"the last {subject} do not expire: {last}", $"Restore the cluster here. Or give up its keys: {expire} --including-last");
+                yield return Unexpiring(
+                    $"the last {subject} do not expire: {last}",
+                    $"Restore the cluster here. Or give up its keys: {expire} --including-last"
+                );
             }
             else if (Names(ready.Select(backup => backup.Backup).Where(id => now > requests[id].Due.AddDays(1))) is { } late)
             {
-                yield return new(
+                yield return Unexpiring(
                     $"{subject} are due, but not deleted yet: {late}",
                     $"To see the cause, run {OwnCommand.In(layout, "logs")}. {ToExpire(new RegionFiles(layout).Read(region)!.Store)}"
                 );
             }
             else if (ready.Length > 0)
             {
-                yield return new($"{subject} will expire");
+                yield return Finding.Passed($"{subject} will expire");
             }
         }
     }
 
-    private static IEnumerable<DoctorFinding> Undeleted(Layout layout, ApiRecord record, string region, DateTimeOffset now)
+    private static IEnumerable<Finding> Undeleted(Layout layout, ApiRecord record, string region, DateTimeOffset now)
     {
         var regions = new RegionFiles(layout);
         var refused = record.Backups.Where(backup => backup is { IsDeleted: true, Refused: not null } && regions.StoreOf(backup) == region);
@@ -69,12 +73,12 @@ public static class UnexpiringBackups
         if (Names(refused.Where(backup => !backup.IsExtra || now - backup.Deletion > TimeSpan.FromDays(2)).Select(backup => backup.Backup)) is { } overdue)
         {
             var store = regions.Read(region)!.Store;
-            yield return new($"backups are overdue, because {store} does not let this machine delete them: {overdue}", ToExpire(store));
+            yield return Unexpiring($"backups are overdue, because {store} does not let this machine delete them: {overdue}", ToExpire(store));
         }
 
         foreach (var (file, left) in new FormerStores(layout, region).WithOriginals.Where(one => one.Left.Cause is not null))
         {
-            yield return new(
+            yield return Unexpiring(
                 $"the former store {left.Store.Store} still has backups that have expired: {left.Cause!.TrimEnd('.')}",
                 $"Make that store available, or delete its backups yourself. If it is gone, delete {file}."
             );
@@ -84,12 +88,12 @@ public static class UnexpiringBackups
     private static string ToExpire(string store) =>
         $"Wait until the object lock ends. If the credentials can't delete, run this on another machine, with credentials that can:\n{OwnCommand.Of("backup expire", "--from", store, "--s3-credentials", "FILE")}";
 
-    private static IEnumerable<DoctorFinding> Own(Layout layout, ApiRecord record, DateTimeOffset now)
+    private static IEnumerable<Finding> Own(Layout layout, ApiRecord record, DateTimeOffset now)
     {
         var listed = record.Backups.Where(backup => !backup.IsForeign && IsMeantToExpire(backup) && IsOld(backup.Content, backup.Restored ?? backup.Created));
         if (Names(listed.Select(backup => $"{backup.Backup} in {backup.Region}")) is { } ids)
         {
-            yield return new(
+            yield return Unexpiring(
                 $"backups are past their retention time, but do not expire, because they are copies or no newer backup replaces them: {ids}",
                 "If you no longer need their keys, delete them with `aws cloudhsmv2 delete-backup`. Otherwise, mark them with `aws cloudhsmv2 modify-backup-attributes --never-expires`."
             );
@@ -98,7 +102,7 @@ public static class UnexpiringBackups
         var manual = (Directory.Exists(layout.Backups) ? Directory.GetFiles(layout.Backups, "*.backup") : []).Order(StringComparer.Ordinal);
         if (Names(manual.Where(file => BackupFile.ReadOrNull(file) is { Made: { } made } backup && IsOld(backup.Cluster, made))) is { } files)
         {
-            yield return new(
+            yield return Unexpiring(
                 $"manual backups are past their retention time, and never expire: {files}",
                 "Delete those that you no longer need, and move the others to your archive. Backups that you make with `strongroom backup --region REGION` expire."
             );
@@ -108,6 +112,8 @@ public static class UnexpiringBackups
         bool IsOld(string cluster, DateTimeOffset since) =>
             (now - since).TotalDays > 1 + (record.Find(cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
     }
+
+    private static Finding Unexpiring(string text, string remedy) => new(FindingKind.BackupsNotExpiring, "backups", text, remedy);
 
     private static bool IsMeantToExpire(BackupEntry backup) => backup is { State: BackupState.Ready, NeverExpires: false, IsMissing: false, IsDeleted: false };
 

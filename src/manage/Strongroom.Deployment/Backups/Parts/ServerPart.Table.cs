@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Servers;
@@ -35,14 +36,11 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
     public IEnumerable<string> KeptIn(Layout layout) => FilesIn(layout).Where(IsKept);
 
     /// <summary>Names the files that no server declares, such as a person's copy of a certificate. A restore would lack them.</summary>
-    public static IEnumerable<DoctorFinding> FindOmitted(Layout layout) =>
+    public static IEnumerable<Finding> FindOmitted(Layout layout) =>
         from part in All
         from file in part.FilesIn(layout)
         where !IsKept(file) && !PassingEndings.Contains(Path.GetExtension(file)) && !part.Rebuilt.Contains(Path.GetFileName(file))
-        select new DoctorFinding(
-            $"backups don't contain {Printable.Text(file)}",
-            "If you need it after a restore, keep a copy elsewhere. Otherwise delete it."
-        );
+        select new Finding(FindingKind.FileNotBackedUp, Printable.Text(file), $"backups don't contain {Printable.Text(file)}");
 
     private static DatedCertificate[] OfEndpoint(Layout layout) =>
         new EndpointFiles(layout) is { Exist: true } files

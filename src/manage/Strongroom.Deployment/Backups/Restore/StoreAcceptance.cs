@@ -130,7 +130,7 @@ public sealed partial class StoreAcceptance(
     private async Task<bool> AcceptAtHsmsAsync(CancellationToken cancel)
     {
         var found = await LookAsync(IsStarting, cancel);
-        if (WaivesFipsProvider && !found.Any(IsUnaccepted) && found.Any(hsm => Diagnosis.FipsFindings.RequiresProvider(hsm.Counters)))
+        if (WaivesFipsProvider && !found.Any(IsUnaccepted) && found.Any(hsm => FipsTrial.RequiresProvider(hsm.Counters)))
         {
             throw new RefusalException(
                 "There is nothing to accept, so --waive-fips-provider has no effect.",

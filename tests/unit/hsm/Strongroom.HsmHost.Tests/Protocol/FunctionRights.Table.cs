@@ -134,6 +134,7 @@ internal static class FunctionRights
             ListHsms,
             GetClusterRotation,
             GetFipsModule,
+            Probe,
             GetQuote
         ),
         Alone(Permission.ReadClusterInfo, Reads, GetHealth, GetFullDisks, GetClusterHealth, GetEarlierGcmUse, GetStoreMembers),

@@ -7,6 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
@@ -46,7 +47,7 @@ public sealed class CertificateTableTests : IDisposable
         var certificates = await table.ReadAsync(Deploy(), Cancel);
 
         Assert.Equal(Kinds, certificates.Select(one => one.Kind.Name).Distinct().Order());
-        var findings = table.Findings(certificates, End.AddDays(-daysLeft)).ToArray();
+        var findings = CertificateRules.Find(Layout, certificates, End.AddDays(-daysLeft)).ToArray();
         Assert.Equal(isAnnounced ? certificates.Length : 0, findings.Length);
         Assert.All(findings, finding =>
             Assert.Equal(
@@ -78,7 +79,11 @@ public sealed class CertificateTableTests : IDisposable
         var certificates = await table.ReadAsync(hsms, Cancel);
 
         Assert.Equal(Kinds.Where(kind => !kind.StartsWith("kms-", StringComparison.Ordinal)), certificates.Select(one => one.Kind.Name).Distinct().Order());
-        Assert.Contains("the endpoint certificate can't be read", Assert.Single(table.Findings(certificates, End.AddYears(-1))).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "the endpoint certificate can't be read",
+            Assert.Single(CertificateRules.Find(Layout, certificates, End.AddYears(-1))).Text,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -1,6 +1,6 @@
+using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Diagnosis;
 using Strongroom.Deployment.Status;
 using Strongroom.ServiceHost.Monitoring;
 using Kind = Strongroom.Deployment.Backups.Checks.BackupProblemKind;
@@ -68,7 +68,7 @@ public sealed class BackupCheckTests
 
         var status = world.Status;
         Assert.Equal((counts, problem, isFailing), (status.Last is not null, status.Problems.SingleOrDefault()?.Kind, status.IsFailing));
-        var findings = Doctor.Check(new DeploymentStatus(world.Layout.Root, 1, []) { Backups = [status] }).ToArray();
+        var findings = BackupFindings.Of(world.Layout.Root, [status]).ToArray();
         Assert.Equal(isFailing, findings.Any(finding => finding.IsFault));
         Assert.Equal(counts && problem is null, findings.Any(finding => finding.Text.Contains("was backed up", StringComparison.Ordinal)));
         Assert.Equal(isFailing ? 1UL : 0UL, MetricsServer.Backups([status]).Single(metric => metric.Name.Contains("failing", StringComparison.Ordinal)).Value);

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
@@ -91,7 +92,7 @@ public sealed class DeletionNoticeTests : IAsyncLifetime
         Assert.Empty(Overdue());
         Assert.Null(_owner.Find(_old));
 
-        IEnumerable<DoctorFinding> Overdue() =>
+        IEnumerable<Finding> Overdue() =>
             UnexpiringBackups.Find(_owner.Layout, _owner.Clock.Now).Where(finding => finding.Text.Contains(_old, StringComparison.Ordinal));
     }
 

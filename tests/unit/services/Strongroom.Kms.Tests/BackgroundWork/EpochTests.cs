@@ -88,7 +88,7 @@ public sealed class EpochTests : IAsyncLifetime
         check.Ask();
         await Waiting.UntilAsync(() => !check.IsAsked);
         Assert.Equal(((string[])[deleted, kept, signer]).Select(key => _world.Arn(key)).Order(), check.Unusable.Select(line => line.Split(": ")[0]).Order());
-        Assert.False((await _world.Kms.LookAsync(TestContext.Current.CancellationToken)).IsServing);
+        Assert.NotNull(_world.Kms.TroubleOfKeys);
         Assert.Equal("kms-test", (await EpochsAsync())[0].WaitsFor);
 
         // Such keys don't prevent a backup. Keys that are scheduled for deletion do not count.

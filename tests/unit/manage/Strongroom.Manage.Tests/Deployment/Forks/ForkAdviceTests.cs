@@ -1,8 +1,9 @@
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Diagnosis;
 using Strongroom.Deployment.Forks;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Status;
+using Strongroom.Manage.Tests.Deployment.Health;
 using Strongroom.Store.Anchors;
 
 namespace Strongroom.Manage.Tests.Deployment.Forks;
@@ -60,10 +61,11 @@ public sealed class ForkAdviceTests
         var status = new DeploymentStatus("/srv/strongroom", 1, [])
         {
             Backups = [new("cluster-x", "", "/offsite", null, [new(kind, "", true)])],
-            Machines = new([new("a", "", "", "", "", "", null, "it does not answer") { Remedy = "strongroom machine remove a" }], 0, null, null),
+            Machines = MachinesStatus.Of([Healthy.Silent("a", PortState.Unreachable), Healthy.Machine("b"), Healthy.Machine("c")], 0, null),
         };
 
-        Assert.Equal(isAdvised, MachineFindings.Of(status).Any(finding => finding.Remedy == "strongroom machine remove a"));
+        Assert.Equal(isAdvised, MachineRules.Find(status).Any(finding => finding.Remedy?.Contains("machine remove a", StringComparison.Ordinal) == true));
+        Assert.Equal(isAdvised, status.Machines!.Machines[0].Remedy!.Contains("machine remove a", StringComparison.Ordinal));
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Machines;
+using Strongroom.Manage.Tests.Deployment.Health;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;
 
@@ -26,8 +27,8 @@ public sealed class MachinesStatusTests
     public void Deployment_is_healthy_only_with_a_majority_and_without_trouble_or_alarm(string members, int spare, string? alarm, bool isHealthy) =>
         Assert.Equal(isHealthy, Status(members, spare, alarm).IsHealthy);
 
-    private static MachinesStatus Status(string members, int spare, string? alarm) => new([.. members.Split(' ').Select(Row)], spare, null, alarm);
+    private static MachinesStatus Status(string members, int spare, string? alarm) => MachinesStatus.Of([.. members.Split(' ').Select(Observe)], spare, alarm);
 
-    private static MachineStatus Row(string store, int at) =>
-        new($"m{at}", "a", $"192.0.2.{at + 1}", store, MachineState.Active, "ok", "1", store == MachineStatus.Silent ? "it does not answer" : null);
+    private static ObservedMachine Observe(string store, int at) =>
+        store == MachineStatus.Silent ? Healthy.Silent($"m{at}", PortState.Unreachable) : Healthy.Machine($"m{at}") with { Store = store };
 }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Sharing;
@@ -72,7 +73,7 @@ internal sealed class SharingMachine : IRecordKeeper, IDisposable
     }
 
     /// <summary>What <c>status</c> reports a minute later.</summary>
-    public DoctorFinding[] Findings => Settings.Check(DateTimeOffset.UtcNow.AddMinutes(1), _ => true);
+    public Finding[] Findings => Settings.Check(DateTimeOffset.UtcNow.AddMinutes(1), _ => true);
 
     public string HsmSettings => Layout.HsmSettings(_hsm);
 

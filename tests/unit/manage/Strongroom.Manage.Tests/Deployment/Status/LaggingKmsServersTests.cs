@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 
@@ -15,7 +16,7 @@ public sealed class LaggingKmsServersTests
         };
         var hsm = new HsmStatus("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", "", true, 1, 1, 1, 1, 1, counters);
 
-        var finding = Assert.Single(LaggingKmsServers.Find(new DeploymentStatus("/d", 1, [hsm, hsm with { Hsm = "hsm-b" }])));
+        var finding = Assert.Single(ServerRules.Find(new(new DeploymentStatus("/d", 1, [hsm, hsm with { Hsm = "hsm-b" }]), default)));
 
         Assert.EndsWith("kms withdraw --dir /d --cluster cluster-a --name kms-dead", finding.Remedy, StringComparison.Ordinal);
     }

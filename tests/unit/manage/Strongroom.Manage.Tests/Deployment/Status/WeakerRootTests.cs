@@ -1,5 +1,6 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Diagnosis;
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.HsmJoining;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
@@ -17,9 +18,8 @@ public sealed class WeakerRootTests
             [Hsm("hsm-aaaaaaaaaaa", "one", "passphrase"), Hsm("hsm-bbbbbbbbbbb", "one", "file"), Hsm("hsm-ccccccccccc", "two", "file")]
         );
 
-        Assert.Equal("hsm-bbbbbbbbbbb", Assert.Single(status.WeakerRoots).Hsm);
-        var finding = Assert.Single(Doctor.Check(status), finding => finding.Remedy is not null);
-        Assert.Contains("hsm-bbbbbbbbbbb has its root of trust in a file", finding.Text, StringComparison.Ordinal);
+        var finding = Assert.Single(new HealthFacts(status, default).Diagnose().AtLeast(Severity.Warning));
+Assert.Equal((FindingKind.WeakRoot, "hsm-bbbbbbbbbbb"), (finding.Kind, finding.Subject));
         Assert.Contains("--root-of-trust passphrase", finding.Remedy, StringComparison.Ordinal);
     }
 

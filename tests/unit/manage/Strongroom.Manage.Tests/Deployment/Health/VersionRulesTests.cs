@@ -1,11 +1,12 @@
-using Strongroom.Deployment.Diagnosis;
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 
-namespace Strongroom.Manage.Tests.Deployment.Status;
+namespace Strongroom.Manage.Tests.Deployment.Health;
 
-public sealed class OlderProgramsTests
+public sealed class VersionRulesTests
 {
     [Fact]
     public void Find_reports_nothing_when_all_parts_run_the_installed_version() => Assert.Empty(Find("0.2.0", hsm: "0.2.0", servers: "0.2.0", remote: "0.2.0"));
@@ -38,7 +39,7 @@ public sealed class OlderProgramsTests
     [Theory]
     [InlineData("strongroom_info{version=\"0.2.0\"}", "hsm-aaaaaaaaaaa runs version 0.2.0")]
     [InlineData("strongroom_audit_forward_failing{receiver=\"siem\"}", "to the receiver siem,")]
-    public void Status_and_doctor_print_the_same_warning(string counter, string text)
+    public void Counter_of_an_HSM_causes_one_warning(string counter, string text)
     {
         var counters = new Dictionary<string, ulong> { [counter] = 1 };
         var status = new DeploymentStatus(
@@ -47,11 +48,10 @@ public sealed class OlderProgramsTests
             [new("hsm-aaaaaaaaaaa", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]
         );
 
-        var warning = Assert.Single(StatusWarnings.Find(status), finding => finding.Text.Contains(text, StringComparison.Ordinal));
-        Assert.Contains(warning, Doctor.Check(status));
+        Assert.Single(new HealthFacts(status, default).Diagnose().AtLeast(Severity.Warning), finding => finding.Text.Contains(text, StringComparison.Ordinal));
     }
 
-    private static IEnumerable<DoctorFinding> Find(string installed, string? hsm, string? servers, string? remote)
+    private static IEnumerable<Finding> Find(string installed, string? hsm, string? servers, string? remote)
     {
         Dictionary<string, ulong> counters = hsm is null ? [] : new() { [$"strongroom_info{{version=\"{hsm}\"}}"] = 1 };
         var status = new DeploymentStatus(
@@ -63,6 +63,6 @@ public sealed class OlderProgramsTests
             ServersVersion = servers,
             Elsewhere = [new HsmDescription("hsm-bbbbbbbbbbb", CloudHsmState.Active, "", "10.0.0.2", "b") { Version = remote }],
         };
-        return OlderPrograms.Find(status, installed);
+        return VersionRules.Find(status, installed);
     }
 }

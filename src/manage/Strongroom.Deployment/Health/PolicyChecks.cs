@@ -1,22 +1,23 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Reporting;
 
-namespace Strongroom.Deployment.Diagnosis;
+namespace Strongroom.Deployment.Health;
 
 /// <summary>Names the statements of stored policies that can never apply.</summary>
-internal static class PolicyFindings
+internal static class PolicyChecks
 {
     private const int MaxShown = 20;
 
     /// <param name="ofKeys">The KMS's own findings.</param>
-    public static IEnumerable<DoctorFinding> Find(Layout layout, string[] ofKeys)
+    public static IEnumerable<Finding> Find(Layout layout, string[] ofKeys)
     {
         string[] all = [.. OfIdentities(new EndpointFiles(layout)), .. ofKeys];
         return all.Take(MaxShown)
             .Concat(all.Length > MaxShown ? [$"at least {all.Length - MaxShown} more statements never apply"] : [])
-            .Select(text => new DoctorFinding(Printable.Text(text), "Correct or delete the statement. If it is a Deny, check who can do what it names."));
+            .Select(text => new Finding(FindingKind.IdleStatement, "policies", Printable.Text(text)));
     }
 
     private static string[] OfIdentities(EndpointFiles endpoint)

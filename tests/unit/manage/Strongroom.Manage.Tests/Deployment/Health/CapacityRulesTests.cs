@@ -1,10 +1,11 @@
+using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
 using Strongroom.Metrics;
 
-namespace Strongroom.Manage.Tests.Deployment.Status;
+namespace Strongroom.Manage.Tests.Deployment.Health;
 
-public sealed class NearLimitsTests
+public sealed class CapacityRulesTests
 {
     [Fact]
     public void Only_limits_that_are_nearly_reached_are_named()
@@ -13,7 +14,7 @@ public sealed class NearLimitsTests
         var counters = limits.SelectMany(limit => limit.ToCounters()).ToDictionary(counter => counter.Name, counter => counter.Value);
         var hsm = new HsmStatus("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", "", true, 1, 1, 1, 1, 1, counters);
 
-        var findings = NearLimits.Find(new DeploymentStatus("/d", 1, [hsm]) { ServerLimits = [new("kmip-connections", 9, 10, 0, 0)] });
+        var findings = CapacityRules.Find(new DeploymentStatus("/d", 1, [hsm]) { ServerLimits = [new("kmip-connections", 9, 10, 0, 0)] });
 
         Assert.Equal(
             [

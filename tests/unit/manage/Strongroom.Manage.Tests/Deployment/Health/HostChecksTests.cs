@@ -1,8 +1,9 @@
-using Strongroom.Deployment.Diagnosis;
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health;
 
-namespace Strongroom.Manage.Tests.Deployment.Status;
+namespace Strongroom.Manage.Tests.Deployment.Health;
 
-public sealed class MachineChecksTests
+public sealed class HostChecksTests
 {
     [Theory]
     [InlineData("8388608", false)]
@@ -15,7 +16,7 @@ public sealed class MachineChecksTests
             "Limit                     Soft Limit           Hard Limit           Units     ",
             $"Max locked memory         {limit, -20} {limit, -20} bytes     ",
         ];
-        var finding = MachineChecks.Memory(limits);
+        var finding = HostChecks.Memory(limits, FindingKind.HostUnfit);
         Assert.Equal((isFault, isFault), (finding.IsFault, finding.Remedy is not null));
     }
 }

@@ -1,24 +1,31 @@
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Status;
 
-namespace Strongroom.Deployment.Status;
+namespace Strongroom.Deployment.Health;
 
 /// <summary>Finds HSMs and servers that run an older version than the installed programs, or than another part of the deployment.</summary>
-public static class OlderPrograms
+internal static class VersionRules
 {
     /// <param name="installed">The version of the programs on this machine.</param>
-    public static IEnumerable<DoctorFinding> Find(DeploymentStatus status, string installed)
+    public static IEnumerable<Finding> Find(DeploymentStatus status, string installed)
     {
         var (parts, here) = (PartsOf(status).ToArray(), Version.Parse(installed));
         var newest = parts.Select(part => part.Version).Append(here).Max()!;
         return from part in parts
             where part.Version < newest
-            select new DoctorFinding($"{part.Name} runs version {part.Version}, which is older than {newest}", Remedy(part));
+            select new Finding(FindingKind.OlderProgram, part.Name, $"{part.Name} runs version {part.Version}, which is older than {newest}", Remedy(part));
 
-        string Remedy(Part part) =>
-            part.Restart is null ? $"Install {newest} on its machine, and restart it there."
-            : here < newest ? $"Install {newest} on this machine. Then run:\n    {part.Restart}"
-            : $"To use the installed version, run:\n    {part.Restart}";
+        string Remedy(Part part)
+        {
+            if (part.Restart is null)
+            {
+                return $"Install {newest} on its machine, and restart it there.";
+            }
+
+            return here < newest ? $"Install {newest} on this machine. Then run:\n{part.Restart}" : $"To use the installed version, run:\n{part.Restart}";
+        }
     }
 
     // Leaves out the parts that did not answer.

@@ -2,7 +2,7 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.MachineJoining;
 
-namespace Strongroom.Deployment.Diagnosis;
+namespace Strongroom.Deployment.Init;
 
 /// <summary>Recognizes the deployment's own KMS and tokens. They serve only while an HSM is unsealed, so they can't be a root of trust.</summary>
 public static class OwnKeyServices

@@ -1,0 +1,42 @@
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Lets health checks use a key. The key exists only during the call, so nobody can delete it, and it needs no login that could be locked.</summary>
+public sealed class KeyProbe
+{
+    private readonly AuditRequests _audit;
+    private readonly TimeProvider _clock;
+
+    internal KeyProbe(AuditRequests audit, TimeProvider clock) => (_audit, _clock) = (audit, clock);
+
+    public DateTimeOffset Now => _clock.GetUtcNow();
+
+    /// <returns>Why this HSM uses no key now; null if it does.</returns>
+    public string? Run()
+    {
+        if (!_audit.Admits)
+        {
+            return "its audit log is full or can't be written";
+        }
+
+        try
+        {
+            return EncryptsAndDecrypts() ? null : "it can't decrypt what it has encrypted";
+        }
+        catch (SecretArenaFullException)
+        {
+            return "its memory for keys is full";
+        }
+    }
+
+    private static bool EncryptsAndDecrypts()
+    {
+        ReadOnlySpan<byte> text = "probe"u8;
+        Span<byte> nonce = stackalloc byte[Aead.NonceSize];
+        Span<byte> encrypted = stackalloc byte[text.Length + Aead.TagSize];
+        Span<byte> decrypted = stackalloc byte[text.Length];
+        RandomSource.Fill(nonce);
+        using SecretBuffer key = SecretBuffer.Random(Aead.KeySize);
+        Aead.Seal(key.Span, nonce, [], text, encrypted);
+        return Aead.TryOpen(key.Span, nonce, [], encrypted, decrypted) && text.SequenceEqual(decrypted);
+    }
+}

@@ -1,0 +1,82 @@
+using static Strongroom.Deployment.Findings.FindingKind;
+
+namespace Strongroom.Deployment.Findings;
+
+/// <summary>Which findings explain others. The rows have no cycle, and only a fault explains a fault. So hiding symptoms never hides the last fault.</summary>
+internal static class Causes
+{
+    private static readonly FindingKind[] OfKms =
+    [
+        ServerFailing,
+        KeyStoreFailing,
+        BackgroundWorkFailing,
+        TrailJobFailing,
+        SettingPending,
+        BackupDue,
+        BackupIncomplete,
+    ];
+    private static readonly FindingKind[] OfHsm = [KmsFailing, KmsKeysUnusable, MachineFailing, .. OfKms];
+    private static readonly FindingKind[] OfStore = [HsmWithoutStore, HsmStarting, HsmProbeFailed, .. OfHsm];
+    private static readonly FindingKind[] OfMember = [MemberSilent, MemberCutOff, MemberDamaged];
+    private static readonly FindingKind[] OfServers = [EndpointFailing, MachineSilent, KmsFailing, .. OfKms];
+    private static readonly FindingKind[] OfProcesses =
+    [
+        HsmDown,
+        ServersDown,
+        ServersSilent,
+        EtcdMemberDown,
+        NoMajority,
+        NoLeader,
+        .. OfMember,
+        .. OfServers,
+        .. OfStore,
+    ];
+
+    private static readonly (FindingKind[] Causes, Scope Scope, FindingKind[] Symptoms)[] Rows =
+    [
+        ([AddressChanged, MachineRemoved], Scope.Machine, [NotRunning, HsmSealed, HsmSilent, HsmFailed, HsmPortClosed, .. OfProcesses]),
+        ([AddressChanged], Scope.Deployment, [MachineUnreachable]),
+        ([CommandUnfinished], Scope.Machine, [HsmUnaccepted, .. OfProcesses]),
+        ([NotRunning, NoSupervisor], Scope.Machine, [HsmDown, ServersDown, EtcdMemberDown]),
+        ([NotRunning], Scope.Machine, [OtherHsmFailing, .. OfProcesses]),
+        ([DiskFull, FolderReadOnly], Scope.Machine, [DiskNearlyFull, AuditLogFull, AuditLogSkipping, BackupsNotStored, CheckFailed, .. OfProcesses]),
+        ([ClockWrong], Scope.Machine, [EndpointCertificateInvalid, XksCertificateInvalid, CertificateInvalid, NoMajority, NoLeader, .. OfMember, .. OfStore]),
+        // During a fork, the usual steps could give up the only disk that has all keys.
+        ([StoreForked], Scope.Deployment, [HsmUnaccepted, MachineUnreachable, NoMajority, NoLeader, BackupOutranked, StoreMayBeOld, .. OfMember, .. OfStore]),
+        ([NoMajority, NoLeader], Scope.Deployment, [MachineUnreachable, MemberCutOff, .. OfStore]),
+        (OfMember, Scope.Machine, OfStore),
+        ([ReceiverFailing], Scope.Subject, [TrailJobFailing]),
+        // A member repairs itself only while its machine is unsealed.
+        ([HsmSealed], Scope.Machine, [MemberSilent, MemberDamaged]),
+        ([HsmSealed], Scope.Subject, [ExternalKeyFailing]),
+        ([FipsModuleFailing, ExternalKeyFailing], Scope.Subject, [HsmDown, HsmStarting]),
+        ([HsmSealed, HsmStarting, HsmDown, HsmSilent, HsmFailed, HsmUnaccepted, HsmWithoutStore, HsmProbeFailed, AuditLogFull], Scope.Machine, OfHsm),
+        ([HsmSealed, HsmDown, OtherHsmSealed, OtherHsmFailing, MachineUnreachable, NotRunning], Scope.Deployment, [OldClusterKeysKept, KmsServerLagging]),
+        ([CertificateInvalid], Scope.Machine, [HsmProbeFailed]),
+        ([ServersDown, ServersSilent], Scope.Machine, OfServers),
+        ([KmsFailing], Scope.Machine, OfKms),
+        ([KmsServerWithoutMachine], Scope.Subject, [KmsServerLagging]),
+        ([BackupsNotStored], Scope.Deployment, [BackupLost, OlderBackupsLost, StoreMayBeOld]),
+    ];
+
+    // What a cause and its symptom must have in common.
+    private enum Scope
+    {
+        Subject,
+        Machine,
+        Deployment,
+    }
+
+    public static bool CanExplain(FindingKind kind) => Array.Exists(Rows, row => row.Causes.Contains(kind));
+
+    public static bool Explains(Finding cause, Finding symptom) =>
+        Array.Exists(Rows, row => row.Causes.Contains(cause.Kind) && row.Symptoms.Contains(symptom.Kind) && AreInScope(cause, symptom, row.Scope));
+
+    private static bool AreInScope(Finding cause, Finding symptom, Scope scope) =>
+        scope switch
+        {
+            Scope.Subject => cause.Subject == symptom.Subject,
+            Scope.Machine => cause.Machine == symptom.Machine,
+            _ => true,
+        };
+}

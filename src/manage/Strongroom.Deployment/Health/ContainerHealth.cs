@@ -1,0 +1,35 @@
+using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.Deployment.Health;
+
+/// <summary>
+/// A container is healthy while one HSM is active, and its endpoint and KMS have no fault of their own. Some engines restart an unhealthy container, which
+/// seals its HSMs. So an outage of the store, or another sealed HSM, does not count.
+/// </summary>
+public static class ContainerHealth
+{
+    /// <summary>Returns the deployment that runs in this container.</summary>
+    public static Layout FindDeployment(Layout named) => File.Exists(named.DeploymentFile) && !DevelopmentMode.IsOn(named) ? named : FindDevelopment() ?? named;
+
+    /// <returns>Null if the container is healthy.</returns>
+    public static Finding? FindObstacle(DeploymentStatus status, FindingList findings)
+    {
+        if (status.IsDevelopment || !status.Hsms.Any(hsm => hsm.State == HsmRunState.Active))
+        {
+            return findings.FindObstacle(Calls.Hsm | Calls.Aws);
+        }
+
+        return findings.AtLeast(Severity.Fault).FirstOrDefault(finding => finding.Stops.HasFlag(Calls.Aws));
+    }
+
+    // `strongroom dev` may use a temporary folder.
+    private static Layout? FindDevelopment()
+    {
+        using var hsm = ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--exit-with-parent", "--development"]);
+        return hsm?.CommandLine.SkipWhile(word => word != "--state").ElementAtOrDefault(1) is { } state ? new Layout(Path.Combine(state, "..", "..")) : null;
+    }
+}

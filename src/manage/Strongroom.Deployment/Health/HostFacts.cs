@@ -1,0 +1,71 @@
+using System.Net;
+using System.Net.Sockets;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.MachineChanges;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.UserSeparation;
+
+namespace Strongroom.Deployment.Health;
+
+/// <summary>The disk and the addresses of this machine.</summary>
+public sealed record HostFacts
+{
+    public long FreeBytes { get; init; } = long.MaxValue;
+
+    public bool IsDiskFull { get; init; }
+
+    /// <summary>Why the deployment's folder can't be written; null if it can.</summary>
+    public string? WriteFault { get; init; }
+
+    /// <summary>The address of an HSM that is down, or of the member of etcd, if no network interface has it.</summary>
+    public string? LostAddress { get; init; }
+
+    /// <summary>The commands that move the endpoint. Null unless it is on loopback although the cluster has other machines.</summary>
+    public string? ToMoveEndpoint { get; init; }
+
+    /// <summary>Whether the servers have a user of their own, and that user's unit does not run.</summary>
+    public bool IsServersUnitStopped { get; init; }
+
+    internal static HostFacts Read(Layout layout, DeploymentStatus status)
+    {
+        var folder = layout.Root;
+        while (!Directory.Exists(folder))
+        {
+            folder = Path.GetDirectoryName(folder)!;
+        }
+
+        var list = MachineList.Find(layout);
+        var addresses = status
+            .Hsms.Where(hsm => hsm.State == HsmRunState.Down)
+            .Select(hsm => HsmSettings.ReadAddress(layout, hsm.Id))
+            .Prepend(list?.Member.Address);
+        var isShared = list is { Known.Length: > 1 } && !IPAddress.IsLoopback(IPAddress.Parse(list.Member.Address)) && status.Endpoint is { IsServing: true };
+        return new()
+        {
+            FreeBytes = new DriveInfo(folder).AvailableFreeSpace,
+            IsDiskFull = DiskRoom.IsFull(folder),
+            WriteFault = FindWriteFault(layout),
+            LostAddress = addresses.FirstOrDefault(IsLost),
+            ToMoveEndpoint = isShared && StoreMove.ToMoveEndpoint(layout, list!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
+            IsServersUnitStopped = status.AreServersSilent && layout.HasServersUser && UnixUser.Listening(ServersLauncher.SocketOf(layout)) is null,
+        };
+    }
+
+    private static bool IsLost(string? address) =>
+        IPAddress.TryParse(address, out var parsed) && HsmAddress.TryBind(parsed, 0) is { SocketErrorCode: SocketError.AddressNotAvailable };
+
+    private static string? FindWriteFault(Layout layout)
+    {
+        try
+        {
+            using var file = File.OpenHandle(layout.DeploymentFile, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            return null;
+        }
+        catch (Exception error) when (error is UnauthorizedAccessException or IOException)
+        {
+            return error is FileNotFoundException or DirectoryNotFoundException ? null : error.Message;
+        }
+    }
+}

@@ -1,0 +1,16 @@
+using Strongroom.Deployment.Hsms;
+
+namespace Strongroom.Deployment.Health;
+
+/// <summary>What the files of one HSM say about its root of trust.</summary>
+/// <param name="ShareSet">The id of its set of shares; null if it has none.</param>
+/// <param name="Pcrs">See <see cref="RootsOfTrust.PcrsOf"/>.</param>
+/// <param name="KeyCopy">See <see cref="RootsOfTrust.FindRootKeyCopy"/>.</param>
+public sealed record RootFacts(string? ShareSet = null, IReadOnlyDictionary<string, bool>? Pcrs = null, string? KeyCopy = null, bool HasTpmLeftovers = false)
+{
+    internal static RootFacts Read(Layout layout, HsmStatus hsm)
+    {
+        var state = layout.Hsm(hsm.Id);
+        return new(RootsOfTrust.SetOf(state), RootsOfTrust.PcrsOf(state), RootsOfTrust.FindRootKeyCopy(layout, hsm.Hsm), RootsOfTrust.HasTpmLeftovers(state));
+    }
+}

@@ -1,0 +1,26 @@
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Findings;
+
+namespace Strongroom.Evidence.Sections;
+
+/// <summary>The deployment's findings while the evidence was collected.</summary>
+public static class HealthStatements
+{
+    public static EvidenceStatement[] Of(FindingList findings) =>
+        [.. findings.AtLeast(Severity.Warning).Select(Of).DefaultIfEmpty(new("The deployment has no fault and no warning.", EvidenceStatement.Observed, []))];
+
+    private static EvidenceStatement Of(Finding finding) =>
+        new(
+            $"{finding.Kind.Severity}: {finding.Text.TrimEnd('.')}.",
+            EvidenceStatement.Observed,
+            new JsonObject
+            {
+                ["code"] = finding.Kind.Code,
+                ["severity"] = finding.Kind.SeverityName,
+                ["subject"] = finding.Subject,
+            }
+        )
+        {
+            NeedsAttention = true,
+        };
+}

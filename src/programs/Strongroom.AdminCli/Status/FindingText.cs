@@ -1,0 +1,31 @@
+using Strongroom.Deployment.Findings;
+
+namespace Strongroom.AdminCli.Status;
+
+/// <summary>Prints findings for people.</summary>
+internal static class FindingText
+{
+    /// <param name="printFault">Prints a fault. Warnings and notes go to standard error.</param>
+    public static void Show(IEnumerable<Finding> findings, Action<string> printFault)
+    {
+        foreach (var (kind, text) in Format(findings))
+        {
+            Action<string> print = kind.Severity == Severity.Fault ? printFault : Screen.Warning;
+            print(text);
+        }
+    }
+
+    /// <summary>Returns a paragraph for each step. Findings of one kind that have the same step share it.</summary>
+    public static IEnumerable<(FindingKind Kind, string Text)> Format(IEnumerable<Finding> findings) =>
+        from finding in findings
+        group $"{finding.Kind.SeverityName} [{finding.Kind.Code}] {finding.Text.TrimEnd('.')}." by (finding.Kind, finding.Remedy) into causes
+        select (causes.Key.Kind, string.Join('\n', [.. causes, .. causes.Key.Remedy!.Split('\n').Select(Indent)]));
+
+    private static string Indent(string line)
+    {
+        var isCommand = Array.Exists([ShellWord.Quote(OwnCommand.Program), "systemctl", "kill", "rm"], program =>
+            line.StartsWith($"{program} ", StringComparison.Ordinal)
+        );
+        return isCommand ? $"  $ {line}" : $"  {line}";
+    }
+}

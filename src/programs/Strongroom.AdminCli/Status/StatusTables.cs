@@ -1,0 +1,153 @@
+using System.Globalization;
+using System.Text.Json;
+using Strongroom.AdminCli.Certificates;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Supervision;
+using Strongroom.WebConsole;
+
+namespace Strongroom.AdminCli.Status;
+
+/// <summary>The part of <c>strongroom status</c> that shows facts. The findings follow it.</summary>
+internal static class StatusTables
+{
+    // The columns are divided between two tables, so that each fits into a terminal with 80 columns.
+    private static readonly string[] Service = ["HSM", "cluster", "state", "address", "up"];
+    private static readonly string[] Etcd = ["etcd", "state", "address", "starts"];
+    private static readonly string[] Elsewhere = ["on other machines", "zone", "state", "address"];
+    private static readonly string[] Content = ["HSM", "users", "keys", "sessions", "signatures", "epoch/seq", "starts"];
+    private static readonly string[] Limit = ["limit", "of", "used", "max", "dropped", "refused"];
+
+    public static void Show(DeploymentStatus status, FindingList findings)
+    {
+        var withoutSupervisor = status.IsStopped ? "not running" : "no supervisor runs";
+        Screen.Line(
+            $"{status.Directory}: {(status.SupervisorPid != 0 ? $"supervisor {status.SupervisorPid}" : withoutSupervisor)}{(status.IsDevelopment ? ", DEVELOPMENT MODE" : "")}"
+        );
+        ShowServers(status, findings);
+        if (status.Hsms is [])
+        {
+            return;
+        }
+
+        Screen.Table(Service, [.. status.Hsms.Select(ServiceRow)]);
+        ShowTable(Content, status.Hsms.Select(ContentRow));
+        ShowTable(Etcd, status.Etcd.Select(EtcdRow));
+        MachineTable.Show(status);
+        ShowTable(Elsewhere, status.OtherHsms.Select(ElsewhereRow));
+        ClusterKeyStatus.Report(status.Hsms, Screen.Progress);
+        foreach (var backups in status.Backups)
+        {
+            if (backups.NewKeys > 0)
+            {
+                Screen.Line($"{backups.Cluster}: {(backups.NewKeys == 1 ? "1 key is" : $"{backups.NewKeys} keys are")} newer than the last backup.");
+            }
+            else if (backups.MayLackChanges)
+            {
+                Screen.Line($"{backups.Cluster}: the last backup may lack recent changes, such as passwords, settings or deletions.");
+            }
+        }
+    }
+
+    public static void ShowLimits(DeploymentStatus status) => ShowTable(Limit, LimitStatus.All(status).Select(LimitRow));
+
+    private static void ShowTable(string[] headings, IEnumerable<Cell[]> rows)
+    {
+        if (rows.ToArray() is [_, ..] all)
+        {
+            Screen.Line();
+            Screen.Table(headings, all);
+        }
+    }
+
+    private static void ShowServers(DeploymentStatus status, FindingList findings)
+    {
+        if (status.Endpoint is { } endpoint)
+        {
+            var location = endpoint.Url.Length > 0 ? $"{endpoint.Url}, region {endpoint.Region}; " : "";
+            Screen.Line($"AWS endpoint: {location}{(endpoint.IsServing ? "" : NotServing(ChildReport.EndpointName, endpoint.Cause))}".TrimEnd(' ', ';'));
+        }
+
+        if (status.Kms is { } kms)
+        {
+            // The text of a KMS that serves has the number of keys, and then any advice.
+            var text = kms.Text.Split("; ", 2);
+            Screen.Line(
+                $"KMS: {(kms.IsServing ? string.Join("; ", [$"{text[0]} in the HSMs of {kms.Cluster}", .. text[1..]]) : NotServing(ChildReport.KmsName, kms.Text))}"
+            );
+        }
+
+        foreach (var server in status.Servers)
+        {
+            Screen.Line(server.IsServing ? server.Text : $"{server.Name}: {NotServing(server.Name, server.Text)}");
+        }
+
+        string NotServing(string name, string cause)
+        {
+            if (findings.Of(FindingKind.ServersSilent).Any())
+            {
+                return "no answer";
+            }
+
+            return cause is "" || findings.IsSymptom(name) ? "not serving" : $"not serving: {cause}";
+        }
+    }
+
+    private static Cell StateOf(HsmStatus hsm) =>
+        hsm switch
+        {
+            { IsServing: true } => new(hsm.State.ToText(), Tone.Good),
+            { IsSilent: true } => new("no answer", Tone.Waiting),
+            { State: HsmRunState.Down or HsmRunState.Failed or HsmRunState.Unaccepted } => new(hsm.State.ToText(), Tone.Bad),
+            _ => new(hsm.State.ToText(), Tone.Waiting),
+        };
+
+    private static Cell[] ServiceRow(HsmStatus hsm) => [hsm.Hsm, hsm.Cluster, StateOf(hsm), hsm.Address, Duration(TimeSpan.FromSeconds(hsm.UptimeSeconds))];
+
+    private static Cell[] EtcdRow(EtcdStatus member) =>
+        [
+            member.Name,
+            new Cell(member.State.ToText(), member.State == EtcdState.Healthy ? Tone.Good : Tone.Bad),
+            member.Address,
+            member.IsOwn ? member.Starts.ToString(CultureInfo.InvariantCulture) : "-",
+        ];
+
+    private static Cell[] ElsewhereRow(HsmDescription hsm) =>
+        [
+            hsm.Hsm,
+            hsm.Zone,
+            hsm.State == CloudHsmState.Active ? new Cell("active", Tone.Good)
+            : hsm.Cause == HsmDescription.Sealed ? new Cell("sealed", Tone.Waiting)
+            : new Cell("no answer", Tone.Bad),
+            hsm.Address,
+        ];
+
+    private static Cell[] ContentRow(HsmStatus hsm) =>
+        [
+            hsm.Hsm,
+            Number(HsmMetrics.Users(hsm.Counters)),
+            Number(HsmMetrics.Keys(hsm.Counters)),
+            Number(HsmMetrics.Sessions(hsm.Counters)),
+            Number(HsmMetrics.Signatures(hsm.Counters)),
+            $"{hsm.Epoch}/{hsm.Sequence}",
+            hsm.Starts.ToString(CultureInfo.InvariantCulture),
+        ];
+
+    private static Cell[] LimitRow(LimitStatus limit) =>
+        [limit.Name, limit.Of, Number(limit.Used), Number(limit.Max), Number(limit.Evicted), Number(limit.Refused)];
+
+    private static string Number(ulong? value) => value?.ToString(CultureInfo.InvariantCulture) ?? "-";
+
+    public static string Duration(TimeSpan time) =>
+        time switch
+        {
+            { TotalMinutes: < 1 } => $"{time.Seconds} s",
+            { TotalHours: < 1 } => $"{time.Minutes} min",
+            { TotalDays: < 2 } => $"{(int)time.TotalHours} h",
+            _ => $"{(int)time.TotalDays} d",
+        };
+}

@@ -1,0 +1,49 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health;
+using Strongroom.Metrics;
+using Strongroom.WebConsole;
+
+namespace Strongroom.ServiceHost.Monitoring;
+
+/// <summary>Connects the list of findings with the console's files and with the metrics.</summary>
+public static class DeploymentHealth
+{
+    public const string Metric = "strongroom_findings";
+
+    /// <summary>Every output gets its reader here, so that all observe the same things.</summary>
+    public static HealthReader ReaderOf(Layout layout, TimeProvider? time = null) =>
+        new(layout, time ?? TimeProvider.System, new ConsoleFiles(layout).Certificates, new SharedConsole(layout));
+
+    /// <summary>Subjects and causes can name users and keys, so the metrics have only codes.</summary>
+    /// <param name="own">The name of this machine.</param>
+    public static Counter[] ToMetrics(FindingList findings, string own) =>
+        [
+            .. from finding in findings.AtLeast(Severity.Note)
+            let machine = finding.Kind.IsShared ? "" : MetricsServer.Label(finding.Machine ?? own)
+            group finding by $"code=\"{finding.Kind.Code}\",severity=\"{finding.Kind.SeverityName}\",of=\"{machine}\",alert=\"{finding.Kind.Alert}\"" into same
+            select new Counter($"{Metric}{{{same.Key}}}", (ulong)same.Count(), IsGauge: true),
+        ];
+
+    /// <summary>Returns the answer of a health URL to the faults of this machine. Null if none of them stops these calls.</summary>
+    public static Trouble? FindOutage(IEnumerable<string> codes, Calls calls) =>
+        codes.Select(FindingKind.Find).FirstOrDefault(kind => kind?.Stops.HasFlag(calls) == true) is { } outage ? new(outage.Clause) : null;
+
+    /// <summary>Returns the findings as the console gets them.</summary>
+    public static JsonArray ToConsole(FindingList findings) =>
+        new([
+            .. findings
+                .AtLeast(Severity.Note)
+                .Select(one => new JsonObject
+                {
+                    ["Code"] = one.Kind.Code,
+                    ["Text"] = one.Text,
+                    ["Summary"] = one.Summary,
+                    ["NewCluster"] = one.NewCluster,
+                    ["Remedy"] = one.Remedy,
+                    ["IsFault"] = one.IsFault,
+                    ["IsNote"] = one.Kind.Severity == Severity.Note,
+                }),
+        ]);
+}

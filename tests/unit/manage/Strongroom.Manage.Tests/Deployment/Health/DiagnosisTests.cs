@@ -1,0 +1,217 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Status;
+
+namespace Strongroom.Manage.Tests.Deployment.Health;
+
+public sealed class DiagnosisTests
+{
+    private static readonly DateTimeOffset Now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly HealthFacts Well = new(Healthy.Status, Now);
+    private static readonly ObservedMachine Own = Healthy.Machine("a") with { IsOwn = true };
+
+    // Each row has a fault with all its symptoms, the only finding that it may cause, and whether the machine is still ready.
+    private static readonly Dictionary<string, (HealthFacts Facts, FindingKind Kind, bool IsReady)> Cases = new()
+    {
+        ["changed address"] = (Of(AllDown(PortState.Unreachable)) with { Host = new() { LostAddress = "192.0.2.1" } }, FindingKind.AddressChanged, false),
+        ["after a reboot"] = (Of(AllDown(PortState.Closed) with { SupervisorPid = 0 }), FindingKind.NotRunning, false),
+        ["full disk, calls work"] = (Counting(("disk_full{disk=\"store\"}", 1), ("disk_full{disk=\"state\"}", 1)), FindingKind.DiskFull, true),
+        ["full disk, calls fail"] = (
+            Of(WithoutKms(Healthy.Hsm)) with
+            {
+                Host = new() { IsDiskFull = true, FreeBytes = 0 },
+            },
+            FindingKind.DiskFull,
+            false
+        ),
+        ["sealed"] = (Of(WithoutKms(Healthy.Hsm with { State = HsmRunState.Sealed })), FindingKind.HsmSealed, false),
+        ["slow HSM"] = (Of(WithoutKms(Healthy.Hsm with { State = HsmRunState.Down, IsSilent = true })), FindingKind.HsmSilent, false),
+        ["new cluster"] = (
+            Of(Healthy.Status with { Hsms = [Healthy.Hsm, Healthy.Hsm with { State = HsmRunState.Uninitialized }] }),
+            FindingKind.HsmNotSetUp,
+            true
+        ),
+        ["failed probe"] = (Well with { Probes = OfHsm<HsmProbe?>(new("", "no answer")) }, FindingKind.HsmProbeFailed, false),
+        ["full log"] = (Counting(("audit_refusing", 1), ("audit_full", 1)), FindingKind.AuditLogFull, false),
+        ["full log that continues"] = (Counting(("audit_full", 1)), FindingKind.AuditLogSkipping, true),
+        ["filling log"] = (Counting(("audit_used_bytes", 81), ("audit_capacity_bytes", 100)), FindingKind.AuditLogFilling, true),
+        ["old root"] = (Counting(("former_root_opens_store", 1)), FindingKind.OldRootStillOpens, true),
+        ["two of two approvers"] = (Counting(("approvers", 2), ("approvals_needed", 2)), FindingKind.FewApprovers, true),
+        ["server of a lost site"] = (Counting(("kms_server_lag_seconds{server=\"x\"}", 9999)), FindingKind.KmsServerWithoutMachine, true),
+        ["lagging server"] = (Counting(("kms_server_lag_seconds{server=\"b\"}", 9999)), FindingKind.KmsServerLagging, true),
+        ["plain root key"] = (Well with { Roots = OfHsm(new RootFacts(KeyCopy: "root.key")) }, FindingKind.SecretLeft, true),
+        ["disabled external key"] = (Well with { Trials = OfHsm(new StartTrial("arn", "disabled")) }, FindingKind.ExternalKeyFailing, true),
+        ["changed FIPS module"] = (Well with { Trials = OfHsm(new StartTrial(FipsFault: "it does not load")) }, FindingKind.FipsModuleFailing, true),
+        ["other shares"] = (
+            WithOthers(new HsmProbe(Healthy.Hsm.Cluster, "", default, "old")) with
+            {
+                Roots = OfHsm(new RootFacts("new")),
+            },
+            FindingKind.ShareSetsDiffer,
+            true
+        ),
+        ["other clock, separate etcd"] = (WithOthers(new("", ""), new("", "", TimeSpan.FromHours(1))), FindingKind.ClockWrong, true),
+        ["expired endpoint"] = (Well with { Certificates = [Expired(CertificateKind.Endpoint)] }, FindingKind.EndpointCertificateInvalid, false),
+        ["expired client"] = (Well with { Certificates = [Expired(CertificateKind.KmipClient)] }, FindingKind.CertificateInvalid, true),
+        ["one unusable key"] = (
+            Of(Healthy.Status with { Kms = new("", false, "") { Code = FindingKind.KmsKeysUnusable.Code } }),
+            FindingKind.KmsKeysUnusable,
+            true
+        ),
+        ["closed port"] = (
+            Of(Healthy.Status with { Reported = [.. PeerWatch.Diagnose(null, [("b", false), ("c", false)])] }),
+            FindingKind.HsmPortClosed,
+            false
+        ),
+        ["port closed for one"] = (
+            Of(Healthy.Status with { Reported = [.. PeerWatch.Diagnose(null, [("b", true), ("c", false)])] }),
+            FindingKind.HsmPortFiltered,
+            true
+        ),
+        ["lost machine"] = (WithMachines(0, Healthy.Machine("b"), Healthy.Silent("c", PortState.Unreachable)), FindingKind.MachineUnreachable, true),
+        ["slow machine"] = (WithMachines(0, Healthy.Machine("b"), Healthy.Silent("c", PortState.Open)), FindingKind.MachineSilent, true),
+        ["lost majority"] = (
+            WithMachines(-1, Healthy.Silent("b", PortState.Unreachable), Healthy.Silent("c", PortState.Unreachable)),
+            FindingKind.NoMajority,
+            false
+        ),
+        ["lost repository"] = (
+            WithMachines(1, Healthy.Machine("b", FindingKind.BackupsNotStored), Healthy.Machine("c", FindingKind.BackupsNotStored)),
+            FindingKind.BackupsNotStored,
+            true
+        ),
+    };
+
+    public static TheoryData<string> Names => [.. Cases.Keys];
+
+    [Fact]
+    public void Healthy_deployment_has_no_finding() =>
+        Assert.Empty(
+            Counting(("approvers", 3), ("approvals_needed", 2), ("audit_used_bytes", 76), ("audit_capacity_bytes", 100)).Diagnose().AtLeast(Severity.Advice)
+        );
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void One_fault_gives_one_finding(string name)
+    {
+        var (facts, kind, isReady) = Cases[name];
+        var findings = facts.Diagnose();
+
+        Assert.Equal([kind.Code], findings.AtLeast(Severity.Warning).Select(finding => finding.Kind.Code));
+        Assert.Equal(isReady ? null : kind, findings.FindObstacle(Calls.Hsm | Calls.Aws)?.Kind);
+        Assert.Equal(name == "lost machine", TextOf(facts).Contains("machine remove", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Running_parts_are_never_called_stopped_whichever_of_them_are_silent()
+    {
+        ObservedMachine[] forms =
+        [
+            Own,
+            Own with
+            {
+                State = null,
+            },
+            Own with
+            {
+                Store = MachineStatus.Silent,
+            },
+            Own with
+            {
+                Store = MachineStatus.NoMajority,
+            },
+            Healthy.Silent("a", PortState.Open),
+        ];
+        var all = from a in forms from b in forms from c in forms select new[] { a with { IsOwn = true }, b with { IsOwn = false }, c with { IsOwn = false } };
+
+        Assert.All(all, machines =>
+        {
+            var status = Healthy.Status with { Machines = MachinesStatus.Of(machines, machines.Count(one => one.Store == "voter") - 2, null) };
+            Assert.DoesNotMatch("stopped|not running|machine remove|machine recover", TextOf(Of(status)));
+        });
+    }
+
+    [Fact]
+    public void Hiding_symptoms_never_hides_the_last_fault()
+    {
+        var left = FindingKind.All.Select(kind => new Finding(kind, "", "")).ToList();
+        Assert.Empty(
+            from cause in left
+            from symptom in left
+            where Causes.Explains(cause, symptom) && cause.Kind.Severity < symptom.Kind.Severity
+            select symptom.Kind.Code
+        );
+
+        // A cycle would be left over.
+        while (left.Find(one => !left.Any(cause => Causes.Explains(cause, one))) is { } first)
+        {
+            left.Remove(first);
+        }
+
+        Assert.Empty(left);
+    }
+
+    [Theory]
+    [InlineData(HsmRunState.Active, "", false)]
+    [InlineData(HsmRunState.Active, "it can't read the cluster's store", true)]
+    [InlineData(HsmRunState.Sealed, "", false)]
+    public void Container_without_its_KMS_is_healthy_only_during_an_outage_of_the_store(HsmRunState state, string cause, bool isHealthy)
+    {
+        var status = WithoutKms(Healthy.Hsm with { State = state, Cause = cause });
+
+        Assert.Equal(isHealthy, ContainerHealth.FindObstacle(status, Of(status).Diagnose()) is null);
+    }
+
+    private static string TextOf(HealthFacts facts) =>
+        string.Join('\n', [facts.Status.Machines?.Summary, .. facts.Diagnose().AtLeast(Severity.Advice).Select(finding => $"{finding.Text} {finding.Remedy}")]);
+
+    private static HealthFacts Of(DeploymentStatus status) => new(status, Now);
+
+    private static Dictionary<string, T> OfHsm<T>(T fact) => new() { [Healthy.Hsm.Hsm] = fact };
+
+    private static DatedCertificate Expired(CertificateKind kind) => new(kind, "owner", "file", Now.AddDays(-1));
+
+    private static HealthFacts Counting(params (string Name, ulong Value)[] counters)
+    {
+        var all = counters.ToDictionary(one => $"strongroom_{one.Name}", one => one.Value);
+        all[$"strongroom_info{{version=\"{InstalledPrograms.Version}\"}}"] = 1;
+        return Of(Healthy.Status with { Hsms = [Healthy.Hsm with { Counters = all }] });
+    }
+
+    private static HealthFacts WithOthers(params HsmProbe[] probes) =>
+        Of(
+            Healthy.Status with
+            {
+                Machines = null,
+                Elsewhere = [.. probes.Select((probe, at) => new HsmDescription($"hsm-{at}", CloudHsmState.Active, "", "", $"{at}") { Probe = probe })],
+            }
+        );
+
+    private static HealthFacts WithMachines(int spare, ObservedMachine b, ObservedMachine c)
+    {
+        var (status, own) =
+            spare < 0 ? (WithoutKms(Healthy.Hsm with { Cause = "no store" }), Own with { Store = MachineStatus.NoMajority }) : (Healthy.Status, Own);
+        return Of(status with { Machines = MachinesStatus.Of([own, b, c], spare, null) });
+    }
+
+    private static DeploymentStatus WithoutKms(HsmStatus hsm) =>
+        Healthy.Status with
+        {
+            Hsms = [hsm],
+            Kms = new("", false, "failed"),
+            Servers = [new("KMIP clients", false, "failed")],
+        };
+
+    private static DeploymentStatus AllDown(PortState ports) =>
+        WithoutKms(Healthy.Hsm with { State = HsmRunState.Down }) with
+        {
+            Endpoint = new("", "", false, "failed"),
+            AreServersSilent = true,
+            Machines = MachinesStatus.Of([Healthy.Silent("a", ports) with { IsOwn = true }, Healthy.Machine("b"), Healthy.Machine("c")], 0, null),
+        };
+}
