@@ -237,7 +237,8 @@ tests:
       - { series: 'strongroom_findings{instance="a", of="a", code="root-in-file", severity="note"}', values: 1x20 }
       - { series: 'strongroom_findings{instance="a", of="b", code="disk-full", severity="fault", alert="HsmDiskFull"}', values: 1x20 }
       - { series: 'strongroom_findings{instance="a", of="a", code="hsm-sealed", severity="fault", alert="HsmSealed"}', values: 1x20 }
-      - { series: 'strongroom_sealed{instance="a"}', values: 1x20 }
+      - { series: 'strongroom_sealed{instance="a:9223", machine="a"}', values: 1x20 }
+      - { series: 'strongroom_findings{instance="a", of="b", code="hsm-sealed", severity="fault", alert="HsmSealed"}', values: 1x20 }
     promql_expr_test:
       - expr: count by (alertname, code) (ALERTS{alertstate="firing"})
         eval_time: 20m
@@ -245,4 +246,5 @@ tests:
           - { labels: '{alertname="StrongroomFault", code="clock-wrong"}', value: 1 }
           - { labels: '{alertname="StrongroomFault", code="disk-full"}', value: 1 }
           - { labels: '{alertname="StrongroomWarning", code="receiver-failing"}', value: 1 }
+          - { labels: '{alertname="StrongroomFault", code="hsm-sealed"}', value: 1 }
           - { labels: '{alertname="HsmSealed"}', value: 1 }

@@ -248,14 +248,20 @@ groups:
           description: It waits 250 ms for each answer.
 
   # Each fault and warning of `strongroom status` raises an alert. Its label `alert` names the rule above that usually does. If that rule is neither pending
-  # nor firing, one of these two fires. Several machines can report one finding, so the label `of` names the machine that has it.
+  # nor firing for that machine, one of these two fires. Several machines can report one finding, so the label `of` names the machine that has it.
   - name: strongroom-findings
     rules:
+      - record: strongroom:other_alerts
+        expr: >
+          label_replace(label_replace(
+            count by (alertname, machine, instance) (ALERTS{alertname!~"Strongroom(Fault|Warning)"}),
+          "alert", "$1", "alertname", "(.*)"), "of", "$1", "machine", "(.*)")
       - alert: StrongroomFault
         expr: >
           max without (instance, machine, alert) (
             strongroom_findings{severity="fault"}
-            unless on (alert) label_replace(ALERTS{alertname!~"Strongroom(Fault|Warning)"}, "alert", "$1", "alertname", "(.*)")
+            unless on (alert, of) strongroom:other_alerts
+            unless on (alert, instance) strongroom:other_alerts
           )
         for: 5m
         labels: { severity: critical }
@@ -266,7 +272,8 @@ groups:
         expr: >
           max without (instance, machine, alert) (
             strongroom_findings{severity="warning"}
-            unless on (alert) label_replace(ALERTS{alertname!~"Strongroom(Fault|Warning)"}, "alert", "$1", "alertname", "(.*)")
+            unless on (alert, of) strongroom:other_alerts
+            unless on (alert, instance) strongroom:other_alerts
           )
         for: 15m
         labels: { severity: warning }

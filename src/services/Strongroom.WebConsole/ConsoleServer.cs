@@ -15,6 +15,8 @@ namespace Strongroom.WebConsole;
 /// </summary>
 public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimeProvider time)
 {
+    private const int RoundsPerReport = 4;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly ConsoleFiles _files = new(layout);
@@ -45,13 +47,16 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
             await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), tls, new Gate(site).AnswerAsync, loggers, load: _load);
             await File.WriteAllTextAsync(_files.ServedFile, ConsoleFiles.MarkOf(settings), stop);
             _log.ConsoleServes(settings.PublicAddress);
-            while (!HasChanged(mark))
+            for (var round = 0L; !HasChanged(mark); round++)
             {
                 await Task.Delay(Interval, time, stop);
                 await site.Sessions.EndExpiredAsync();
                 await Withdrawals.SweepAsync(site);
                 site.Waiting.ForgetExpired();
-                await ReportLimitAsync(site.Control, stop);
+                if (round % RoundsPerReport == 0)
+                {
+                    await ReportLimitAsync(site.Control, stop);
+                }
             }
 
             return true;

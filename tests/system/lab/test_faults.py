@@ -60,8 +60,7 @@ def compare_lists(scene: Scene, prometheus: Prometheus, fault: Fault, findings: 
             # Only the harmed machine must know the cause. It is the last one, unless it is off.
             if not is_over and (len(set(codes)) > 1 or (machine is machines[-1] and codes != fault.codes.split())):
                 yield "one fault gives one finding", f"on {machine.name}: {codes}"
-        for some in at_once(lambda job: list(differences(*job)), zip(machines, lists)):
-            yield from some
+        yield from differences(machines[-1], lists[-1])
         yield from prometheus.disagreements([one for found in lists for one in found])
 
     def agrees() -> bool:

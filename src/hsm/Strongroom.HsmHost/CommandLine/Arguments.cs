@@ -45,6 +45,7 @@ internal sealed class Arguments
         ["create"] = ["--passphrase-stdin", "--store-exists", "--store-later", "--development"],
         ["unseal"] = ["--passphrase-stdin", "--shares", "--siblings", "--unattended"],
         ["set-root-of-trust"] = ["--passphrase-stdin", "--shares"],
+        ["try-external-key"] = ["--unattended"],
         ["restore"] = ["--passphrase-stdin"],
     };
 

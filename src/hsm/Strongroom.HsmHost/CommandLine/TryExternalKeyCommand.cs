@@ -1,3 +1,5 @@
+using Strongroom.HsmHost.RootsOfTrust.External;
+
 namespace Strongroom.HsmHost.CommandLine;
 
 /// <summary>strongroom-hsm try-external-key: opens the root key with the external key, as the next start will.</summary>
@@ -14,7 +16,7 @@ internal static class TryExternalKeyCommand
 
         hsm.Fips?.Load();
         SecretArena.Initialize();
-        trust.OpenWithExternalKey(isTrial: true).Dispose();
+        trust.OpenWithExternalKey(arguments.Has("--unattended") ? ExternalUse.Check : ExternalUse.Try).Dispose();
         return 0;
     }
 }

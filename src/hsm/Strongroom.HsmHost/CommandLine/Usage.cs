@@ -24,8 +24,9 @@ internal static class Usage
             Creates a set of shares and the transcript of the ceremony.
         strongroom-hsm set-root-of-trust --state DIRECTORY [--root-of-trust TYPE] [--share-set FOLDER] [--tpm TPM] [--pcrs LIST] [--external-key KEY] [--external-key-env FILE] [--shares] [--passphrase-stdin]
             Changes the root of trust of the HSM that runs on this directory. "strongroom hsm set-root-of-trust" calls it for you.
-        strongroom-hsm try-external-key --state DIRECTORY
+        strongroom-hsm try-external-key --state DIRECTORY [--unattended]
             Checks that the HSM's key in a device or another KMS still opens its root key. "strongroom doctor" calls it for you.
+            With --unattended, a device gets only a PIN that it has accepted before, and none after it has counted a wrong one.
         strongroom-hsm try-fips --fips-module FILE --fips-config FILE
             Loads a FIPS provider, runs the self-tests, and prints its name. "strongroom doctor" calls it for you.
         strongroom-hsm zeroize --state DIRECTORY --hsm ID [--reason TEXT]

@@ -15,8 +15,9 @@ namespace Strongroom.HsmHost.Control;
 /// </summary>
 internal sealed class ControlListener : IAsyncDisposable
 {
-    private const int MaxConnections = 16;
+    private const int MaxConnections = 64;
     private const int MaxRequestLength = 65536;
+    private static readonly TimeSpan LookForCaller = TimeSpan.FromSeconds(1);
     private static readonly Cause Unknown = new(Rv.FunctionNotSupported, "the control socket does not serve the function");
 
     private readonly UnixSocketServer _socket;
@@ -65,6 +66,36 @@ internal sealed class ControlListener : IAsyncDisposable
         _socket.Dispose();
     }
 
+    // Servers and commands repeat these all the time, so they are not logged.
+    private static bool IsRoutine(Function function) =>
+        function
+            is Function.DescribeHsm
+                or Function.GetCertificates
+                or Function.ReadSharedRecords
+                or Function.CountNewKeys
+                or Function.CompareBackups
+                or Function.OpenRequest
+                or Function.AnchorTrail
+                or Function.ListTrails;
+
+    // While the store is away, callers give up and ask again. Their old requests would take all connections, and the HSM would seem to hang.
+    private static async Task WhileConnectedAsync(Socket connection, Func<CancellationToken, Task> answer, CancellationToken stopping)
+    {
+        using var wanted = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var answering = answer(wanted.Token);
+        while (!answering.IsCompleted)
+        {
+            await answering.WaitAsync(LookForCaller, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!answering.IsCompleted && connection.Poll(0, SelectMode.SelectRead) && connection.Available == 0)
+            {
+                await wanted.CancelAsync();
+                throw new IOException("The caller has left.");
+            }
+        }
+
+        await answering;
+    }
+
     // A client that disconnects causes an IOException, which is not worth a line in the log.
     private void LogFailure(Exception failure)
     {
@@ -90,17 +121,19 @@ internal sealed class ControlListener : IAsyncDisposable
                 var copy = GC.AllocateUninitializedArray<byte>((int)frame.Length, pinned: true);
                 frame.CopyTo(copy);
                 input.RemoveFirst(Frames.PrefixSize + copy.Length);
-                await AnswerAsync(reader, writer, copy, output, stopping);
+                var head = reader.Request(copy);
+                await (IsRoutine(head.Function) ? WhileConnectedAsync(connection, AnswerThisAsync, stopping) : AnswerThisAsync(stopping));
                 CryptographicOperations.ZeroMemory(copy);
                 await stream.WriteAsync(output.Written, stopping);
                 output.Wipe();
+
+                Task AnswerThisAsync(CancellationToken cancel) => AnswerAsync(reader, writer, head, output, cancel);
             }
         }
     }
 
-    private async Task AnswerAsync(FrameReader reader, FrameWriter writer, byte[] frame, FrameBuffer output, CancellationToken stopping)
+    private async Task AnswerAsync(FrameReader reader, FrameWriter writer, RequestHead head, FrameBuffer output, CancellationToken stopping)
     {
-        var head = reader.Request(frame);
         if (ControlFunctions.Find(head.Function) is not { } function)
         {
             Refuse(Unknown);
@@ -110,19 +143,7 @@ internal sealed class ControlListener : IAsyncDisposable
         try
         {
             await function.ServeAsync(_hsm, reader, writer, head.Id, output, stopping);
-            if (
-                head.Function
-                is not (
-                    Function.DescribeHsm
-                    or Function.GetCertificates
-                    or Function.ReadSharedRecords
-                    or Function.CountNewKeys
-                    or Function.CompareBackups
-                    or Function.OpenRequest
-                    or Function.AnchorTrail
-                    or Function.ListTrails
-                )
-            )
+            if (!IsRoutine(head.Function))
             {
                 Log.ControlDone(_logger, head.Function);
             }

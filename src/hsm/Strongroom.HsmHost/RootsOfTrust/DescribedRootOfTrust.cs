@@ -102,10 +102,10 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     /// <summary>Opens the root key with the external key. It changes no state, so other processes can call it while the HSM runs.</summary>
     /// <inheritdoc cref="ExternalKeyProgram.Unwrap" path="/param"/>
-    public RootKey OpenWithExternalKey(bool isTrial)
+    public RootKey OpenWithExternalKey(ExternalUse use)
     {
         var (key, wrapped) = file.External!;
-        using var secret = new ExternalKeyProgram(Kind, key, directory, hsm).Unwrap(wrapped, isTrial);
+        using var secret = new ExternalKeyProgram(Kind, key, directory, hsm).Unwrap(wrapped, use);
         var root = Envelope()!.TryOpen(secret.Span, hsm)
             ?? throw new ExternalKeyException($"the key {key.ShortName} does not open {RootFile.Item}: the file was changed");
         return Verified(root, checksCounter: false);
@@ -115,7 +115,7 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
     {
         if (Kind.HasExternalKey())
         {
-            return OpenWithExternalKey(isTrial: false);
+            return OpenWithExternalKey(ExternalUse.Unwrap);
         }
 
         if (Kind == RootOfTrustKind.Tpm2)

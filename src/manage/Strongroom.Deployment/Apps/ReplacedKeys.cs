@@ -33,7 +33,7 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
             .. from use in AccessKeyUses.Read(_files.Folder)
             where use.Value.Time > since && Has(use.Key)
             from user in _files.Identities.Read().Record.Users
-            where user.Keys.Any(key => key.Id == use.Key)
+            where user.Keys.Any(key => key.Id == use.Key) && use.Value.Time > user.Keys.Max(key => key.Created)
             select (use.Key, user.Name, use.Value.Time),
         ];
     }

@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Strongroom.Deployment.Etcd;
 
 namespace Strongroom.Deployment.Certificates;
@@ -11,19 +13,23 @@ namespace Strongroom.Deployment.Certificates;
 public static class CertificateDates
 {
     private const int MaxFileBytes = 4 << 20;
+    private const int MaxParsed = 1000;
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
+    // By the hash of the text. Each health check reads all certificates, and parsing them would take most of its time.
+    private static readonly ConcurrentDictionary<string, Validity[]> Parsed = new();
+
     /// <summary>A chain is valid until its first certificate expires.</summary>
-    public static DateTimeOffset? OfChain(string file) => Read(file, EndOf).Min();
+    public static DateTimeOffset? OfChain(string file) => Read(file).Min(one => one.End);
 
     /// <summary>Returns from when all certificates of a chain are valid.</summary>
-    public static DateTimeOffset? StartOfChain(string file) => Read(file, certificate => certificate.NotBefore.ToUniversalTime()).Max();
+    public static DateTimeOffset? StartOfChain(string file) => Read(file).Max(one => one.Start);
 
     /// <summary>A list of trusted CAs can contain old ones that nobody uses. It is useless when the last one has expired.</summary>
-    public static DateTimeOffset? OfAuthorities(string file) => Read(file, EndOf).Max();
+    public static DateTimeOffset? OfAuthorities(string file) => Read(file).Max(one => one.End);
 
     /// <summary>Does the same as <see cref="OfAuthorities"/> for PEM text.</summary>
-    public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem, EndOf).Max();
+    public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem).Max(one => one.End);
 
     /// <summary>Asks a member of etcd for its certificate. It sends nothing after the TLS handshake.</summary>
     /// <param name="member">HOST:PORT.</param>
@@ -59,16 +65,24 @@ public static class CertificateDates
         return expires;
     }
 
-    private static DateTimeOffset?[] Read(string file, Func<X509Certificate2, DateTimeOffset?> date) =>
-        Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "", date);
+    private static Validity[] Read(string file) => Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
 
-    private static DateTimeOffset?[] Parse(Func<string> pem, Func<X509Certificate2, DateTimeOffset?> date)
+    private static Validity[] Parse(Func<string> pem)
     {
         var all = new X509Certificate2Collection();
         try
         {
-            all.ImportFromPem(pem());
-            return [.. all.Select(date)];
+            var text = pem();
+            if (Parsed.Count > MaxParsed)
+            {
+                Parsed.Clear();
+            }
+
+            return Parsed.GetOrAdd(Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))), _ =>
+            {
+                all.ImportFromPem(text);
+                return [.. all.Select(one => new Validity(one.NotBefore.ToUniversalTime(), EndOf(one)))];
+            });
         }
         catch (Exception failed) when (IsUnreadable(failed))
         {
@@ -83,4 +97,6 @@ public static class CertificateDates
     private static DateTimeOffset? EndOf(X509Certificate2 certificate) => new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
 
     private static bool IsUnreadable(Exception failed) => failed is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException;
+
+    private sealed record Validity(DateTimeOffset? Start, DateTimeOffset? End);
 }

@@ -20,7 +20,7 @@ public static class ControlRequests
 
     public static ControlRequest<string, ControlState> DescribeState { get; } = new(nameof(DescribeState));
 
-    /// <summary>The console sends this every second, because it has no port for metrics.</summary>
+    /// <summary>The console sends this every few seconds, because it has no port for metrics.</summary>
     public static ControlRequest<LimitUse, bool> NoteConsoleLimit { get; } = new(nameof(NoteConsoleLimit));
 
     public static ControlRequest<string, MachineFacts> DescribeMachine { get; } = new(nameof(DescribeMachine));

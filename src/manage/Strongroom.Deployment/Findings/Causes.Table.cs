@@ -19,31 +19,21 @@ internal static class Causes
     private static readonly FindingKind[] OfStore = [HsmWithoutStore, HsmStarting, HsmProbeFailed, .. OfHsm];
     private static readonly FindingKind[] OfMember = [MemberSilent, MemberCutOff, MemberDamaged];
     private static readonly FindingKind[] OfServers = [EndpointFailing, MachineSilent, KmsFailing, .. OfKms];
-    private static readonly FindingKind[] OfProcesses =
-    [
-        HsmDown,
-        ServersDown,
-        ServersSilent,
-        EtcdMemberDown,
-        NoMajority,
-        NoLeader,
-        .. OfMember,
-        .. OfServers,
-        .. OfStore,
-    ];
+    private static readonly FindingKind[] OfProcesses = [HsmDown, ServersDown, ServersSilent, EtcdMemberDown, NoLeader, .. OfMember, .. OfServers, .. OfStore];
 
     private static readonly (FindingKind[] Causes, Scope Scope, FindingKind[] Symptoms)[] Rows =
     [
-        ([AddressChanged, MachineRemoved], Scope.Machine, [NotRunning, HsmSealed, HsmSilent, HsmFailed, HsmPortClosed, .. OfProcesses]),
+        ([AddressChanged, MachineRemoved], Scope.Machine, [NotRunning, NoMajority, HsmSealed, HsmSilent, HsmFailed, HsmPortClosed, .. OfProcesses]),
         ([AddressChanged], Scope.Deployment, [MachineUnreachable]),
-        ([CommandUnfinished], Scope.Machine, [HsmUnaccepted, .. OfProcesses]),
+        ([CommandUnfinished], Scope.Machine, [HsmUnaccepted, NoMajority, .. OfProcesses]),
         ([NotRunning, NoSupervisor], Scope.Machine, [HsmDown, ServersDown, EtcdMemberDown]),
-        ([NotRunning], Scope.Machine, [OtherHsmFailing, .. OfProcesses]),
+        ([NotRunning], Scope.Machine, [OtherHsmFailing, NoMajority, .. OfProcesses]),
         ([DiskFull, FolderReadOnly], Scope.Machine, [DiskNearlyFull, AuditLogFull, AuditLogSkipping, BackupsNotStored, CheckFailed, .. OfProcesses]),
-        ([ClockWrong], Scope.Machine, [EndpointCertificateInvalid, XksCertificateInvalid, CertificateInvalid, NoMajority, NoLeader, .. OfMember, .. OfStore]),
+        ([ClockWrong], Scope.Machine, [EndpointCertificateInvalid, XksCertificateInvalid, CertificateInvalid, NoLeader, .. OfMember, .. OfStore]),
         // During a fork, the usual steps could give up the only disk that has all keys.
         ([StoreForked], Scope.Deployment, [HsmUnaccepted, MachineUnreachable, NoMajority, NoLeader, BackupOutranked, StoreMayBeOld, .. OfMember, .. OfStore]),
-        ([NoMajority, NoLeader], Scope.Deployment, [MachineUnreachable, MemberCutOff, .. OfStore]),
+        ([NoMajority], Scope.Deployment, [MachineUnreachable]),
+        ([NoMajority, NoLeader], Scope.Deployment, [MemberCutOff, HsmSilent, .. OfStore]),
         (OfMember, Scope.Machine, OfStore),
         ([ReceiverFailing], Scope.Subject, [TrailJobFailing]),
         // A member repairs itself only while its machine is unsealed.
@@ -56,7 +46,7 @@ internal static class Causes
         ([ServersDown, ServersSilent], Scope.Machine, OfServers),
         ([KmsFailing], Scope.Machine, OfKms),
         ([KmsServerWithoutMachine], Scope.Subject, [KmsServerLagging]),
-        ([BackupsNotStored], Scope.Deployment, [BackupLost, OlderBackupsLost, StoreMayBeOld]),
+        ([BackupsNotStored], Scope.Subject, [BackupLost, OlderBackupsLost]),
     ];
 
     // What a cause and its symptom must have in common.
@@ -76,7 +66,7 @@ internal static class Causes
         scope switch
         {
             Scope.Subject => cause.Subject == symptom.Subject,
-            Scope.Machine => cause.Machine == symptom.Machine,
+            Scope.Machine => cause.Machine == symptom.Machine && !cause.IsIsolated,
             _ => true,
         };
 }

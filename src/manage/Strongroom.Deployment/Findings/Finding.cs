@@ -1,5 +1,3 @@
-using Strongroom.Deployment.Machines;
-
 namespace Strongroom.Deployment.Findings;
 
 /// <summary>One statement about a deployment's health.</summary>
@@ -23,6 +21,9 @@ public sealed record Finding(FindingKind Kind, string Subject, string Text, stri
 
     /// <summary>The cluster's id, if this finding is normal during that cluster's set-up.</summary>
     public string? NewCluster { get; init; }
+
+    /// <summary>Whether the machine's other parts can do without its subject. It then explains none of their faults.</summary>
+    public bool IsIsolated { get; init; }
 
     public bool IsFault => Kind.Severity == Severity.Fault;
 

@@ -1,5 +1,3 @@
-using Strongroom.Deployment.Development;
-
 namespace Strongroom.Deployment.Findings;
 
 // All kinds of findings. Causes.Table.cs says which of them explain others.
@@ -102,6 +100,12 @@ public sealed partial record FindingKind
         );
     public static FindingKind HsmProbeFailed { get; } =
         Fault("hsm-probe-failed", "A client could not use a key at an HSM.", "Check the firewall and the HSM's log.", stops: Calls.Hsm);
+    public static FindingKind HsmNotProbed { get; } =
+        Note(
+            "hsm-not-probed",
+            "An HSM says that it serves, but this machine could not try a key there.",
+            "If the cluster enforces mTLS, give this machine a client certificate. If the HSM runs an earlier release, restart it."
+        );
     public static FindingKind HsmPortClosed { get; } =
         Fault("hsm-port-closed", "No other machine reaches the HSM's port 2223.", "Open that port in the firewall.", stops: Calls.Hsm);
     public static FindingKind HsmPortFiltered { get; } =

@@ -3,7 +3,6 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Heads;
 using Strongroom.Wire;

@@ -12,6 +12,10 @@ namespace Strongroom.Deployment.Health;
 /// </summary>
 public static class ContainerHealth
 {
+    private const ulong StartSeconds = 60;
+
+    private static readonly FindingKind[] OfServers = [FindingKind.ServersDown, FindingKind.EndpointFailing, FindingKind.KmsFailing];
+
     /// <summary>Returns the deployment that runs in this container.</summary>
     public static Layout FindDeployment(Layout named) => File.Exists(named.DeploymentFile) && !DevelopmentMode.IsOn(named) ? named : FindDevelopment() ?? named;
 
@@ -23,7 +27,9 @@ public static class ContainerHealth
             return findings.FindObstacle(Calls.Hsm | Calls.Aws);
         }
 
-        return findings.AtLeast(Severity.Fault).FirstOrDefault(finding => finding.Stops.HasFlag(Calls.Aws));
+        // Silent servers may only be overloaded. So they count only while the container starts.
+        var starting = status.Hsms.All(hsm => hsm.UptimeSeconds < StartSeconds) ? findings.Of(FindingKind.ServersSilent).FirstOrDefault() : null;
+        return starting ?? findings.AtLeast(Severity.Fault).FirstOrDefault(finding => finding.Stops.HasFlag(Calls.Aws) && OfServers.Contains(finding.Kind));
     }
 
     // `strongroom dev` may use a temporary folder.

@@ -14,7 +14,7 @@ public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
 
     public DatedCertificate[] Certificates { get; init; } = [];
 
-    /// <summary>By the ids of this machine's HSMs, like the next two.</summary>
+    /// <summary>By the ids of this machine's HSMs, like the next two. Null if the probe could not be tried.</summary>
     public IReadOnlyDictionary<string, HsmProbe?> Probes { get; init; } = new Dictionary<string, HsmProbe?>();
 
     public IReadOnlyDictionary<string, StartTrial> Trials { get; init; } = new Dictionary<string, StartTrial>();

@@ -21,11 +21,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     private readonly CertificateTable _certificates = new(layout, consoleCertificates);
 
     /// <summary>Asks all machines, and tries what this machine's HSMs need at their next start.</summary>
-    public async Task<HealthFacts> ReadAsync(CancellationToken cancel)
-    {
-        var facts = await ReadWithoutTrialsAsync(cancel);
-        return facts with { Trials = await StartTrial.RunAsync(layout, facts.Status.Hsms, cancel) };
-    }
+    public Task<HealthFacts> ReadAsync(CancellationToken cancel) => ReadAsync(isUnattended: true, cancel);
 
     /// <summary>Asks only this machine's processes. That is enough for <see cref="FindingList.FindObstacle"/>.</summary>
     public async Task<HealthFacts> ReadOwnAsync(CancellationToken cancel)
@@ -49,7 +45,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     /// <param name="searchPath">The folders in which programs are searched, in the form of PATH.</param>
     public async Task<FindingList> ExamineAsync(string searchPath, CancellationToken cancel)
     {
-        var facts = await ReadAsync(cancel);
+        var facts = await ReadAsync(isUnattended: false, cancel);
         Finding[] checks = [.. HostChecks.Run(layout, searchPath, isRunning: !facts.Status.IsStopped), .. facts.Checked];
         if (!File.Exists(layout.DeploymentFile))
         {
@@ -69,6 +65,12 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
 
     internal HealthFacts AddOwnFiles(DeploymentStatus status) =>
         new(status, time.GetUtcNow()) { Host = HostFacts.Read(layout, status), Certificates = _certificates.ReadFiles(status.Hsms) };
+
+    private async Task<HealthFacts> ReadAsync(bool isUnattended, CancellationToken cancel)
+    {
+        var facts = await ReadWithoutTrialsAsync(cancel);
+        return facts with { Trials = await StartTrial.RunAsync(layout, facts.Status.Hsms, isUnattended, cancel) };
+    }
 
     private async Task<Dictionary<string, HsmProbe?>> ProbeAsync(DeploymentStatus status, CancellationToken cancel)
     {
@@ -95,7 +97,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
             )
         {
             // Without the certificates, this machine can't act as a client. That says nothing about the HSMs.
-            return [];
+            return [.. cluster.Select(hsm => (hsm.Hsm, (HsmProbe?)null))];
         }
     }
 }

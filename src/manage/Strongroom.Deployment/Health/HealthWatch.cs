@@ -110,7 +110,7 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, ILogger log)
     {
         try
         {
-            _trials = await StartTrial.RunAsync(layout, (await new StatusReader(layout).ReadHsmsAsync(cancel)).Hsms, cancel);
+            _trials = await StartTrial.RunAsync(layout, (await new StatusReader(layout).ReadHsmsAsync(cancel)).Hsms, isUnattended: true, cancel);
         }
         catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is HsmRefusedException or Win32Exception)
         {

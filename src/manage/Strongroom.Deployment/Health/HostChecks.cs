@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Health;
 

@@ -11,10 +11,41 @@ internal static class HsmRules
 {
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
         [
-            .. facts.Status.Hsms.Select(hsm => hsm.IsServing ? OfProbe(hsm, facts) : OfState(hsm, facts.Status)),
+            .. facts.Status.Hsms.Select(hsm =>
+                (hsm.IsServing ? OfProbe(hsm, facts) : OfState(hsm, facts.Status)) with
+                {
+                    IsIsolated = HasKmsAnother(hsm, facts.Status),
+                }
+            ),
+            .. OfMachinesProbes(facts),
             .. facts.Status.Hsms.SelectMany(hsm => OfUnfinishedWork(hsm, facts)),
             .. facts.Status.OtherHsms.Select(hsm => OfOther(hsm, facts.Status.Directory)),
         ];
+
+    private static bool HasKmsAnother(HsmStatus hsm, DeploymentStatus status) =>
+        status.Hsms.Any(other => other != hsm && other.Cluster == status.Kms?.Cluster && other is { IsServing: true, HasFullLog: false });
+
+    // A machine can believe that it serves while clients fail there. This machine is such a client if its own probe works.
+    private static IEnumerable<Finding> OfMachinesProbes(HealthFacts facts) =>
+        from seen in facts.Status.Machines?.Observed ?? []
+        where
+            seen.State is { Serves: true }
+            && seen.Diagnose(mayRemove: false).All(finding => finding.Kind.IsShared)
+            && facts.Probes.Values.Any(probe => probe is { Failure: "" })
+        from hsm in facts.Status.Elsewhere
+        where seen.Machine.Hsms.Contains(hsm.Hsm) && FailureOf(hsm) is not (null or "")
+        let name = seen.Machine.Name
+        select new Finding(
+            FindingKind.HsmProbeFailed,
+            hsm.Hsm,
+            $"the machine {name}: a client could not use a key at its port {HsmAddress.Port}: {FailureOf(hsm)}",
+            $"Wait if it is overloaded. Otherwise, check the firewall. On {name}, run: strongroom status"
+        )
+        {
+            Machine = name,
+        };
+
+    private static string? FailureOf(HsmDescription hsm) => hsm.Cause is "" ? hsm.Probe?.Failure : hsm.Cause;
 
     private static Finding OfProbe(HsmStatus hsm, HealthFacts facts)
     {
@@ -23,7 +54,12 @@ internal static class HsmRules
             return new(FindingKind.AuditLogFull, hsm.Hsm, $"{hsm.Hsm} uses no key, because its audit log is full or can't be written");
         }
 
-        return facts.Probes.GetValueOrDefault(hsm.Hsm) is { Failure: not "" } probe
+        if (facts.Probes.TryGetValue(hsm.Hsm, out var probe) && probe is null)
+        {
+            return new(FindingKind.HsmNotProbed, hsm.Hsm, $"{hsm.Hsm} says that it serves at {hsm.Address}, but this machine could not try a key there");
+        }
+
+        return probe is { Failure: not "" }
             ? new(
                 FindingKind.HsmProbeFailed,
                 hsm.Hsm,
@@ -110,7 +146,7 @@ internal static class HsmRules
 
     private static Finding OfOther(HsmDescription hsm, string directory)
     {
-        var cause = hsm.Cause is "" ? hsm.Probe?.Failure : hsm.Cause;
+        var cause = FailureOf(hsm);
         var text = $"{hsm.Hsm}, on another machine ({hsm.Address}), does not serve";
         return cause switch
         {

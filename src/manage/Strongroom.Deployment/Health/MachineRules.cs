@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Reporting;
@@ -27,7 +28,10 @@ internal static class MachineRules
 
         foreach (var fork in status.Forks)
         {
-            yield return new(FindingKind.StoreForked, fork.Cluster, fork.Text, string.Join('\n', fork.Steps));
+            var refusals = status
+                .Hsms.Where(hsm => hsm.Cluster == fork.Cluster && hsm.State == HsmRunState.Unaccepted)
+                .Select(hsm => $"{hsm.Hsm} is unaccepted: {hsm.Cause}");
+            yield return new(FindingKind.StoreForked, fork.Cluster, string.Join(".\n  ", [fork.Text, .. refusals]), string.Join('\n', fork.Steps));
         }
     }
 
@@ -96,13 +100,14 @@ internal static class MachineRules
             };
     }
 
+    // If only this machine's own member is missing for a majority, its finding has the step. A recovery would not help.
     private static IEnumerable<Finding> OfMajority(MachinesStatus all)
     {
         if (all is { HasLeader: false, IsMajorityRunning: true })
         {
             yield return new(FindingKind.NoLeader, "etcd", FindingKind.NoLeader.Clause);
         }
-        else if (!all.HasLeader)
+        else if (!all.HasLeader && 2 * all.Observed.Count(seen => seen.IsMemberRunning || seen.IsOwn) <= all.Observed.Length)
         {
             var silent = all.Observed.Where(seen => !seen.IsMemberRunning).Select(seen => seen.Machine.Name);
             yield return new(

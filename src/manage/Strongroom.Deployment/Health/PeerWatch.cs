@@ -20,7 +20,7 @@ public sealed class PeerWatch(Layout layout)
 
     public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, LookAsync, stop);
 
-    /// <param name="answers">Whether each machine that has answered reaches this one's HSM.</param>
+    /// <param name="answers">Whether each other machine reaches this one's HSM. One that has not answered counts as true.</param>
     internal static IEnumerable<Finding> Diagnose(string? clockFault, (string Machine, bool Reaches)[] answers)
     {
         if (clockFault is not null)
@@ -49,7 +49,7 @@ public sealed class PeerWatch(Layout layout)
         }
 
         var asked = await Task.WhenAll(others.Select(async other => (other.Name, Reaches: await MachinePort.AskToReachAsync(other, list.Member.Name, cancel))));
-        return await ListensAsync() ? [.. asked.Where(one => one.Reaches is not null).Select(one => (one.Name, one.Reaches!.Value))] : [];
+        return await ListensAsync() ? [.. asked.Select(one => (one.Name, one.Reaches ?? true))] : [];
 
         async Task<bool> ListensAsync() => await MachinePort.KnockAsync(list.Member.Address, HsmAddress.Port, cancel) == PortState.Open;
     }
@@ -75,7 +75,7 @@ public sealed class PeerWatch(Layout layout)
         }
         catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is RefusalException or CryptographicException)
         {
-            // Another finding names the file.
+            _findings = []; // Another finding names the file.
         }
     }
 }

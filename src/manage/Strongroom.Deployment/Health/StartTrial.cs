@@ -9,7 +9,7 @@ public sealed record StartTrial(string? ExternalKey = null, string? ExternalKeyF
     public ulong? Mark { get; init; }
 
     /// <summary>Starts a process for each external key and FIPS module. Returns the results by the HSMs' ids.</summary>
-    internal static async Task<IReadOnlyDictionary<string, StartTrial>> RunAsync(Layout layout, HsmStatus[] hsms, CancellationToken cancel)
+    internal static async Task<IReadOnlyDictionary<string, StartTrial>> RunAsync(Layout layout, HsmStatus[] hsms, bool isUnattended, CancellationToken cancel)
     {
         // One after the other, because HSMs can share a device that must get a wrong PIN only once.
         Dictionary<string, StartTrial> trials = [];
@@ -19,7 +19,7 @@ public sealed record StartTrial(string? ExternalKey = null, string? ExternalKeyF
 
             // A sealed HSM tries its key by itself, and its state has the cause.
             var key = hsm.State is HsmRunState.Sealed or HsmRunState.Starting ? null : RootsOfTrust.ExternalKeyOf(layout.Hsm(hsm.Id));
-            trials[hsm.Hsm] = new(key, key is null ? null : await ExternalKeyTrial.FindFaultAsync(layout, hsm, cancel), fips?.Module, fipsFault)
+            trials[hsm.Hsm] = new(key, key is null ? null : await ExternalKeyTrial.FindFaultAsync(layout, hsm, cancel, isUnattended), fips?.Module, fipsFault)
             {
                 Mark = fips is null || fipsFault is not null ? null : FipsMark.Of(fips.Module, fips.Config, fips.Certificate),
             };

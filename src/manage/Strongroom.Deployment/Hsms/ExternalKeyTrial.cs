@@ -8,7 +8,8 @@ namespace Strongroom.Deployment.Hsms;
 internal static class ExternalKeyTrial
 {
     /// <summary>Returns null if the key works, or if the HSM has none.</summary>
-    public static async Task<string?> FindFaultAsync(Layout layout, HsmStatus hsm, CancellationToken cancel)
+    /// <param name="isUnattended">Whether a timer or a script may be the caller. A device then gets no unproven PIN.</param>
+    public static async Task<string?> FindFaultAsync(Layout layout, HsmStatus hsm, CancellationToken cancel, bool isUnattended = false)
     {
         if (RootsOfTrust.ExternalKeyOf(layout.Hsm(hsm.Id)) is null)
         {
@@ -16,7 +17,7 @@ internal static class ExternalKeyTrial
         }
 
         // The program has its own time limit.
-        var start = HsmProgram.StartInfo(["try-external-key", "--state", layout.Hsm(hsm.Id)]);
+        var start = HsmProgram.StartInfo(["try-external-key", "--state", layout.Hsm(hsm.Id), .. isUnattended ? ["--unattended"] : Array.Empty<string>()]);
         start.RedirectStandardError = true;
         using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");
         var errors = await HsmProgram.WaitOrEndAsync(process, cancel);

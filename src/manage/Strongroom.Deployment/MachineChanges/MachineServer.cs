@@ -217,6 +217,7 @@ public sealed class MachineServer(
                 var other => other.State.ToText(),
             },
             Apis = new EndpointFiles(layout).Exist ? apis : "none",
+            IsHsmUnusable = findings.FindObstacle(Calls.Hsm) is not null,
             Faults = [.. findings.AtLeast(Severity.Fault).Select(finding => finding.Kind.Code).Distinct()],
         };
     }

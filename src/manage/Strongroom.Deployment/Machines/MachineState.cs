@@ -21,6 +21,9 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
     /// <summary>The codes of its own faults. Null before release 0.10, and if its HSM has not answered in time.</summary>
     public string[]? Faults { get; init; }
 
+    /// <summary>Whether calls to its HSM fail, even if that is active.</summary>
+    public bool IsHsmUnusable { get; init; }
+
     public bool IsDiskFull { get; init; }
 
     /// <summary>Whether its HSM has accepted a side of a fork, and its KMS server still waits for that decision.</summary>
@@ -33,7 +36,7 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
     public ForkReport? Fork { get; init; }
 
     /// <summary>Whether clients can use its HSM and its servers.</summary>
-    internal bool Serves => Hsm == Active && Apis != Failing && !ListFaults().Any(kind => kind.Stops != Calls.None);
+    internal bool Serves => Hsm == Active && Apis != Failing && !IsHsmUnusable;
 
     /// <summary>Whether its HSMs are unsealed, so that it notices changes of the list of machines.</summary>
     internal bool FollowsRecords => Hsm is Active or WithoutStore;

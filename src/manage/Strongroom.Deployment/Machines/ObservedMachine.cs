@@ -42,7 +42,14 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
         return Ports switch
         {
             PortState.Open => [Fault(FindingKind.MachineSilent, "it runs, but has not answered", $"Wait if it is overloaded. {There("status")}")],
-            PortState.Closed => [Fault(FindingKind.NotRunning, "it is on, but Strongroom is not running", $"{There("up")}\n{ifLost}")],
+            PortState.Closed =>
+            [
+                Fault(
+                    FindingKind.NotRunning,
+                    "it refuses connections, so Strongroom is not running there, or a firewall rejects them",
+                    $"{There("up")}\n{ifLost}"
+                ),
+            ],
             _ => [Fault(FindingKind.MachineUnreachable, "it does not answer", $"Repair it or its network.\n{ifLost}")],
         };
     }

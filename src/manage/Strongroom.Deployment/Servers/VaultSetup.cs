@@ -77,9 +77,11 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                 : throw new RefusalException($"There is no token {name}.")
         );
 
-    /// <summary>Refuses a key that the running KMS does not have. A database would notice that only at its first start.</summary>
-    public async Task RequireKeyAsync(string kmsKey, CancellationToken cancel)
+    /// <summary>Like <see cref="AddSecret"/>, but refuses a key that the running KMS lacks. A database would notice that only at its first start.</summary>
+    public async Task AddCheckedSecretAsync(string mount, string id, string kmsKey, CancellationToken cancel)
     {
+        RequirePath(mount, id);
+
         // A key that another machine has just created arrives within a second.
         for (
             var poll = new PollTimer(TimeSpan.FromSeconds(1), time);
@@ -92,6 +94,8 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                 throw new RefusalException($"The KMS has no key {kmsKey}.", "Create the key and its alias first: aws kms create-key");
             }
         }
+
+        AddSecret(mount, id, kmsKey);
     }
 
     /// <summary>Adds a secret. Its data key is generated when a program reads it for the first time.</summary>
@@ -127,12 +131,21 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
                 .Aggregate(Add(others, moved), (next, one) => next.With(VaultSecret.Kind, moved with { Machine = one.Machine }));
         });
 
-    private static RecordSet Add(RecordSet all, VaultSecret secret) =>
-        !PathPart().IsMatch(secret.Mount) || !PathPart().IsMatch(secret.Id) || secret.Mount is "transit" or "sys" or "auth"
-            ? throw new RefusalException("Mount and id have letters, digits, - and _; transit, sys and auth are Vault's own mounts.")
-        : VaultSecret.At(all, secret.Path) is [{ Ciphertext: not null }, ..]
+    private static void RequirePath(string mount, string id)
+    {
+        if (!PathPart().IsMatch(mount) || !PathPart().IsMatch(id) || mount is "transit" or "sys" or "auth")
+        {
+            throw new RefusalException("Mount and id have letters, digits, - and _; transit, sys and auth are Vault's own mounts.");
+        }
+    }
+
+    private static RecordSet Add(RecordSet all, VaultSecret secret)
+    {
+        RequirePath(secret.Mount, secret.Id);
+        return VaultSecret.At(all, secret.Path) is [{ Ciphertext: not null }, ..]
             ? throw new RefusalException($"The secret {secret.Path} already exists. It is not replaced, because data that is encrypted under it would be lost.")
-        : all.Without(VaultSecret.Kind, other => other.Path == secret.Path).With(VaultSecret.Kind, secret);
+            : all.Without(VaultSecret.Kind, other => other.Path == secret.Path).With(VaultSecret.Kind, secret);
+    }
 
     private RecordSet Change(Func<RecordSet, RecordSet> change) =>
         _endpoint.Exist

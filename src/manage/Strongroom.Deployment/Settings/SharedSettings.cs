@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Sharing;
 
 namespace Strongroom.Deployment.Settings;
@@ -16,7 +15,13 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 {
     private readonly ConcurrentDictionary<string, ClusterRecords> _clusters = new(StringComparer.Ordinal);
 
-    private SettingMerge OfKms => new(layout, new KmsSettingStore(layout), _ => [.. KmsSetting.All(layout), .. more]);
+    // It decrypts only those records that have changed since its last use.
+    private readonly KmsSettingStore _kmsStore = new(layout);
+
+    /// <summary>For the servers' loop. Null: each update compares all settings.</summary>
+    public SettledSettings? Settled { get; init; }
+
+    private SettingMerge OfKms => new(layout, Settled is null ? new KmsSettingStore(layout) : _kmsStore, _ => [.. KmsSetting.All(layout), .. more]);
 
     /// <summary>Call this before a backup is restored into an HSM. The settings of this machine then count more than those of the backup.</summary>
     /// <param name="isTrial">Whether to leave out the backup's stores for backups and its audit settings.</param>
@@ -90,7 +95,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         {
             try
             {
-                merge.Update(written, failures, onlyCommits);
+                merge.Update(written, failures, onlyCommits, Settled);
             }
             catch (Exception failed) when (SettingMerge.IsFailure(failed))
             {

@@ -87,7 +87,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     /// <param name="written">Receives the settings whose files were written.</param>
     /// <param name="failures">Receives why others could not be updated.</param>
     /// <param name="onlyCommits">Whether to write no files, because the caller can't put new values into effect.</param>
-    public void Update(List<SharedSetting> written, List<string> failures, bool onlyCommits = false)
+    public void Update(List<SharedSetting> written, List<string> failures, bool onlyCommits = false, SettledSettings? settled = null)
     {
         var (isRestored, isSettled) = (IsRestored, !onlyCommits);
         if (store.Read() is not var (records, _))
@@ -95,12 +95,21 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             return;
         }
 
-        foreach (var setting in settingsIn(records))
+        SharedSetting[] settings = [.. settingsIn(records)];
+        var seen = SettledSettings.Observe(records, [store.CommonFile, .. settings.Select(setting => setting.FileName)]);
+        if (!isRestored && settled?.Contains(store, seen) == true)
+        {
+            return;
+        }
+
+        var areEqual = true;
+        foreach (var setting in settings)
         {
             var step = Step.None;
             try
             {
                 step = Compare(setting, records).Step;
+                areEqual &= step == Step.None;
                 var isDue = onlyCommits ? step == Step.Commit : step is not (Step.None or Step.Conflict);
                 if (isDue && Update(setting))
                 {
@@ -112,6 +121,11 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 isSettled &= step == Step.None;
                 failures.Add(failed.Message);
             }
+        }
+
+        if (areEqual && failures is [])
+        {
+            settled?.Add(store, seen);
         }
 
         if (isRestored && isSettled && IsComplete)

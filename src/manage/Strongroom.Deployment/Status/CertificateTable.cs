@@ -6,7 +6,6 @@ using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
 using Kind = Strongroom.Deployment.Certificates.CertificateKind;
 
 namespace Strongroom.Deployment.Status;

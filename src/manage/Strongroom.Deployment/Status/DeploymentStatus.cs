@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Findings;
@@ -7,7 +6,6 @@ using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Kms.Machines;
 using Strongroom.Metrics;
 

@@ -1,5 +1,3 @@
-using Strongroom.Deployment.Reporting;
-
 namespace Strongroom.Deployment.Status;
 
 /// <summary>Finds KMS servers that keep the HSMs from destroying old domain keys, and so old metadata keys and deleted KMS keys.</summary>

@@ -2,7 +2,6 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.SystemdDropIns;
 

@@ -2,7 +2,6 @@ using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Servers;
 
 namespace Strongroom.Deployment.UserSeparation;

@@ -82,7 +82,7 @@ internal sealed class DeviceKey(KeyUse use) : IExternalKey
             throw new RefusalException($"The first line of {_uri.PinFile} is empty.", "Write the PIN there.");
         }
 
-        using var guard = new PinGuard(use.Layout);
+        using var guard = new PinGuard(use.Layout) { IsUnattended = use.IsUnattended };
         using var token = new Pkcs11Token(use.RequireVisible(_uri.Module));
         var chosen = Choose(token.ListTokens());
         token.OpenSession(chosen);

@@ -10,7 +10,7 @@ namespace Strongroom.Devices.ExternalKeys;
 
 /// <summary>
 /// Answers one call of an HSM, in a process that the HSM has started for it. An HSM of an earlier release can be the caller, so the format is fixed. The
-/// arguments are: wrap, unwrap or try; the root of trust; the key; the file of variables; the HSM's id; DIR. The answer has one byte that is 0 for success,
+/// arguments are: wrap, unwrap, try or check; the root of trust; the key; the file of variables; the HSM's id; DIR. The answer has one byte that is 0 for success,
 /// the length in two bytes (big-endian), and the result or the cause of the failure.
 /// </summary>
 public static class ExternalKeyCall
@@ -57,14 +57,14 @@ public static class ExternalKeyCall
     private static Task<byte[]> RunAsync(string[] arguments, byte[] input, CancellationToken cancel)
     {
         if (
-            arguments is not [("wrap" or "unwrap" or "try") and var verb, var kind, var name, var variables, var hsm, var directory]
+            arguments is not [("wrap" or "unwrap" or "try" or "check") and var verb, var kind, var name, var variables, var hsm, var directory]
             || !Kinds.TryGetValue(kind, out var open)
         )
         {
             throw new RefusalException("This release of strongroom does not know the call.", "Install the same release of all programs.");
         }
 
-        var key = open(new KeyUse(new Layout(directory), name, variables, hsm, IsTrial: verb != "unwrap"));
+        var key = open(new KeyUse(new Layout(directory), name, variables, hsm, IsTrial: verb != "unwrap") { IsUnattended = verb == "check" });
         return verb == "wrap" ? key.WrapAsync(input, cancel) : key.UnwrapAsync(input, cancel);
     }
 }

@@ -9,6 +9,9 @@ namespace Strongroom.Devices.ExternalKeys;
 /// <param name="IsTrial">Whether to refuse a set-up that works now, but would not work when the machine starts.</param>
 internal sealed record KeyUse(Layout Layout, string Key, string VariablesFile, string Hsm, bool IsTrial)
 {
+    /// <inheritdoc cref="PinGuard.IsUnattended"/>
+    public bool IsUnattended { get; init; }
+
     /// <summary>Reads the lines NAME=VALUE. No message contains a value, because it can be a secret.</summary>
     public Dictionary<string, string> ReadVariables()
     {

@@ -28,6 +28,9 @@ internal sealed class PinGuard : IDisposable
         }
     }
 
+    /// <summary>Whether this is a repeated check. All machines make one each minute, so together they could lock a token whose PIN is being changed.</summary>
+    public bool IsUnattended { get; init; }
+
     /// <summary>Calls <paramref name="logIn"/>, unless this could bring the token closer to being locked.</summary>
     public void Send(PresentToken token, string pin, string pinFile, Action logIn)
     {
@@ -50,6 +53,12 @@ internal sealed class PinGuard : IDisposable
 
         // A new PIN counts as refused if this process dies. A proven PIN does not, or one lost answer would stop unattended starts.
         var isNew = !File.Exists(accepted);
+        if (IsUnattended && (isNew || token.HasCountedWrongPin))
+        {
+            var cause = isNew ? $"The PIN in {pinFile} has not been tried yet." : "The token has counted a wrong PIN.";
+            throw new RefusalException(cause, $"If the token has the PIN in {pinFile}, let `strongroom doctor` send it.");
+        }
+
         if (isNew)
         {
             PrivateFile.Write(refused, "");

@@ -7,6 +7,9 @@ internal sealed record PresentToken(ulong Slot, string Label, string Manufacture
 {
     public const int SizeOfInfo = 208;
 
+    /// <summary>CKF_USER_PIN_COUNT_LOW.</summary>
+    public bool HasCountedWrongPin => (Flags & 0x10000) != 0;
+
     /// <summary>CKF_USER_PIN_FINAL_TRY.</summary>
     public bool IsAtFinalTry => (Flags & 0x20000) != 0;
 

@@ -158,8 +158,7 @@ internal static class VaultCommand
     private static async Task<int> AddSecretAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (mount, id) = (parsed.GetValue(Mount)!, parsed.GetValue(Id)!);
-        await Setup(parsed).RequireKeyAsync(parsed.GetValue(Key)!, cancel);
-        Setup(parsed).AddSecret(mount, id, parsed.GetValue(Key)!);
+        await Setup(parsed).AddCheckedSecretAsync(mount, id, parsed.GetValue(Key)!, cancel);
         Screen.Done($"programs read it at /v1/{mount}/data/{id}");
         Screen.Warning("The first read generates the data key. Back up the KMS after that read: an earlier backup can't decrypt your data.");
         return 0;

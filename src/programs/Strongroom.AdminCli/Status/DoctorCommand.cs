@@ -1,9 +1,6 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Status;
 using Strongroom.ServiceHost.Monitoring;
-using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Status;
 

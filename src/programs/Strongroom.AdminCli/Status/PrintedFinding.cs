@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Machines;
 
 namespace Strongroom.AdminCli.Status;
 

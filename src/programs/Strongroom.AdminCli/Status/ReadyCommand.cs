@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Health;
-using Strongroom.Deployment.Status;
 using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.AdminCli.Status;

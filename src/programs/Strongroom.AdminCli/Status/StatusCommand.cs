@@ -1,20 +1,23 @@
-using System.Globalization;
 using System.Text.Json;
-using Strongroom.AdminCli.Certificates;
-using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
 using Strongroom.ServiceHost.Monitoring;
-using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Status;
 
 /// <summary><c>strongroom status</c> shows the state of a deployment.</summary>
 internal static class StatusCommand
 {
+    // These are normal for some seconds after a start. The tables still show their causes.
+    private static readonly FindingKind[] OfStarting =
+    [
+        FindingKind.ServersSilent,
+        FindingKind.EndpointFailing,
+        FindingKind.KmsFailing,
+        FindingKind.ServerFailing,
+        FindingKind.MachineSilent,
+    ];
+
     private static readonly Option<bool> Limits = new("--limits")
     {
         Description = "Also show the use of each limit on connections. --json always includes it.",
@@ -31,18 +34,13 @@ internal static class StatusCommand
             CommandLineOptions.Json
         );
 
-    /// <summary>Prints a status that another command has read, and returns its findings.</summary>
+    /// <summary>Prints the status after a command has started or unsealed HSMs. Returns its findings.</summary>
     public static FindingList Show(DeploymentStatus status)
     {
         var findings = DeploymentHealth.ReaderOf(new Layout(status.Directory)).AddFiles(status).Diagnose();
-        Show(status, findings);
-        return findings;
-    }
-
-    private static void Show(DeploymentStatus status, FindingList findings)
-    {
         StatusTables.Show(status, findings);
-        FindingText.Show(findings.AtLeast(Severity.Note), Screen.Line);
+        FindingText.Show(findings.AtLeast(Severity.Note).Where(finding => !OfStarting.Contains(finding.Kind)), Screen.Line);
+        return findings;
     }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -55,7 +53,8 @@ internal static class StatusCommand
         }
         else
         {
-            Show(facts.Status, findings);
+            StatusTables.Show(facts.Status, findings);
+            FindingText.Show(findings.AtLeast(Severity.Note), Screen.Line);
             if (parsed.GetValue(Limits))
             {
                 StatusTables.ShowLimits(facts.Status);

@@ -1,14 +1,8 @@
 using System.Globalization;
-using System.Text.Json;
-using Strongroom.AdminCli.Certificates;
-using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Development;
 using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
-using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Status;
 

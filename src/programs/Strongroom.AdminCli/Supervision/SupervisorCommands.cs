@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.AdminCli.Certificates;
 using Strongroom.AdminCli.Status;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Backups.TestRestore;
@@ -13,7 +12,6 @@ using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.ServiceHost.Monitoring;
-using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Supervision;
 

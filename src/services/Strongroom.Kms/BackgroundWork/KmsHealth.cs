@@ -1,5 +1,4 @@
 using Strongroom.Aws.Serving;
-using Strongroom.Files;
 using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Kms.HsmCalls;
 using Strongroom.Trail;

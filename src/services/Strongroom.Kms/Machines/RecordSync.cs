@@ -67,7 +67,7 @@ internal sealed class RecordSync(
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
             ("updating this machine's copy of the users", stop =>
-                Background.RepeatAsync(Interval, TimeProvider.System, cancel => RunStepAsync(SyncAsync, cancel), stop)
+                Background.RepeatAsync(store.IsShared ? Interval : 2 * Interval, TimeProvider.System, cancel => RunStepAsync(SyncAsync, cancel), stop)
             ),
             ("looking for other machines", stop => Background.RepeatAfterPauseAsync(MachinesEvery, TimeProvider.System, LookAtMachinesAsync, stop)),
             ("following the setting approve-rights", stop =>

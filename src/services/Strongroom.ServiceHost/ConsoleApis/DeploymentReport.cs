@@ -3,11 +3,8 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Usage;
 using Strongroom.ServiceHost.Monitoring;
-using Strongroom.WebConsole;
 
 namespace Strongroom.ServiceHost.ConsoleApis;
 

@@ -12,7 +12,7 @@ internal sealed class SettingFollower(Layout layout, ControlService.AskServers a
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly SharedSettings _settings = new(layout, new SharedConsole(layout));
+    private readonly SharedSettings _settings = new(layout, new SharedConsole(layout)) { Settled = new() };
 
     // Each failure is logged once, for as long as it lasts.
     private string[] _failures = [];

@@ -111,6 +111,7 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
             Waiting.Until(() => (status = deployment.Strongroom("status")).Output.Contains(Cause, StringComparison.Ordinal), $"status shows '{Cause}'");
             Assert.Equal(1, status.ExitCode);
             Waiting.Until(() => Get("/healthz") == "503 the log of calls can't be written\n", "the load balancer was told");
+            deployment.WaitForText("status", "[trail-cut]");
         }
         finally
         {

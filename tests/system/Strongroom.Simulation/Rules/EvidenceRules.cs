@@ -1,6 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Deployment.KeyRules;
 using Strongroom.Evidence;
+using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.Simulation.Rules;
 
@@ -60,6 +61,7 @@ internal static class EvidenceRules
         Folders.Delete(folder);
         var collector = new EvidenceCollector(site.Layout, site.Cluster.Cluster, TimeProvider.System)
         {
+            Health = DeploymentHealth.ReaderOf(site.Layout),
             Since = Period.Iso(since),
             Rules = KeyRuleFile.Read(site.Layout),
         };

@@ -83,6 +83,7 @@ def test_site_is_restored_elsewhere(scene: Scene) -> None:
     lab.client.run(page("client", f"connect web.bundle --address {x.address}"))
     lab.restart("x")
     x.wait_until_succeeds("strongroom ready")
+    x.wait_until_shows(STATUS, "kms-server-without-machine")
     for name in ("alice", "bob"):
         lab[name].run(f"strongroom approve --key {name}.key --address {x.address}")
 

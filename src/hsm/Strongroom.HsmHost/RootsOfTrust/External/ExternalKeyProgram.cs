@@ -22,10 +22,9 @@ internal sealed class ExternalKeyProgram(RootOfTrustKind kind, ExternalKey key, 
     public ExternalSlot Wrap(SecretBuffer secret) => new(key, Call("wrap", secret.Span));
 
     /// <summary>Returns the secret. The caller must dispose it.</summary>
-    /// <param name="isTrial">Whether to refuse a set-up that would not work when the machine starts.</param>
-    public SecretBuffer Unwrap(byte[] wrapped, bool isTrial = false)
+    public SecretBuffer Unwrap(byte[] wrapped, ExternalUse use = ExternalUse.Unwrap)
     {
-        var secret = Call(isTrial ? "try" : "unwrap", wrapped);
+        var secret = Call(use.ToString().ToLowerInvariant(), wrapped);
         try
         {
             return secret.Length == Aead.KeySize ? SecretBuffer.CopyOf(secret) : throw Failure("it is not the key that encrypted this secret");

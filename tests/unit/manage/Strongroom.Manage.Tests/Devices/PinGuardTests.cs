@@ -53,12 +53,21 @@ public sealed class PinGuardTests : IDisposable
         Assert.Contains("white space", refused.Remedy, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Repeated_check_sends_only_a_proven_pin_to_a_token_without_wrong_ones()
+    {
+        Assert.False(IsSent("pin", isUnattended: true));
+        Assert.True(IsSent("pin"));
+        Assert.True(IsSent("pin", isUnattended: true));
+        Assert.False(IsSent("pin", flags: 0x10000, isUnattended: true));
+    }
+
     public void Dispose() => _folder.Dispose();
 
-    private bool IsSent(string pin, Exception? failure = null, ulong flags = 0)
+    private bool IsSent(string pin, Exception? failure = null, ulong flags = 0, bool isUnattended = false)
     {
         var isSent = false;
-        using var guard = new PinGuard(new Layout(_folder.Path));
+        using var guard = new PinGuard(new Layout(_folder.Path)) { IsUnattended = isUnattended };
         var thrown = Record.Exception(() => guard.Send(new(0, "label", "maker", "model", "1", flags), pin, "/pin", LogIn));
         Assert.Equal(isSent && failure is null, thrown is null);
         return isSent;

@@ -2,7 +2,6 @@ using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -191,6 +191,21 @@ public sealed class KmipScopeTests : IAsyncLifetime
         _ = (await _world.CallAsync("RenameKmipObject", rename)).Ok;
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("-mistyped", true)]
+    public async Task Status_applies_the_resources_of_the_users_policy(string ending, bool isReported)
+    {
+        using var writer = await KmipUser.CreateAsync(_world, "\"Action\":\"kmip:Register\"");
+        await writer.RegisterAsync();
+        _world.AddUser("reader", $$"""{"Statement":{"Effect":"Allow","Action":"kmip:*","Resource":"arn:aws:kmip:*:*:object/{{writer.Name}}{{ending}}/*"} }""");
+        var request = KmipUser.NewClient("reader", "reader", writer.Key);
+        request["Scope"] = writer.Name;
+        _ = (await _world.CallAsync("CreateKmipClient", request)).Ok;
+
+        Assert.Equal(isReported, Trouble.Contains(writer.Name, StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Status_reports_a_scope_whose_clients_may_not_read_it()
     {

@@ -273,7 +273,7 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
         using var stop = new CancellationTokenSource();
         using var socket = new Files.UnixSocketServer(_folder.File("kms.sock"), backlog: 1);
         var serving = socket.ServeAsync(
-            (connection, cancel) => MaintenanceSocket.AnswerAsync(server.Kms, server.Folder, () => [], connection, cancel),
+            (connection, cancel) => MaintenanceSocket.AnswerAsync(server.Kms, server.Folder, connection, cancel),
             1,
             _ => { },
             stop.Token

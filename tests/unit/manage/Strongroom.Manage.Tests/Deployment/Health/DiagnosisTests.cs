@@ -37,6 +37,14 @@ public sealed class DiagnosisTests
             true
         ),
         ["failed probe"] = (Well with { Probes = OfHsm<HsmProbe?>(new("", "no answer")) }, FindingKind.HsmProbeFailed, false),
+        ["failed probe elsewhere"] = (
+            Of(Healthy.Status with { Elsewhere = [new("hsm-b", CloudHsmState.Degraded, "no answer", "", "")] }) with
+            {
+                Probes = OfHsm<HsmProbe?>(new("", "")),
+            },
+            FindingKind.HsmProbeFailed,
+            true
+        ),
         ["full log"] = (Counting(("audit_refusing", 1), ("audit_full", 1)), FindingKind.AuditLogFull, false),
         ["full log that continues"] = (Counting(("audit_full", 1)), FindingKind.AuditLogSkipping, true),
         ["filling log"] = (Counting(("audit_used_bytes", 81), ("audit_capacity_bytes", 100)), FindingKind.AuditLogFilling, true),
@@ -105,6 +113,17 @@ public sealed class DiagnosisTests
         Assert.Equal([kind.Code], findings.AtLeast(Severity.Warning).Select(finding => finding.Kind.Code));
         Assert.Equal(isReady ? null : kind, findings.FindObstacle(Calls.Hsm | Calls.Aws)?.Kind);
         Assert.Equal(name == "lost machine", TextOf(facts).Contains("machine remove", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Independent_faults_are_both_listed()
+    {
+        var besideAnother = WithoutKms(Healthy.Hsm) with { Hsms = [Healthy.Hsm, Healthy.Hsm with { State = HsmRunState.Sealed }] };
+
+        Assert.Equal(["hsm-sealed", "kms-failing"], FaultsOf(Of(besideAnother)));
+        Assert.Equal(["disk-full", "no-majority"], FaultsOf(Cases["lost majority"].Facts with { Host = new() { IsDiskFull = true } }));
+
+        static IEnumerable<string> FaultsOf(HealthFacts facts) => facts.Diagnose().AtLeast(Severity.Fault).Select(finding => finding.Kind.Code);
     }
 
     [Fact]
@@ -203,7 +222,7 @@ public sealed class DiagnosisTests
         Healthy.Status with
         {
             Hsms = [hsm],
-            Kms = new("", false, "failed"),
+            Kms = new(hsm.Cluster, false, "failed"),
             Servers = [new("KMIP clients", false, "failed")],
         };
 

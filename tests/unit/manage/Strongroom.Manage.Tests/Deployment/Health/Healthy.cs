@@ -38,7 +38,12 @@ internal static class Healthy
 
     public static ObservedMachine Machine(string name, params FindingKind[] faults) =>
         new(
-            new(name, name, "192.0.2.1", "", "") { Stage = MachineStage.Member, KmsServer = name },
+            new(name, name, "192.0.2.1", "", "")
+            {
+                Stage = MachineStage.Member,
+                KmsServer = name,
+                Hsms = [$"hsm-{name}"],
+            },
             new("1", MachineState.Active, "ok", "", false, null, false) { Faults = [.. faults.Select(kind => kind.Code)] },
             "voter"
         );

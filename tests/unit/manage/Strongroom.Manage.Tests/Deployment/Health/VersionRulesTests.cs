@@ -1,7 +1,6 @@
 using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;

@@ -3,7 +3,6 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Settings;
 using Strongroom.Deployment.Sharing;
 using Strongroom.Files;
