@@ -10,22 +10,25 @@ public static class DeploymentFile
 {
     private const long MaxFileLength = 16 << 20;
 
+    private static readonly ParsedFile<DeploymentRecord> Parsed = new(DeploymentJson.Default.DeploymentRecord);
+
     /// <summary>Reads the record. It is empty if DIR does not have the file yet.</summary>
     public static DeploymentRecord Read(Layout layout)
     {
-        if (!File.Exists(layout.DeploymentFile))
+        var file = new FileInfo(layout.DeploymentFile);
+        if (!file.Exists)
         {
             return DeploymentRecord.Empty;
         }
 
-        if (new FileInfo(layout.DeploymentFile).Length > MaxFileLength)
+        if (file.Length > MaxFileLength)
         {
             throw new DeploymentException($"{layout.DeploymentFile} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
         }
 
         try
         {
-            var record = SavedJson.Read(layout.DeploymentFile, DeploymentJson.Default.DeploymentRecord);
+            var record = Parsed.Read(file);
             return record switch
             {
                 { Clusters: not null, Hsms: not null, Format: DeploymentRecord.CurrentFormat } => record,

@@ -13,6 +13,8 @@ public sealed class EndpointFiles(Layout layout)
     /// <summary>The IAM user whose access key DIR/env exports. This user has all permissions.</summary>
     public const string Administrator = "admin";
 
+    private static readonly ParsedFile<EndpointRecord> Parsed = new(EndpointJson.Default.EndpointRecord);
+
     // One for each process, in effect. So the records are read once, and the servers' process can give them its KMS.
     private static readonly ConditionalWeakTable<Layout, DeploymentRecords> RecordsOfLayouts = [];
 
@@ -58,7 +60,7 @@ public sealed class EndpointFiles(Layout layout)
         {
             return !Exist
                 ? null
-                : SavedJson.Read(RecordFile, EndpointJson.Default.EndpointRecord) switch
+                : Parsed.Read(new(RecordFile)) switch
                 {
                     { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null } record => record,
                     { Format: > EndpointRecord.CurrentFormat } record => throw new DeploymentException(

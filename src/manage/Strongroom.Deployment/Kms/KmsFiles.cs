@@ -20,6 +20,8 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     private const int KeySize = 32;
     private const int MaxProxyTimeout = 60_000;
 
+    private static readonly ParsedFile<KmsRecord> Parsed = new(KmsJson.Default.KmsRecord);
+
     public string Folder { get; } = Path.Combine(layout.Root, "kms");
 
     /// <summary>The KMS's own records. Not used if several servers share their records.</summary>
@@ -58,7 +60,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         {
             return !File.Exists(RecordFile)
                 ? null
-                : SavedJson.Read(RecordFile, KmsJson.Default.KmsRecord) switch
+                : Parsed.Read(new(RecordFile)) switch
                 {
                     { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new DeploymentException(
                         $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."

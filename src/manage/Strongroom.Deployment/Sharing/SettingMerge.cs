@@ -90,14 +90,26 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     public void Update(List<SharedSetting> written, List<string> failures, bool onlyCommits = false, SettledSettings? settled = null)
     {
         var (isRestored, isSettled) = (IsRestored, !onlyCommits);
+        var last = isRestored ? null : settled?.Find(store);
+
+        // Without other machines, each commit also changes a file here. So the HSM need not be asked.
+        if (
+            last is not null
+            && store is ClusterRecords { HasOtherMachines: false }
+            && last == SettledSettings.Observe(store, last.Records, settingsIn(last.Records))
+        )
+        {
+            return;
+        }
+
         if (store.Read() is not var (records, _))
         {
             return;
         }
 
         SharedSetting[] settings = [.. settingsIn(records)];
-        var seen = SettledSettings.Observe(records, [store.CommonFile, .. settings.Select(setting => setting.FileName)]);
-        if (!isRestored && settled?.Contains(store, seen) == true)
+        var seen = SettledSettings.Observe(store, records, settings);
+        if (seen == last)
         {
             return;
         }

@@ -10,10 +10,17 @@ public sealed class SettledSettings
 
     private readonly Dictionary<string, (Inputs Seen, PollTimer Valid)> _stores = [];
 
-    internal static Inputs Observe(RecordSet records, IEnumerable<string> files) =>
-        new(records, string.Join(' ', files.Distinct().Select(file => File.GetLastWriteTimeUtc(file).Ticks)));
+    internal static Inputs Observe(ISettingStore store, RecordSet records, IEnumerable<SharedSetting> settings) =>
+        new(
+            records,
+            string.Join(
+                ' ',
+                settings.Select(setting => setting.FileName).Append(store.CommonFile).Distinct().Select(file => File.GetLastWriteTimeUtc(file).Ticks)
+            )
+        );
 
-    internal bool Contains(ISettingStore store, Inputs seen) => _stores.TryGetValue(store.CommonFile, out var last) && last.Seen == seen && !last.Valid.IsOver;
+    /// <summary>Returns the inputs with which all settings were recently found equal, or null.</summary>
+    internal Inputs? Find(ISettingStore store) => _stores.TryGetValue(store.CommonFile, out var last) && !last.Valid.IsOver ? last.Seen : null;
 
     internal void Add(ISettingStore store, Inputs seen) => _stores[store.CommonFile] = (seen, new PollTimer(CompareEvery));
 

@@ -9,7 +9,7 @@ namespace Strongroom.Aws.Serving;
 internal sealed class FirstConnection : IDisposable
 {
     private const int Backlog = 512;
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private readonly Socket _socket;
 
     // Written once by Dispose, read by the waiting thread.

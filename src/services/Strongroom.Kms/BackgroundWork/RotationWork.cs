@@ -30,7 +30,7 @@ internal sealed class RotationWork(KmsSetup setup, KeyFleet fleet, MetadataKeys 
     /// <summary>The oldest epoch whose key the records may need. The first metadata key does not depend on a domain key.</summary>
     public ulong OldestNeeded => keys.Keys.CurrentEpoch == 1 ? ulong.MaxValue : Volatile.Read(ref _finishedEpoch);
 
-    public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, DoDueAsync, stop);
+    public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(records.IsShared ? Interval : 2 * Interval, TimeProvider.System, DoDueAsync, stop);
 
     /// <summary>Does everything that is due now. Failures are logged.</summary>
     public async Task DoDueAsync(CancellationToken cancel)
