@@ -4,13 +4,15 @@ using Strongroom.Deployment.Reporting;
 using Strongroom.Deployment.Status;
 using Strongroom.Deployment.Supervision;
 using Strongroom.Deployment.UserSeparation;
+using Strongroom.Kms;
 
 namespace Strongroom.Deployment.Health;
 
 /// <summary>The rules for the endpoint, the KMS and the other servers.</summary>
 internal static class ServerRules
 {
-    public static IEnumerable<Finding> Find(HealthFacts facts) => [.. OfProcess(facts), .. OfParts(facts.Status, facts.Host), .. OfEnrolled(facts.Status)];
+    public static IEnumerable<Finding> Find(HealthFacts facts) =>
+        [.. OfProcess(facts), .. OfParts(facts.Layout, facts.Status, facts.Host), .. OfEnrolled(facts.Status)];
 
     private static IEnumerable<Finding> OfProcess(HealthFacts facts)
     {
@@ -43,7 +45,15 @@ internal static class ServerRules
         yield return status.Endpoint is null ? finding with { Stops = Calls.Xks } : finding;
     }
 
-    private static IEnumerable<Finding> OfParts(DeploymentStatus status, HostFacts host)
+    private static Finding NotEnrolled(Layout layout) =>
+        new(
+            FindingKind.KmsFailing,
+            ChildReport.KmsName,
+            "the KMS does not serve: this KMS server was withdrawn, or is not enrolled in its cluster",
+            $"If `strongroom kms servers` still lists it, run `strongroom kms rotate-key`.\nOtherwise, enrol it again:\n{OwnCommand.In(layout, "kms", "create")}"
+        );
+
+    private static IEnumerable<Finding> OfParts(Layout layout, DeploymentStatus status, HostFacts host)
     {
         if (status.Endpoint is { } endpoint)
         {
@@ -71,6 +81,7 @@ internal static class ServerRules
             yield return kms switch
             {
                 { IsServing: true } => Finding.Passed($"the KMS serves: {kms.Text}"),
+                { Text: KmsServer.NotEnrolled } => NotEnrolled(layout),
                 { Code: null } => new(FindingKind.KmsFailing, ChildReport.KmsName, $"the KMS does not serve: {kms.Text}"),
                 _ => new(FindingKind.Find(kms.Code) ?? FindingKind.KmsFailing, ChildReport.KmsName, $"the KMS: {kms.Text}"),
             };

@@ -34,7 +34,7 @@ internal sealed class MetricsServer(
 
     private readonly CachedCheck<Counter[]> _certificates = new(
         cancel => control.AskAsync(ControlRequests.ReadCertificateMetrics, cancel),
-        TimeSpan.FromMinutes(1),
+        TimeSpan.FromSeconds(5),
         [],
         time
     );

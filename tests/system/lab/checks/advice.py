@@ -12,6 +12,7 @@ from snapshots import Scene
 
 COMMAND = re.compile(r"`(strongroom [^`]+)`|(?:: |^ *(?:\$ )?)((?:strongroom|kill) .*)")
 ONLY_LOOKING = re.compile(r"strongroom (status|doctor|logs)")
+WARNING = re.compile(r"^warning \[.*\n(  .*\n)*", re.MULTILINE)
 ROUNDS, SECONDS_OF_A_ROUND = 5, 12
 
 # What a person would type at the prompts.
@@ -55,7 +56,7 @@ class Operator:
         return all(status.code == 0 and not (self._fault.is_warning and re.search(self._fault.cause, status.text)) for status in self._read().values())
 
     def _take_next_step(self) -> None:
-        """The harmed machine's own advice comes first."""
+        """Faults come before warnings, and the harmed machine's own advice comes first."""
         texts = [(name, status.text) for name, status in self._read().items()]
         looks = {step for name, text in texts for step in commands_in(text, name) if ONLY_LOOKING.match(step[1])}
         texts += [(name, self._lab[name].attempt(command).text) for name, command in sorted(looks)]
@@ -64,7 +65,8 @@ class Operator:
             self.has_ended_fault = self.has_acted = True
             texts = [(name, status.text) for name, status in self._read().items()]
 
-        for reader, text in texts:
+        without_warnings = [(name, WARNING.sub("", text)) for name, text in texts]
+        for reader, text in without_warnings + texts:
             if steps := [step for step in commands_in(text, reader, self._fault.situation) if not ONLY_LOOKING.match(step[1])]:
                 self._run(steps)
                 self.has_acted = True

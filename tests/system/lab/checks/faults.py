@@ -78,7 +78,7 @@ FAULTS = [
         steps(harms.use_external_key, harms.external_key("disable-key"), send("KILL", HSM)),
         "(?i)disabled",
         harms.external_key("enable-key"),
-        "Enable|key is back",
+        "Remove the cause",
     ),
     Fault(
         "external-key-disabled-while-serving",

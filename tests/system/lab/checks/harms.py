@@ -15,6 +15,7 @@ from machines.admins import ALICE, VAULT
 from machines.lab import find
 from machines.machine import DISK_SIZE, Machine
 from machines.network import system
+from machines.waiting import within
 from probe.outcomes import Denied, Unavailable
 from probe.promises import EVERYBODY
 from probe.signers import hsm_at
@@ -132,8 +133,13 @@ def add_dead_receiver(scene: Scene, machine: Machine) -> None:
     with machine.edited("hsms/*/hsm.json") as settings:
         settings["audit"]["forward"] = [{"name": "siem", "kind": "syslog", "to": f"{scene.lab.client.address}:6514", "ca": "/media/siem.crt"}]
     key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -keyout siem.key"
-    scene.lab.client.run(f"openssl req -x509 {key} -subj /CN=siem -addext subjectAltName=IP:{scene.lab.client.address} -out /media/siem.crt")
+    scene.lab.client.run(f"openssl req -x509 -days 365 {key} -subj /CN=siem -addext subjectAltName=IP:{scene.lab.client.address} -out /media/siem.crt")
     machine.run(f"strongroom hsm restart --hsm {machine.hsm}", scene.lab.shares)
+
+    # The other machines get the setting too, and warn until their HSMs have started with it.
+    for other in (scene.lab[name] for name in scene.lab.members if name != machine.name):
+        assert within(30, lambda: "siem" in other.file("hsms/*/hsm.json").read_text())
+        other.run(f"strongroom hsm restart --hsm {other.hsm}", scene.lab.shares)
 
 
 def start_receiver(scene: Scene, machine: Machine) -> None:
