@@ -18,7 +18,11 @@ public static class DeploymentFile
         var file = new FileInfo(layout.DeploymentFile);
         if (!file.Exists)
         {
-            return DeploymentRecord.Empty;
+            return HasRunHsms(layout)
+                ? throw new DeploymentException(
+                    $"{file.FullName} is missing, although {layout.Root} has HSMs. Put back a copy, or restore a backup into an empty folder."
+                )
+                : DeploymentRecord.Empty;
         }
 
         if (file.Length > MaxFileLength)
@@ -65,6 +69,12 @@ public static class DeploymentFile
             }
         )
             .Clusters.First(known => known.Cluster == cluster.Cluster);
+
+    // The supervisor creates an HSM's log, and starts only the HSMs that this file lists.
+    private static bool HasRunHsms(Layout layout) =>
+        File.Exists(layout.DeploymentFile + ".lock")
+        && Directory.Exists(layout.Hsms)
+        && Directory.EnumerateDirectories(layout.Hsms).Any(folder => File.Exists(Path.Combine(folder, "hsm.log")));
 
     private static IDisposable Lock(string path)
     {

@@ -50,7 +50,7 @@ internal sealed class EndpointService(
     /// <summary>The APIs that are served now, without STS.</summary>
     public IEnumerable<IAwsApi> Apis => _clusters is { } clusters ? [clusters, .. apis] : apis;
 
-    /// <summary>The endpoint's state. Null until the first attempt to serve it.</summary>
+    /// <summary>The endpoint's state. Null without an endpoint, and until the first attempt to serve it.</summary>
     public ChildReport? Report => _report;
 
     /// <summary>Reads the deployment's files again.</summary>
@@ -71,6 +71,7 @@ internal sealed class EndpointService(
                 }
                 else
                 {
+                    _report = null;
                     await WaitForChangeAsync(() => _files.Exist, stop);
                 }
             }

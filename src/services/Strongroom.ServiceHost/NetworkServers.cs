@@ -108,6 +108,12 @@ internal sealed class NetworkServers : IDisposable
         using var changes = new UnixSocketServer(_layout.RecordsSocket, backlog: MaxChanges);
         using var maintenance = new UnixSocketServer(_layout.KmsSocket, backlog: MaxChanges);
         using var socket = new SupervisorSocket(_layout.ServersSocket, AnswerAsync, _log);
+        if (_layout.HasServersUser)
+        {
+            // Such a command may have restored folders that are not shared yet. If sharing fails, the control plane reports and repeats it.
+            await ((Task)_control.AskAsync(ControlRequests.Reload, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         var keeper = new EndpointFiles(_layout).Records.Keeper!;
         await _loops.RunAsync(
             stop,

@@ -96,7 +96,7 @@ public static class ControlRequests
 }
 
 /// <param name="Outages">The codes of the faults that make calls fail although the servers work.</param>
-/// <param name="Findings">What the control plane's loops have found.</param>
+/// <param name="Findings">The findings of the control plane's loops.</param>
 /// <param name="Trouble">Describes a loop that has failed recently.</param>
 /// <param name="Limits">The limits of the console and of the port for other machines, if they serve.</param>
 public sealed record ControlState(string[] Outages, ReportedFinding[] Findings, string? Trouble, LimitUse[]? Limits = null);

@@ -31,7 +31,7 @@ public sealed class EndpointFiles(Layout layout)
     public IdentityStore Identities => new(Records);
 
     /// <summary>endpoint.json is written last. So if it exists, all other files exist too.</summary>
-    private string RecordFile => Path.Combine(Folder, "endpoint.json");
+    internal string RecordFile => Path.Combine(Folder, "endpoint.json");
 
     /// <summary>The endpoint's certificate.</summary>
     public string Certificate => Path.Combine(Folder, "server.crt");

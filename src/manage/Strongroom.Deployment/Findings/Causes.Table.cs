@@ -32,6 +32,8 @@ internal static class Causes
         ([ClockWrong], Scope.Machine, [EndpointCertificateInvalid, XksCertificateInvalid, CertificateInvalid, NoLeader, .. OfMember, .. OfStore]),
         // During a fork, the usual steps could give up the only disk that has all keys.
         ([StoreForked], Scope.Deployment, [HsmUnaccepted, MachineUnreachable, NoMajority, NoLeader, BackupOutranked, StoreMayBeOld, .. OfMember, .. OfStore]),
+        ([MachineKeyDamaged], Scope.Deployment, [NoLeader, MemberSilent]),
+        ([MachineKeyDamaged], Scope.Machine, [MachineSilent, .. OfStore]),
         ([NoMajority], Scope.Deployment, [MachineUnreachable]),
         ([NoMajority, NoLeader], Scope.Deployment, [MemberCutOff, HsmSilent, .. OfStore]),
         (OfMember, Scope.Machine, OfStore),
@@ -49,7 +51,7 @@ internal static class Causes
         ([BackupsNotStored], Scope.Subject, [BackupLost, OlderBackupsLost]),
     ];
 
-    // What a cause and its symptom must have in common.
+    // The part that a cause and its symptom must have in common.
     private enum Scope
     {
         Subject,

@@ -49,6 +49,12 @@ public sealed partial record FindingKind
         Advice("host-advice", "The machine lacks a tool, a time service or a safer setting.", "Follow the printed advice.");
     public static FindingKind DevelopmentMode { get; } =
         Note("development-mode", "The deployment is in development mode.", "For production, run `strongroom init` with another --dir.");
+    public static FindingKind KeyFileMissing { get; } =
+        Fault(
+            "key-file-missing",
+            "A running part has lost a file that its next start needs.",
+            "Don't restart this machine. Put back a copy of the file, or replace the machine: docs/operate/machines.md"
+        );
     public static FindingKind CheckFailed { get; } =
         Warning("check-failed", "A check could not run, so the list may lack findings.", "Remove the cause that `strongroom status` prints.");
 
@@ -241,7 +247,11 @@ public sealed partial record FindingKind
             isShared: true
         );
     public static FindingKind BackgroundWorkFailing { get; } =
-        Fault("background-work-failing", "Some background work of the servers has failed.", "Remove the cause. The servers repeat the work by themselves.");
+        Fault(
+            "background-work-failing",
+            "Some background work of the servers has failed.",
+            "Remove the cause. The servers repeat the work, and the finding ends two minutes after the last failure."
+        );
     public static FindingKind KmsServerLagging { get; } =
         Warning(
             "kms-server-lagging",
@@ -263,6 +273,12 @@ public sealed partial record FindingKind
         Fault("setting-conflict", "Machines disagree about an essential setting.", "Choose one value, as `strongroom status` says.");
 
     // ---- Several machines ----
+    public static FindingKind MachineKeyDamaged { get; } =
+        Fault(
+            "machine-key-damaged",
+            "This machine can't prove its identity to the others.",
+            "Don't restart this machine. Put back a copy of the file, or replace the machine: docs/operate/machines.md"
+        );
     public static FindingKind StoreForked { get; } =
         Fault("store-forked", "The store lacks acknowledged changes.", "Keep all disks, and follow the steps that `strongroom status` prints.", isShared: true);
     public static FindingKind StoreMayBeOld { get; } =
@@ -355,6 +371,8 @@ public sealed partial record FindingKind
             "HsmCertificateEndsNow",
             isShared: true
         );
+    public static FindingKind CertificateLacksAddress { get; } =
+        Warning("certificate-lacks-address", "The endpoint's certificate is not for this machine's address.", "Renew it: docs/operate/certificates.md");
     public static FindingKind CertificateExpiring { get; } =
         Warning(
             "certificate-expiring",

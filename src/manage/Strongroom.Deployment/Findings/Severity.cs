@@ -1,6 +1,6 @@
 namespace Strongroom.Deployment.Findings;
 
-/// <summary>How urgent a finding is. This alone decides which outputs show it.</summary>
+/// <summary>How urgent a finding is. Only this decides which outputs show it.</summary>
 public enum Severity
 {
     /// <summary>A check has found nothing. Only <c>doctor</c> shows this.</summary>

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Health;
 
-/// <summary>The rules for what can run out: connections, the audit log's space, users and approvers.</summary>
+/// <summary>The rules for resources that can run out: connections, the audit log's space, users and approvers.</summary>
 internal static class CapacityRules
 {
     // The alerts that read an HSM's own metrics have the same thresholds.

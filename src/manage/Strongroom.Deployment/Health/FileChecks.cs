@@ -26,6 +26,7 @@ internal static class FileChecks
     public static Finding[] Run(Layout layout, DeploymentStatus status, TimeProvider time) =>
         [
             .. Try(() => OfLeftovers(layout)),
+            .. Try(() => NeededFiles.Check(layout, status)),
             .. Try(() => RepositoryCheck.FindWarnings(layout, status.Hsms.Where(hsm => hsm.IsServing).Select(hsm => hsm.Id))),
             .. Try(() => ServiceFolders.Check(layout)),
             .. Try(() => ClockStatus.Read(layout) is { } clock ? [new(FindingKind.DeletionsDelayed, "clock", clock.Text)] : []),

@@ -2,7 +2,7 @@ using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Health;
 
-/// <summary>What the files of one HSM say about its root of trust.</summary>
+/// <summary>The public facts about one HSM's root of trust.</summary>
 /// <param name="ShareSet">The id of its set of shares; null if it has none.</param>
 /// <param name="Pcrs">See <see cref="RootsOfTrust.PcrsOf"/>.</param>
 /// <param name="KeyCopy">See <see cref="RootsOfTrust.FindRootKeyCopy"/>.</param>

@@ -40,7 +40,10 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
 
     internal string RecordFile => layout.KmsFile;
 
-    private string IdentityFile => Path.Combine(Folder, "identity.sealed");
+    /// <summary>Whether a KMS has opened its records here. No command removes kms.json after that.</summary>
+    internal bool HasServed => File.Exists(Path.Combine(Folder, "had-records.json"));
+
+    internal string IdentityFile => Path.Combine(Folder, "identity.sealed");
 
     // The identity that will replace the present one, until the admins have enrolled it.
     private string NextIdentityFile => Path.Combine(Folder, "identity.next");
@@ -48,7 +51,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     // The first identity of a server that has another one now. It is kept, because the anchor of the records is encrypted with it.
     private string FirstIdentityFile => Path.Combine(Folder, "first-identity.sealed");
 
-    private string RootFile => Path.Combine(Folder, "root.key");
+    internal string RootFile => Path.Combine(Folder, "root.key");
 
     public KmsRecord Require() => Read() ?? throw new RefusalException($"{layout.Root} has no KMS.", OwnCommand.In(layout, "kms create"));
 

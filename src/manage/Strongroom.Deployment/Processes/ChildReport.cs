@@ -24,6 +24,6 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
     /// <summary>The code of the finding, if the part fails only for some keys or jobs. Null if all its calls fail, or none.</summary>
     public string? Code { get; init; }
 
-    /// <summary>What the servers' own loops have found. Only the report of the KMS has this.</summary>
+    /// <summary>The findings of the servers' own loops. Only the report of the KMS has this.</summary>
     public ReportedFinding[]? Findings { get; init; }
 }

@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Status;
@@ -49,9 +50,12 @@ internal sealed class ServersReader(Layout layout)
         try
         {
             var report = reports.GetValueOrDefault(ChildReport.EndpointName);
-            if (new EndpointFiles(layout).Read() is not { } endpoint)
+            var files = new EndpointFiles(layout);
+            if (files.Read() is not { } endpoint)
             {
-                return null;
+                // One machine may give up its endpoint. Behind a load balancer, each needs one.
+                var isLost = File.Exists(files.Certificate) && new KmsFiles(layout).HasServed && MachineList.Find(layout) is not null;
+                return isLost ? new("", "", false, $"{files.RecordFile} is missing. Put back a copy, or run `strongroom endpoint create`") : null;
             }
 
             // Until the KMS serves, its own state names the cause.
@@ -72,7 +76,13 @@ internal sealed class ServersReader(Layout layout)
     {
         try
         {
-            return new KmsFiles(layout).Read() is { } kms
+            var files = new KmsFiles(layout);
+            if (files.HasServed && !File.Exists(files.RecordFile))
+            {
+                return new KmsStatus("", false, $"{files.RecordFile} is missing. Put back a copy, or restore a backup");
+            }
+
+            return files.Read() is { } kms
                 ? new KmsStatus(
                     kms.Cluster,
                     report?.State == ChildState.Running,

@@ -219,5 +219,13 @@ def spoil(file: str) -> Harm:
     return shell(f"cp strongroom/{file} saved && echo '{{' >strongroom/{file}")
 
 
+def hide(file: str) -> Harm:
+    return shell(f"mkdir hidden && mv strongroom/{file} hidden/")
+
+
+def bring_back(folder: str) -> Harm:
+    return shell(f"mv hidden/* strongroom/{folder}/")
+
+
 def mend(file: str) -> Harm:
     return shell(f"cat saved >strongroom/{file}")
