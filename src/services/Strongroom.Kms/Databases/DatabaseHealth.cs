@@ -98,7 +98,7 @@ internal sealed class DatabaseHealth(KmsState state, KeyAccess access, MissingOb
                 .Take(MaxTriedObjects)
                 .Where(one =>
                     Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action =>
-                        call.Rights.Forecast(action, one.Arn, Known.Session) == Decision.Allowed
+                        call.Rights.Forecast(action, one.Arn, Known.Session | Known.Arn) == Decision.Allowed
                     )
                 )
                 .Any(one => !access.IsDeniedToKmip(call, "Decrypt", KeyView.Of(state, key), ObjectEncryption.ContextOf(one.Scope, one.Id)));
