@@ -70,9 +70,9 @@ public static class DeploymentFile
         )
             .Clusters.First(known => known.Cluster == cluster.Cluster);
 
-    // The supervisor creates an HSM's log, and starts only the HSMs that this file lists.
+    // The supervisor creates an HSM's log, and starts only the HSMs that this file lists. A reset in development mode deletes this file first.
     private static bool HasRunHsms(Layout layout) =>
-        File.Exists(layout.DeploymentFile + ".lock")
+        !File.Exists(layout.DevelopmentFile)
         && Directory.Exists(layout.Hsms)
         && Directory.EnumerateDirectories(layout.Hsms).Any(folder => File.Exists(Path.Combine(folder, "hsm.log")));
 

@@ -34,6 +34,8 @@ public sealed class Layout
 
     public string DeploymentFile => Path.Combine(Root, "strongroom.json");
 
+    internal string DevelopmentFile => Path.Combine(Root, "development.json");
+
     public string PidFile => Path.Combine(Root, "supervisor.pid");
 
     public string SupervisorLog => Path.Combine(Root, "supervisor.log");

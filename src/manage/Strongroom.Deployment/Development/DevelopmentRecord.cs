@@ -35,21 +35,21 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
 
     public byte[] Password() => Encoding.UTF8.GetBytes(Pin.Split(':', 2)[^1]);
 
-    public static bool Exists(Layout layout) => File.Exists(FileOf(layout));
+    public static bool Exists(Layout layout) => File.Exists(layout.DevelopmentFile);
 
     public static DevelopmentRecord Read(Layout layout)
     {
         try
         {
             return
-                SavedJson.Read(FileOf(layout), DevelopmentJson.Default.DevelopmentRecord)
+                SavedJson.Read(layout.DevelopmentFile, DevelopmentJson.Default.DevelopmentRecord)
                     is { Format: 1, Account: not null, Region: not null, Pin: not null } record
                 ? record
                 : throw new JsonException("it is incomplete, or has a newer format");
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{FileOf(layout)} can't be read: {error.Message}", inner: error);
+            throw new DeploymentException($"{layout.DevelopmentFile} can't be read: {error.Message}", inner: error);
         }
     }
 
@@ -61,7 +61,6 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
         : Label is not null && (Encoding.UTF8.GetByteCount(Label) > 32 || Label.Any(char.IsControl)) ? "The label must be printable, and have at most 32 bytes."
         : null;
 
-    public void Write(Layout layout) => PrivateFile.Write(FileOf(layout), JsonSerializer.Serialize(this, DevelopmentJson.Default.DevelopmentRecord) + "\n");
-
-    private static string FileOf(Layout layout) => Path.Combine(layout.Root, "development.json");
+    public void Write(Layout layout) =>
+        PrivateFile.Write(layout.DevelopmentFile, JsonSerializer.Serialize(this, DevelopmentJson.Default.DevelopmentRecord) + "\n");
 }

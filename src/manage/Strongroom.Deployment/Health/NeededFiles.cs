@@ -9,25 +9,42 @@ using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Health;
 
-/// <summary>Checks the key files that a part reads only when it starts. A part that does not serve names such a file itself.</summary>
+/// <summary>Checks the files that a part reads only when it starts. A part that does not serve names such a file itself.</summary>
 internal static class NeededFiles
 {
     private static readonly string[] RootFiles = ["root.json", "root.key", "root.sealed"];
+    private static readonly string[] HsmFiles =
+    [
+        "hsm.json",
+        "hsm.crt",
+        "identity-key.sealed",
+        "cluster.crt",
+        "cluster.sealed",
+        "cluster-key.sealed",
+        "cluster-tls-key.sealed",
+    ];
 
     public static IEnumerable<Finding> Check(Layout layout, DeploymentStatus status) =>
         status.IsDevelopment
             ? []
-            : [.. ListNeeded(layout, status).Where(file => !File.Exists(file)).Select(Missing), .. OfMachineKey(layout), .. OfEndpointAddress(layout, status)];
+            :
+            [
+                .. ListNeeded(layout, status).Where(file => new FileInfo(file) is not { Exists: true, Length: > 0 }).Select(Missing),
+                .. OfMachineKey(layout),
+                .. OfEndpointAddress(layout, status),
+            ];
 
-    private static Finding Missing(string file) => new(FindingKind.KeyFileMissing, file, $"{file} is missing, so the next start will fail");
+    private static Finding Missing(string file) => new(FindingKind.KeyFileMissing, file, $"{file} is missing or empty, so the next start will fail");
 
     private static IEnumerable<string> ListNeeded(Layout layout, DeploymentStatus status)
     {
         foreach (var folder in status.Hsms.Where(hsm => hsm.IsServing).Select(hsm => layout.Hsm(hsm.Id)).Where(Directory.Exists))
         {
             yield return RootFiles.Select(name => Path.Combine(folder, name)).FirstOrDefault(File.Exists, Path.Combine(folder, "root.*"));
-            yield return Path.Combine(folder, "identity-key.sealed");
-            yield return Path.Combine(folder, "cluster-key.sealed");
+            foreach (var name in HsmFiles)
+            {
+                yield return Path.Combine(folder, name);
+            }
         }
 
         var (kms, endpoint) = (new KmsFiles(layout), new EndpointFiles(layout));
@@ -40,6 +57,8 @@ internal static class NeededFiles
         if (status.Endpoint is { IsServing: true } && endpoint.Read() is { PlainHttp: false })
         {
             yield return endpoint.Key;
+            yield return endpoint.Certificate;
+            yield return Path.Combine(endpoint.Folder, "root.key");
         }
     }
 

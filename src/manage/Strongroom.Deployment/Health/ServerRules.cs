@@ -50,7 +50,7 @@ internal static class ServerRules
             FindingKind.KmsFailing,
             ChildReport.KmsName,
             "the KMS does not serve: this KMS server was withdrawn, or is not enrolled in its cluster",
-            $"If `strongroom kms servers` still lists it, run `strongroom kms rotate-key`.\nOtherwise, enrol it again:\n{OwnCommand.In(layout, "kms", "create")}"
+            $"If `strongroom kms servers` still lists it, run `strongroom kms rotate-key`.\nOtherwise, enrol it again:\n{OwnCommand.In(layout, "kms create")}"
         );
 
     private static IEnumerable<Finding> OfParts(Layout layout, DeploymentStatus status, HostFacts host)

@@ -41,7 +41,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     internal string RecordFile => layout.KmsFile;
 
     /// <summary>Whether a KMS has opened its records here. No command removes kms.json after that.</summary>
-    internal bool HasServed => File.Exists(Path.Combine(Folder, "had-records.json"));
+    internal bool HasServed => File.Exists(Path.Combine(Folder, "had-records.json")) || File.Exists(AnchorCopy);
 
     internal string IdentityFile => Path.Combine(Folder, "identity.sealed");
 
