@@ -151,6 +151,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                     .Concat(FipsSettings.LoadedMark is { } mark ? [new Counter(Files.FipsMark.Counter, mark, IsGauge: true)] : [])
                     .Concat(_running.Service?.Receivers?.Failing ?? [])
                     .Concat(AnchorCounters(_running.Unaccepted))
+                    .Concat(FindLostFiles().Select(item => new Counter($"strongroom_file_lost{{file=\"{item}\"}}", 1, IsGauge: true)))
                     .OrderBy(c => c.Name.StartsWith("strongroom_operation", StringComparison.Ordinal)) // Only these can be too many for the reply.
                     .Take(256)
                     .Select(c => new WireCounter(c.Name, c.Value)),
@@ -242,4 +243,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         asked is { IsOfBackup: false, IsOfDisk: false, Anchor: var anchor }
             ? [new("strongroom_anchor_epoch", anchor.Epoch, IsGauge: true), new("strongroom_anchor_sequence", anchor.Sequence, IsGauge: true)]
             : [];
+
+    private IEnumerable<string> FindLostFiles() =>
+        _running.Cluster is { Anchor.IsLost: true } ? [AnchoredStore.AnchorItem, .. _state.Used.FindLost()] : _state.Used.FindLost();
 }

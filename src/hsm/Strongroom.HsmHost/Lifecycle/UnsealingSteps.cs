@@ -259,7 +259,7 @@ internal sealed class UnsealingSteps(
         interrupted.Finish();
         await running.OpenAsync(root, cancel);
         interrupted.DiscardDrafts();
-        trust.Current.RemoveEarlierFiles();
+        state.Used.Change(RootOfTrust.Items, trust.Current.RemoveEarlierFiles);
         counting.Begin();
     }
 

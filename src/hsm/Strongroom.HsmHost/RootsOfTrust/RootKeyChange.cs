@@ -53,7 +53,7 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
 
         void Commit()
         {
-            install();
+            state.Used.Change(RootOfTrust.Items, install);
             UseDrafts();
         }
     }
@@ -100,7 +100,8 @@ internal sealed class RootKeyChange(StateDirectory state, RootKey root)
     {
         foreach (var draft in Items("*.sealed" + Draft).Concat(Items(AnchoredStore.AnchorItem + Draft)))
         {
-            DurableFile.Rename(state.File(draft), state.File(draft[..^Draft.Length]));
+            var item = draft[..^Draft.Length];
+            state.Used.Change([item], () => DurableFile.Rename(state.File(draft), state.File(item)));
         }
 
         Zeroization.Shred(state.Path, MarkItem);

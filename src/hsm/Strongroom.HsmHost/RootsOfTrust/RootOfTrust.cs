@@ -7,6 +7,9 @@ namespace Strongroom.HsmHost.RootsOfTrust;
 /// <summary>The source of the key under which an HSM's state directory is encrypted.</summary>
 internal abstract class RootOfTrust
 {
+    /// <summary>An HSM has one of these files.</summary>
+    public static string[] Items => [RootFile.Item, FileRootOfTrust.Item, PassphraseRootOfTrust.Item];
+
     public abstract RootOfTrustKind Kind { get; }
 
     /// <summary>The name on the command line, in hsm.json and in `strongroom status`.</summary>

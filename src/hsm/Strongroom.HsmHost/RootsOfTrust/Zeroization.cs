@@ -52,7 +52,7 @@ internal static class Zeroization
             TryCreate(directory, LeftInTpmItem, JsonSerializer.SerializeToUtf8Bytes(slot, RootJson.Default.TpmSlot));
         }
 
-        Shred(directory, [.. new[] { RootFile.Item, FileRootOfTrust.Item, PassphraseRootOfTrust.Item }.SelectMany(item => new[] { item, item + ".new" })]);
+        Shred(directory, [.. RootOfTrust.Items.SelectMany(item => new[] { item, item + ".new" })]);
         if (slot is not null && removal.Result.Own is null)
         {
             File.Delete(Path.Combine(directory, LeftInTpmItem));

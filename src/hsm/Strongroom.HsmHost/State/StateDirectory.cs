@@ -18,7 +18,10 @@ internal sealed partial class StateDirectory : IDisposable
         Path = path;
         Hsm = hsm;
         _lock = gate;
+        Used = new(path);
     }
+
+    public UsedFiles Used { get; }
 
     /// <summary>The path of the directory.</summary>
     public string Path { get; }
@@ -110,7 +113,7 @@ internal sealed partial class StateDirectory : IDisposable
                 throw new StateException($"{File(item)} can't be written until a restart has completed the change of the root key");
             }
 
-            StateFile.Write(File(item), root.Seal(item, plaintext));
+            Write(item, root.Seal(item, plaintext));
         }
     }
 
@@ -120,7 +123,9 @@ internal sealed partial class StateDirectory : IDisposable
     {
         lock (Sealing)
         {
-            return root.Open(item, Read(item));
+            var content = root.Open(item, Read(item));
+            Used.Add(item);
+            return content;
         }
     }
 
@@ -134,10 +139,14 @@ internal sealed partial class StateDirectory : IDisposable
     }
 
     /// <summary>Writes a public item.</summary>
-    public void WriteText(string item, string text) => StateFile.Write(File(item), Encoding.UTF8.GetBytes(text));
+    public void WriteText(string item, string text) => Write(item, Encoding.UTF8.GetBytes(text));
 
     /// <summary>Reads a public item. Returns the empty string if it does not exist.</summary>
-    public string ReadText(string item) => Has(item) ? Encoding.UTF8.GetString(Read(item)) : "";
+    public string ReadText(string item)
+    {
+        Used.Add(item);
+        return Has(item) ? Encoding.UTF8.GetString(Read(item)) : "";
+    }
 
     /// <summary>Removes items, for example those of an interrupted creation.</summary>
     public void Remove(params ReadOnlySpan<string> items)
@@ -146,12 +155,14 @@ internal sealed partial class StateDirectory : IDisposable
         {
             foreach (var item in items)
             {
-                System.IO.File.Delete(File(item));
+                Used.Change([item], () => System.IO.File.Delete(File(item)));
             }
         }
     }
 
     public void Dispose() => _lock.Dispose();
+
+    private void Write(string item, byte[] content) => Used.Change([item], () => StateFile.Write(File(item), content));
 
     private byte[] Read(string item)
     {

@@ -52,6 +52,11 @@ public sealed class EndpointFiles(Layout layout)
 
     public bool Exist => File.Exists(RecordFile);
 
+    /// <summary>Whether <see cref="Delete"/> has removed the last endpoint. Otherwise, a missing endpoint.json may be a lost one.</summary>
+    internal bool IsRemoved => File.Exists(RemovedFile);
+
+    private string RemovedFile => Path.Combine(Folder, "endpoint.removed");
+
     /// <returns>Null if the deployment has no endpoint.</returns>
     /// <exception cref="DeploymentException">The endpoint's record can't be read.</exception>
     public EndpointRecord? Read()
@@ -85,7 +90,7 @@ public sealed class EndpointFiles(Layout layout)
     {
         if (Exist)
         {
-            File.Delete(RecordFile);
+            DurableFile.Rename(RecordFile, RemovedFile);
         }
     }
 
@@ -96,5 +101,9 @@ public sealed class EndpointFiles(Layout layout)
     /// <summary>Lets only one thread or process at a time write the endpoint's files. Don't change the records meanwhile.</summary>
     internal IDisposable TakeTurn() => FileLock.Take(Path.Combine(Folder, "endpoint.lock"));
 
-    internal void Write(EndpointRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, EndpointJson.Default.EndpointRecord) + "\n");
+    internal void Write(EndpointRecord record)
+    {
+        PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, EndpointJson.Default.EndpointRecord) + "\n");
+        File.Delete(RemovedFile);
+    }
 }

@@ -8,4 +8,7 @@ public sealed record EndpointStatus(string Url, string Region, bool IsServing, s
 {
     /// <summary>The cause of an endpoint that has just joined the others. It ends by itself.</summary>
     internal const string AwaitsCertificate = "it waits for a certificate from the deployment's CA";
+
+    /// <inheritdoc cref="Processes.ChildReport.Code"/>
+    internal string? Code { get; init; }
 }

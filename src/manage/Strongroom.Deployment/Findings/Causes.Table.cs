@@ -35,6 +35,7 @@ internal static class Causes
         ([MachineKeyDamaged], Scope.Deployment, [NoLeader, MemberSilent]),
         ([MachineKeyDamaged], Scope.Machine, [MachineSilent, .. OfStore]),
         ([NoMajority], Scope.Deployment, [MachineUnreachable]),
+        ([LinkCut], Scope.Deployment, [MemberCutOff, NoLeader, HsmWithoutStore]),
         ([NoMajority, NoLeader], Scope.Deployment, [MemberCutOff, HsmSilent, .. OfStore]),
         (OfMember, Scope.Machine, OfStore),
         ([ReceiverFailing], Scope.Subject, [TrailJobFailing]),
@@ -47,6 +48,9 @@ internal static class Causes
         ([CertificateInvalid], Scope.Machine, [HsmProbeFailed]),
         ([ServersDown, ServersSilent], Scope.Machine, OfServers),
         ([KmsFailing], Scope.Machine, OfKms),
+        ([EndpointFailing], Scope.Machine, [ServerFailing]),
+        ([KeyFileMissing], Scope.Machine, [SettingPending, TrailJobFailing, CheckFailed]),
+        ([MachinePortClosed], Scope.Machine, [MemberSilent, MemberCutOff, .. OfStore]),
         ([KmsServerWithoutMachine], Scope.Subject, [KmsServerLagging]),
         ([BackupsNotStored], Scope.Subject, [BackupLost, OlderBackupsLost]),
     ];

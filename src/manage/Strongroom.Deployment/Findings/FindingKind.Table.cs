@@ -307,6 +307,19 @@ public sealed partial record FindingKind
             "Repair it or its network. If it is lost for good, run `strongroom machine remove`.",
             "ServersNotReached"
         );
+    public static FindingKind LinkCut { get; } =
+        Fault("link-cut", "Two machines don't reach each other, but a third reaches both.", "Repair the network between them.");
+
+    public static FindingKind MachinePortClosed { get; } =
+        Fault("machine-port-closed", "No other machine reaches port 2227, 2379 or 2380.", "Open these ports in the firewall.");
+
+    public static FindingKind ClientPortClosed { get; } =
+        Warning(
+            "client-port-closed",
+            "A firewall closes a port for clients on only one machine.",
+            "Check that the load balancer reaches that port, and give all machines the same firewall."
+        );
+
     public static FindingKind MachineSilent { get; } =
         Fault(
             "machine-silent",

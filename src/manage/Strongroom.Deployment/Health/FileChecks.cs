@@ -26,7 +26,7 @@ internal static class FileChecks
     public static Finding[] Run(Layout layout, DeploymentStatus status, TimeProvider time) =>
         [
             .. Try(() => OfLeftovers(layout)),
-            .. Try(() => NeededFiles.Check(layout, status)),
+            .. FindLostFiles(layout, status),
             .. Try(() => RepositoryCheck.FindWarnings(layout, status.Hsms.Where(hsm => hsm.IsServing).Select(hsm => hsm.Id))),
             .. Try(() => ServiceFolders.Check(layout)),
             .. Try(() => ClockStatus.Read(layout) is { } clock ? [new(FindingKind.DeletionsDelayed, "clock", clock.Text)] : []),
@@ -49,6 +49,8 @@ internal static class FileChecks
             .. status.Machines is not null || status.Etcd is not [] ? OfEtcd(await EtcdVersion.FindAsync(cancel)) : [],
         ];
     }
+
+    public static Finding[] FindLostFiles(Layout layout, DeploymentStatus status) => Try(() => NeededFiles.Check(layout, status));
 
     public static bool IsUnreadable(Exception failed) => failed is DeploymentException or IdentityException or IOException or UnauthorizedAccessException;
 

@@ -57,7 +57,8 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, ILogger log)
     public async Task<HealthFacts> ReadAsync(CancellationToken cancel) => await reader.ReadWithoutTrialsAsync(cancel) with { Trials = _trials };
 
     /// <summary>Returns this machine's own findings for a status that was just read.</summary>
-    public FindingList Diagnose(DeploymentStatus own) => (reader.AddOwnFiles(own) with { Trials = _trials }).Diagnose();
+    public FindingList Diagnose(DeploymentStatus own) =>
+        (reader.AddOwnFiles(own) with { Trials = _trials, Checked = FileChecks.FindLostFiles(layout, own) }).Diagnose();
 
     /// <summary>Asks for a new list. Returns the last one if that takes long, as it does while a machine is away.</summary>
     public async Task<FindingList> ReadRecentAsync(CancellationToken cancel)

@@ -1,64 +1,80 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Status;
+using Strongroom.Store;
 
 namespace Strongroom.Deployment.Health;
 
 /// <summary>Checks the files that a part reads only when it starts. A part that does not serve names such a file itself.</summary>
 internal static class NeededFiles
 {
-    private static readonly string[] RootFiles = ["root.json", "root.key", "root.sealed"];
-    private static readonly string[] HsmFiles =
-    [
-        "hsm.json",
-        "hsm.crt",
-        "identity-key.sealed",
-        "cluster.crt",
-        "cluster.sealed",
-        "cluster-key.sealed",
-        "cluster-tls-key.sealed",
-    ];
-
     public static IEnumerable<Finding> Check(Layout layout, DeploymentStatus status) =>
-        status.IsDevelopment
-            ? []
-            :
-            [
-                .. ListNeeded(layout, status).Where(file => new FileInfo(file) is not { Exists: true, Length: > 0 }).Select(Missing),
-                .. OfMachineKey(layout),
-                .. OfEndpointAddress(layout, status),
-            ];
+        status.IsDevelopment ? [] : [.. OfHsms(layout, status), .. OfServers(layout, status), .. OfMachineKey(layout), .. OfEndpointAddress(layout, status)];
 
-    private static Finding Missing(string file) => new(FindingKind.KeyFileMissing, file, $"{file} is missing or empty, so the next start will fail");
+    private static Finding Lost(string file) => new(FindingKind.KeyFileMissing, file, $"{file} is missing or damaged, so the next start may fail");
 
-    private static IEnumerable<string> ListNeeded(Layout layout, DeploymentStatus status)
+    private static IEnumerable<Finding> OfHsms(Layout layout, DeploymentStatus status)
     {
-        foreach (var folder in status.Hsms.Where(hsm => hsm.IsServing).Select(hsm => layout.Hsm(hsm.Id)).Where(Directory.Exists))
+        foreach (var hsm in status.Hsms.Where(hsm => hsm.IsServing && Directory.Exists(layout.Hsm(hsm.Id))))
         {
-            yield return RootFiles.Select(name => Path.Combine(folder, name)).FirstOrDefault(File.Exists, Path.Combine(folder, "root.*"));
-            foreach (var name in HsmFiles)
+            foreach (var name in HsmMetrics.LostFiles(hsm.Counters))
             {
-                yield return Path.Combine(folder, name);
+                yield return Lost(Path.Combine(layout.Hsm(hsm.Id), name));
+            }
+
+            if (HsmSettings.ReadAddress(layout, hsm.Id) is null)
+            {
+                yield return Lost(layout.HsmSettings(hsm.Id));
+            }
+        }
+    }
+
+    private static List<Finding> OfServers(Layout layout, DeploymentStatus status)
+    {
+        var (kms, endpoint, found) = (new KmsFiles(layout), new EndpointFiles(layout), new List<Finding>());
+        if (status.Kms is { IsServing: true, Cluster: var cluster })
+        {
+            Try(kms.Folder, () => kms.TryStart(cluster));
+        }
+
+        if (status.Endpoint is { IsServing: true })
+        {
+            Try(endpoint.Folder, () => new DeploymentRecords(endpoint.Folder).Read());
+            if (endpoint.Read() is { PlainHttp: false })
+            {
+                Try(endpoint.Key, () => X509Certificate2.CreateFromPemFile(endpoint.Certificate, endpoint.Key).Dispose());
             }
         }
 
-        var (kms, endpoint) = (new KmsFiles(layout), new EndpointFiles(layout));
-        if (status.Kms is { IsServing: true })
-        {
-            yield return kms.RootFile;
-            yield return kms.IdentityFile;
-        }
+        return found;
 
-        if (status.Endpoint is { IsServing: true } && endpoint.Read() is { PlainHttp: false })
+        // The first attempt can meet a write of the running server.
+        void Try(string path, Action open)
         {
-            yield return endpoint.Key;
-            yield return endpoint.Certificate;
-            yield return Path.Combine(endpoint.Folder, "root.key");
+            if (FindFault(open) is not null && FindFault(open) is { } cause)
+            {
+                found.Add(new(FindingKind.KeyFileMissing, path, $"the next start could not use {path}: {cause.TrimEnd('.')}"));
+            }
+        }
+    }
+
+    private static string? FindFault(Action open)
+    {
+        try
+        {
+            open();
+            return null;
+        }
+        catch (Exception unusable) when (FileChecks.IsUnreadable(unusable) || unusable is StoreException or CryptographicException or ArgumentException)
+        {
+            return unusable.Message;
         }
     }
 

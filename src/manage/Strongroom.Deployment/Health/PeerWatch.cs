@@ -6,7 +6,7 @@ using Strongroom.Deployment.Status;
 namespace Strongroom.Deployment.Health;
 
 /// <summary>
-/// Asks the other machines what only they can see: whether this machine's clock is wrong, and whether its HSM's port is closed. <c>ready</c> and the health
+/// Asks the other machines what only they can see: whether this machine's clock is wrong, and whether its ports are closed. <c>ready</c> and the health
 /// URLs read the last answer, so they never wait for the network.
 /// </summary>
 public sealed class PeerWatch(Layout layout)
@@ -20,38 +20,63 @@ public sealed class PeerWatch(Layout layout)
 
     public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, LookAsync, stop);
 
-    /// <param name="answers">Whether each other machine reaches this one's HSM. One that has not answered counts as true.</param>
-    internal static IEnumerable<Finding> Diagnose(string? clockFault, (string Machine, bool Reaches)[] answers)
+    /// <param name="answers">For each other machine, the ports of this one that it can't connect to. Empty if it has not answered.</param>
+    internal static IEnumerable<Finding> Diagnose(string? clockFault, (string Machine, int[] Closed)[] answers)
     {
         if (clockFault is not null)
         {
             yield return new(FindingKind.ClockWrong, "clock", $"this machine's clock is wrong: {clockFault}");
         }
 
-        if (answers.Where(one => !one.Reaches).Select(one => one.Machine).ToArray() is [_, ..] blocked)
+        var closed = answers.SelectMany(one => one.Closed, (one, port) => (one.Machine, Port: port)).ToLookup(one => one.Port, one => one.Machine);
+        foreach (var same in closed.GroupBy(port => KindOf(port.Key, isClosedForAll: port.Count() == answers.Length)).Where(same => same.Key is not null))
         {
-            var kind = blocked.Length == answers.Length ? FindingKind.HsmPortClosed : FindingKind.HsmPortFiltered;
-            yield return new(
-                kind,
-                "firewall",
-                $"this machine's HSM listens on port {HsmAddress.Port}, but {string.Join(" and ", blocked)} can't connect to it"
-            );
+            var ports = string.Join(" and ", same.Select(port => port.Key));
+            yield return new(same.Key!, "firewall", $"this machine listens on port {ports}, but {string.Join(" and ", same.First())} can't connect there");
         }
     }
 
-    // The answers count only if the HSM has listened before and after them.
-    private static async Task<(string Machine, bool Reaches)[]> AskToReachAsync(MachineList list, CancellationToken cancel)
+    private static FindingKind? KindOf(int port, bool isClosedForAll)
+    {
+        if (port == HsmAddress.Port)
+        {
+            return isClosedForAll ? FindingKind.HsmPortClosed : FindingKind.HsmPortFiltered;
+        }
+
+        if (!isClosedForAll)
+        {
+            return null;
+        }
+
+        return MachinePort.AllPorts.Contains(port) ? FindingKind.MachinePortClosed : FindingKind.ClientPortClosed;
+    }
+
+    private static async Task<(string Machine, int[] Closed)[]> FindClosedPortsAsync(MachineList list, CancellationToken cancel)
     {
         var others = Array.FindAll(list.Known, machine => machine.Stage == MachineStage.Member && machine.Name != list.Member.Name);
-        if (others is [] || !await ListensAsync())
+        var suspects = (await AskAsync()).SelectMany(one => one.Closed).ToHashSet();
+        await ExcuseClosedAsync(list.Member.Address, suspects);
+
+        // A firewall may admit only the load balancer to the ports for clients. All machines then close them to each other.
+        foreach (var other in others)
+        {
+            await ExcuseClosedAsync(other.Address, suspects.Except(MachinePort.AllPorts));
+        }
+
+        if (suspects.Count == 0)
         {
             return [];
         }
 
-        var asked = await Task.WhenAll(others.Select(async other => (other.Name, Reaches: await MachinePort.AskToReachAsync(other, list.Member.Name, cancel))));
-        return await ListensAsync() ? [.. asked.Select(one => (one.Name, one.Reaches ?? true))] : [];
+        // Lost packets or a restart must not take this machine out of service. So a port must be closed twice, and listen before and after the second time.
+        var answers = await AskAsync();
+        await ExcuseClosedAsync(list.Member.Address, suspects);
+        return [.. answers.Select(one => (one.Machine, Array.FindAll(one.Closed, suspects.Contains)))];
 
-        async Task<bool> ListensAsync() => await MachinePort.KnockAsync(list.Member.Address, HsmAddress.Port, cancel) == PortState.Open;
+        Task<(string Machine, int[] Closed)[]> AskAsync() =>
+            Task.WhenAll(others.Select(async other => (other.Name, await MachinePort.AskForClosedPortsAsync(other, list.Member.Name, cancel) ?? [])));
+
+        async Task ExcuseClosedAsync(string address, IEnumerable<int> ports) => suspects.ExceptWith(await MachinePort.FindClosedAsync(address, ports, cancel));
     }
 
     private async Task LookAsync(CancellationToken cancel)
@@ -67,10 +92,7 @@ public sealed class PeerWatch(Layout layout)
                 return;
             }
 
-            var (clocks, answers) = (MachineClocks.ReadAsync(list, cancel), await AskToReachAsync(list, cancel));
-
-            // Two lost packets must not take this machine out of service.
-            answers = answers.All(one => one.Reaches) ? answers : await AskToReachAsync(list, cancel);
+            var (clocks, answers) = (MachineClocks.ReadAsync(list, cancel), await FindClosedPortsAsync(list, cancel));
             _findings = [.. Diagnose((await clocks).CertainFaultOf(list.Member.Name), answers)];
         }
         catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is RefusalException or CryptographicException)

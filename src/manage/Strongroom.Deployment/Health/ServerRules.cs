@@ -57,13 +57,16 @@ internal static class ServerRules
     {
         if (status.Endpoint is { } endpoint)
         {
-            yield return endpoint.IsServing
-                ? Finding.Passed($"AWS's APIs are served at {endpoint.Url}")
-                : new(
+            yield return endpoint switch
+            {
+                { IsServing: true } => Finding.Passed($"AWS's APIs are served at {endpoint.Url}"),
+                { Code: not null } => new(FindingKind.KeyFileMissing, ChildReport.EndpointName, $"the endpoint: {endpoint.Cause}"),
+                _ => new(
                     FindingKind.EndpointFailing,
                     ChildReport.EndpointName,
                     $"the endpoint does not serve: {(endpoint.Cause is "" ? "it is starting" : endpoint.Cause)}"
-                );
+                ),
+            };
         }
 
         if (host.ToMoveEndpoint is { } commands)

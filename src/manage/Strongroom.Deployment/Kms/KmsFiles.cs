@@ -120,7 +120,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         if (File.Exists(Store))
         {
             var key = InstanceKey();
-            RestoredAnchor.Create(Anchor, key, cluster);
+            ServerAnchor.Create(Anchor, key, cluster);
             CryptographicOperations.ZeroMemory(key);
         }
 
@@ -209,6 +209,21 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>The server's first instance key; null if it still has this key.</summary>
     /// <exception cref="DeploymentException">The file with the key is damaged.</exception>
     public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? KeyIn(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
+
+    /// <summary>Opens the identity and the anchor as the server's start does, and throws the same errors.</summary>
+    internal void TryStart(string cluster)
+    {
+        PublicKeyIn(IdentityFile);
+        var key = KeyIn(File.Exists(FirstIdentityFile) ? FirstIdentityFile : IdentityFile);
+        try
+        {
+            ServerAnchor.Check(Anchor, key, cluster);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(key);
+        }
+    }
 
     private static string NameOf(byte[] publicKey) => $"kms-{Convert.ToHexStringLower(publicKey)[..8]}";
 

@@ -37,6 +37,8 @@ public sealed class MachineServer(
     TimeProvider time
 )
 {
+    private static readonly TimeSpan MemberWithin = TimeSpan.FromSeconds(0.5);
+
     private readonly ILogger _log = loggers.CreateLogger("machines");
 
     /// <summary>Null until the port has been served.</summary>
@@ -53,11 +55,18 @@ public sealed class MachineServer(
     private static Task WriteAsync<T>(HttpContext http, T answer, JsonTypeInfo<T> type) =>
         http.Response.Body.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(answer, type), http.RequestAborted).AsTask();
 
-    // Anybody can ask, so only the HSMs of the cluster's own machines are tried.
-    private static Task<PortState> KnockAsync(MachineList list, string? name, CancellationToken cancel) =>
-        Array.Find(list.Known, machine => machine.Name == name) is { } known
-            ? MachinePort.KnockAsync(known.Address, HsmAddress.Port, cancel)
-            : throw new RefusalException("There is no such machine.");
+    // Anybody can ask, so only the ports of the cluster's own machines are tried.
+    private async Task<int[]> FindClosedPortsAsync(MachineList list, string? name, CancellationToken cancel)
+    {
+        var machine = Array.Find(list.Known, known => known.Name == name) ?? throw new RefusalException("There is no such machine.");
+
+        // etcd logs each knock as a failed handshake, so a member that works gets none.
+        using var etcd = MemberView.Connect(list.Files);
+        var member = etcd.FindStatusAsync(machine.EtcdAddress, cancel);
+        await Task.WhenAny(member, Task.Delay(MemberWithin, cancel));
+        int[] working = member.IsCompletedSuccessfully && await member is { Leader: not 0 } ? [MemberProgram.ClientPort, MemberProgram.PeerPort] : [];
+        return await MachinePort.FindClosedAsync(machine.Address, MachinePort.ListServed(layout).Except(working), cancel);
+    }
 
     private async Task<bool> ServeAsync(CancellationToken stop)
     {
@@ -116,7 +125,11 @@ public sealed class MachineServer(
                         MachineJson.Default.MachineState
                     ),
                     "/time" => WriteAsync(http, $"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
-                    "/reach" => WriteAsync(http, $"{await KnockAsync(list, http.Request.Query["machine"], cancel)}", MachineJson.Default.String),
+                    "/closed-ports" => WriteAsync(
+                        http,
+                        await FindClosedPortsAsync(list, http.Request.Query["machine"], cancel),
+                        MachineJson.Default.Int32Array
+                    ),
                     "/offer" => WriteAsync(
                         http,
                         await new Invitation(layout, list, time).OfferAsync(

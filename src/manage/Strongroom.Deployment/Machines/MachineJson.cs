@@ -13,4 +13,5 @@ namespace Strongroom.Deployment.Machines;
 [JsonSerializable(typeof(MachineState))]
 [JsonSerializable(typeof(byte[]))]
 [JsonSerializable(typeof(string))]
+[JsonSerializable(typeof(int[]))]
 internal sealed partial class MachineJson : JsonSerializerContext;

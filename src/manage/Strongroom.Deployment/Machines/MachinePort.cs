@@ -7,6 +7,9 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Etcd;
 
 namespace Strongroom.Deployment.Machines;
@@ -45,11 +48,30 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     public static async Task<DateTimeOffset?> FindTimeAsync(Machine machine, CancellationToken cancel) =>
         DateTimeOffset.TryParse(await FindAsync(machine, "time", MachineJson.Default.String, cancel), CultureInfo.InvariantCulture, out var time) ? time : null;
 
-    /// <summary>Asks a machine whether it reaches the HSM of the named one. Null if it does not answer.</summary>
-    internal static async Task<bool?> AskToReachAsync(Machine asked, string name, CancellationToken cancel) =>
-        Enum.TryParse<PortState>(await FindAsync(asked, $"reach?machine={name}", MachineJson.Default.String, cancel), out var state)
-            ? state == PortState.Open
-            : null;
+    /// <summary>Asks a machine which of its own ports it can't connect to on the named one. Null if it does not answer.</summary>
+    internal static Task<int[]?> AskForClosedPortsAsync(Machine asked, string name, CancellationToken cancel) =>
+        FindAsync(asked, $"closed-ports?machine={name}", MachineJson.Default.Int32Array, cancel);
+
+    /// <summary>Returns the ports on which this machine serves. The others serve on the same ones.</summary>
+    internal static int[] ListServed(Layout layout)
+    {
+        try
+        {
+            var files = new EndpointFiles(layout);
+            int?[] forClients = [files.Read()?.Port, files.AddressOf(ServiceSettings.Vault)?.Port, files.AddressOf(ServiceSettings.Kmip)?.Port];
+            return [.. AllPorts, EndpointRecord.MetricsPort, .. forClients.OfType<int>()];
+        }
+        catch (Exception unread) when (unread is DeploymentException or IdentityException or IOException or UnauthorizedAccessException)
+        {
+            return AllPorts;
+        }
+    }
+
+    internal static async Task<int[]> FindClosedAsync(string address, IEnumerable<int> ports, CancellationToken cancel)
+    {
+        var knocks = await Task.WhenAll(ports.Select(async port => (Port: port, State: await KnockAsync(address, port, cancel))));
+        return [.. knocks.Where(knock => knock.State != PortState.Open).Select(knock => knock.Port)];
+    }
 
     /// <summary>Opens a TCP connection, and closes it without sending anything.</summary>
     internal static async Task<PortState> KnockAsync(string address, int port, CancellationToken cancel)

@@ -54,7 +54,11 @@ public static class MachinesReader
         }
 
         var view = await members;
-        return MachinesStatus.Of(observed, view.Spare, await FindAlarmAsync(etcd, view, cancel));
+        return MachinesStatus.Of(
+            await Task.WhenAll(observed.Select(seen => AskThirdAsync(seen, observed, cancel))),
+            view.Spare,
+            await FindAlarmAsync(etcd, view, cancel)
+        );
     }
 
     private static async Task<ObservedMachine> ObserveAsync(Machine machine, Task<MemberView> members, CancellationToken cancel)
@@ -73,6 +77,17 @@ public static class MachinesReader
         return seen with { Ports = ports.Max(), IsMemberRunning = ports[0] == PortState.Open };
 
         Task<PortState[]> KnockAsync(params int[] numbers) => Task.WhenAll(numbers.Select(port => MachinePort.KnockAsync(machine.Address, port, cancel)));
+    }
+
+    private static async Task<ObservedMachine> AskThirdAsync(ObservedMachine seen, ObservedMachine[] all, CancellationToken cancel)
+    {
+        if (seen.IsOwn || seen.Ports == PortState.Open || Array.Find(all, one => one is { IsOwn: false, State: not null }) is not { Machine: var third })
+        {
+            return seen;
+        }
+
+        var closed = await MachinePort.AskForClosedPortsAsync(third, seen.Machine.Name, cancel);
+        return closed?.Contains(MachinePort.Port) == false ? seen with { ReachedBy = third.Name } : seen;
     }
 
     private static string StoreOf(Machine machine, MemberView view) =>

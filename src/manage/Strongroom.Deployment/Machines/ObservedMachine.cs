@@ -9,6 +9,9 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
 {
     public bool IsOwn { get; init; }
 
+    /// <summary>A third machine that reaches it, although this one does not. Otherwise null.</summary>
+    public string? ReachedBy { get; init; }
+
     /// <summary>The best state of the ports of its HSM, servers and member of etcd.</summary>
     public PortState Ports { get; init; } = PortState.Open;
 
@@ -36,6 +39,11 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
         if (State is not null || Store != MachineStatus.Silent || IsOwn)
         {
             return [.. OfParts(), .. Reported()];
+        }
+
+        if (ReachedBy is not null)
+        {
+            return [Fault(FindingKind.LinkCut, $"this machine can't reach it, although {ReachedBy} can")];
         }
 
         var ifLost = mayRemove ? $"If it is lost for good, run: {remove}" : "Don't remove it, because its disk may have keys that the others lack.";

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
@@ -45,6 +46,9 @@ internal sealed class ServersReader(Layout layout)
         };
     }
 
+    // A running server continues with the settings that it has read.
+    private static string? CodeIfRunning(ChildReport? report) => report?.State == ChildState.Running ? FindingKind.KeyFileMissing.Code : null;
+
     private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)
     {
         try
@@ -53,8 +57,7 @@ internal sealed class ServersReader(Layout layout)
             var files = new EndpointFiles(layout);
             if (files.Read() is not { } endpoint)
             {
-                // One machine may give up its endpoint. Behind a load balancer, each needs one.
-                var isLost = File.Exists(files.Certificate) && new KmsFiles(layout).HasServed && MachineList.Find(layout) is not null;
+                var isLost = new KmsFiles(layout).HasServed && (!files.IsRemoved || MachineList.Find(layout) is not null);
                 return isLost ? new("", "", false, $"{files.RecordFile} is missing. Put back a copy, or run `strongroom endpoint create`") : null;
             }
 
@@ -68,7 +71,7 @@ internal sealed class ServersReader(Layout layout)
         }
         catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
         {
-            return new EndpointStatus("", "", false, broken.Message);
+            return new EndpointStatus("", "", false, broken.Message) { Code = CodeIfRunning(reports.GetValueOrDefault(ChildReport.EndpointName)) };
         }
     }
 
@@ -79,7 +82,7 @@ internal sealed class ServersReader(Layout layout)
             var files = new KmsFiles(layout);
             if (files.HasServed && !File.Exists(files.RecordFile))
             {
-                return new KmsStatus("", false, $"{files.RecordFile} is missing. Put back a copy, or restore a backup");
+                return new KmsStatus("", false, $"{files.RecordFile} is missing. Put back a copy, or restore a backup") { Code = CodeIfRunning(report) };
             }
 
             return files.Read() is { } kms
@@ -96,7 +99,7 @@ internal sealed class ServersReader(Layout layout)
         }
         catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
         {
-            return new KmsStatus("", false, broken.Message);
+            return new KmsStatus("", false, broken.Message) { Code = CodeIfRunning(report) };
         }
     }
 }

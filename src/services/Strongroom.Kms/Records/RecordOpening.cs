@@ -24,7 +24,7 @@ internal sealed class RecordOpening(
     TimeProvider time
 )
 {
-    private static readonly StoreHsmId Server = new("kms");
+    public static readonly StoreHsmId Server = new("kms");
 
     private readonly DamagedRecords _damaged = new(Path.GetDirectoryName(folder)!);
     private readonly OlderRecords _older = new(Path.GetDirectoryName(folder)!);

@@ -118,6 +118,31 @@ public sealed class Anchor : IDisposable
 
     public HeadPosition Position => Newest.Position;
 
+    /// <summary>Whether another process has deleted, replaced or damaged the file. It does not wait for a write, because the disk may hang.</summary>
+    public bool IsLost
+    {
+        get
+        {
+            if (!_lock.TryEnter())
+            {
+                return false;
+            }
+
+            try
+            {
+                return !_file.IsClosed && (LinuxFile.Stat(_path)?.Identity != _identity || ReadNewest().Count < _newest.Count);
+            }
+            catch (Exception unread) when (unread is StoreDamagedException or IOException)
+            {
+                return true;
+            }
+            finally
+            {
+                _lock.Exit();
+            }
+        }
+    }
+
     /// <summary>Remembers a head that this HSM has recorded in another place, if it is newer.</summary>
     /// <exception cref="StoreException">The file could not be written durably.</exception>
     public void Remember(HeadPosition position, HeadHash hash) => Advance(new(position, hash));
@@ -177,10 +202,13 @@ public sealed class Anchor : IDisposable
 
     public void Dispose()
     {
-        _copy?.Dispose();
-        _file.Dispose();
-        _sealer.Dispose();
-        _keys.Dispose();
+        lock (_lock)
+        {
+            _copy?.Dispose();
+            _file.Dispose();
+            _sealer.Dispose();
+            _keys.Dispose();
+        }
     }
 
     // The slots are written in turn, so their counts differ by one. Odd counts are in the second slot.

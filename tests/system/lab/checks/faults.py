@@ -45,6 +45,7 @@ FAULTS = [
     Fault("stopped-machine", "not-running", shell("strongroom stop"), "not running"),
     Fault("cut-off", "no-majority", harms.cut_off, "does not reach a majority", on_each("abc", drop()), "repair the network"),
     Fault("closed-hsm-port", "hsm-port-closed", drop("iif eth0 tcp dport 2223"), "2223", drop(), "firewall|network"),
+    Fault("closed-etcd-port", "machine-port-closed", drop("iif eth0 tcp dport 2379"), "2379", drop(), "firewall", noticed_within=30),
     Fault("changed-address", "address-changed", harms.change_address, "no longer has its address|address has changed", steps(cut_power, power_on), "Give it that address"),
     Fault("sealed-hsm", "hsm-sealed", send("KILL", HSM), "is sealed"),
     Fault("all-hsms-sealed", "hsm-sealed hsm-sealed hsm-sealed", on_each("abc", send("KILL", HSM)), "is sealed", stops_clients=True),
@@ -103,6 +104,7 @@ FAULTS = [
     Fault("denying-key-policy", "database-key-unusable", harms.set_policy("kmip", "kms:Decrypt"), "polic", harms.set_policy("kmip"), "polic", stops_clients=True, denying=("kmip",)),
     Fault("withdrawn-server", "kms-failing", harms.withdraw_server, "withdrawn|not enrolled"),
     Fault("invalid-kms-json", "kms-failing", steps(harms.spoil("kms/kms.json"), send("KILL", SERVERS)), "kms.json", harms.mend("kms/kms.json"), "kms.json"),
+    Fault("invalid-kms-json-while-serving", "key-file-missing", harms.spoil("kms/kms.json"), "kms.json", harms.mend("kms/kms.json"), "Put back"),
     Fault("lost-kms-json", "kms-failing", steps(harms.hide("kms/kms.json"), send("KILL", SERVERS)), "kms.json", harms.bring_back("kms"), "Put back"),
     Fault("invalid-hsm-json", "hsm-down", steps(harms.spoil("hsms/*/hsm.json"), send("KILL", HSM)), "hsm.json", harms.mend("hsms/*/hsm.json"), "hsm.json"),
     Fault(

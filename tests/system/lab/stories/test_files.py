@@ -1,7 +1,12 @@
 """A running machine loses files. No output may take that for a part that was never set up."""
 
+from pathlib import Path
+
+import pytest
+
 from checks.outputs import read_findings
 from machines.waiting import within
+from probe.probe import assert_kept
 from snapshots import Scene
 
 # A file below DIR, and the finding while it is away.
@@ -38,3 +43,52 @@ def test_lost_files_are_named(scene: Scene) -> None:
     for command in ("status", "doctor", "ready", "quickstart"):
         refused = c.attempt(f"strongroom {command}")
         assert refused.code != 0 and "strongroom.json is missing" in refused.text, refused.text
+
+
+def is_log_or_database(file: Path) -> bool:
+    """Other checks damage these."""
+    return file.suffix in (".log", ".pid", ".lock") or any(part in ("audit", "trail", "member", "bin", "lock") for part in file.parts)
+
+
+@pytest.mark.parametrize("harm", ["deleted", "overwritten"])
+def test_machine_restarts_without_each_file_that_no_finding_misses(scene: Scene, harm: str) -> None:
+    lab, c = scene.lab, scene.lab["c"]
+    lab.wait_until_healthy()
+    for file in sorted(c.files("**/*")):
+        if not file.is_file() or is_log_or_database(file.relative_to(c.disk)):
+            continue
+        content, away = file.read_bytes(), c.disk / "away"
+        if harm == "deleted":
+            file.rename(away)
+        else:
+            file.write_bytes(bytes(len(content)))
+
+        status = c.attempt("strongroom status")
+        assert "Unhandled exception" not in status.text, f"{file}: {status.text}"
+        print(status.code, file)
+        if status.code == 0:
+            continue
+        if harm == "deleted":
+            away.rename(file)
+        else:
+            file.write_bytes(content)
+
+        # A part that has met the damage may have stopped itself.
+        if not within(10, lambda: c.succeeds("strongroom status")):
+            lab.restart("c")
+            lab.wait_until_healthy()
+
+    lab.restart("c")
+    lab.wait_until_healthy()
+    assert_kept(lab, scene.promises, starting=15)
+
+
+def test_firewalls_are_named(scene: Scene) -> None:
+    a, c = scene.lab["a"], scene.lab["c"]
+    scene.lab.wait_until_healthy()
+    c.drop("iif eth0 tcp dport { 2226, 8200 }")
+    c.wait_until_shows("strongroom status", "port 2226 and 8200, but a and b can't connect")
+
+    c.drop(f"ip saddr {a.address}")
+    for machine in (a, c):
+        assert "machine remove" not in machine.wait_until_refuses("strongroom status", "link-cut")

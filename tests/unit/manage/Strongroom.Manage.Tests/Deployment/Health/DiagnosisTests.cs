@@ -72,15 +72,26 @@ public sealed class DiagnosisTests
             true
         ),
         ["closed port"] = (
-            Of(Healthy.Status with { Reported = [.. PeerWatch.Diagnose(null, [("b", false), ("c", false)])] }),
+            Of(Healthy.Status with { Reported = [.. PeerWatch.Diagnose(null, [("b", [2223]), ("c", [2223])])] }),
             FindingKind.HsmPortClosed,
             false
         ),
         ["port closed for one"] = (
-            Of(Healthy.Status with { Reported = [.. PeerWatch.Diagnose(null, [("b", true), ("c", false)])] }),
+            Of(Healthy.Status with { Reported = [.. PeerWatch.Diagnose(null, [("b", []), ("c", [2223])])] }),
             FindingKind.HsmPortFiltered,
             true
         ),
+        ["closed ports of etcd"] = (
+            Of(Healthy.Status with { Reported = [.. PeerWatch.Diagnose(null, [("b", [2379, 2380]), ("c", [2379, 2380])])] }),
+            FindingKind.MachinePortClosed,
+            true
+        ),
+        ["closed port for clients"] = (
+            Of(Healthy.Status with { Reported = [.. PeerWatch.Diagnose(null, [("b", [2226, 8200]), ("c", [2226])])] }),
+            FindingKind.ClientPortClosed,
+            true
+        ),
+        ["cut link"] = (WithMachines(0, Healthy.Machine("b"), Healthy.Silent("c", PortState.Unreachable) with { ReachedBy = "b" }), FindingKind.LinkCut, true),
         ["lost machine"] = (WithMachines(0, Healthy.Machine("b"), Healthy.Silent("c", PortState.Unreachable)), FindingKind.MachineUnreachable, true),
         ["slow machine"] = (WithMachines(0, Healthy.Machine("b"), Healthy.Silent("c", PortState.Open)), FindingKind.MachineSilent, true),
         ["lost majority"] = (
