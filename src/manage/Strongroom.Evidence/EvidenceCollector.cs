@@ -1,10 +1,10 @@
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Deployment.Health;
-using Strongroom.Deployment.KeyRules;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Evidence.Output;
 using Strongroom.Evidence.Sections;
 

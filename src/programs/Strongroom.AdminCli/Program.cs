@@ -24,7 +24,7 @@ using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.ProcessLogs;
+using Strongroom.Deployment.Processes.Logs;
 using Strongroom.Devices.ExternalKeys;
 using Strongroom.Volumes;
 

@@ -8,7 +8,7 @@ using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi;

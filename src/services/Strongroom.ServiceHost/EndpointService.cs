@@ -2,9 +2,9 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.ControlPlane;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.ServiceHost.Development;
 
 namespace Strongroom.ServiceHost;

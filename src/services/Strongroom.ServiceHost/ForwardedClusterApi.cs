@@ -4,7 +4,7 @@ using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Serving;
 using Strongroom.CloudHsmApi;
-using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Servers.ControlPlane;
 
 namespace Strongroom.ServiceHost;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Crypto;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Tls;
 
 namespace Strongroom.ServiceHost;

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.ControlPlane;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.UserSeparation;
+using Strongroom.Deployment.Processes.UserSeparation;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Kms;
 using Strongroom.ServiceHost.Control;
 using Strongroom.ServiceHost.KmsHosting;

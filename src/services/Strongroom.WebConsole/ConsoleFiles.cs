@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.Json;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Certificates;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 
 namespace Strongroom.WebConsole;

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
 using Strongroom.Deployment;
-using Strongroom.Deployment.ControlPlane;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole;

@@ -3,11 +3,11 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Settings;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 
 namespace Strongroom.WebConsole;

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Clusters.Sharing;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Sharing;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.WebConsole;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Simulation;
 

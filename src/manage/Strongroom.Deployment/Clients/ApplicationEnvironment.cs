@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Clients;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Clients;
 

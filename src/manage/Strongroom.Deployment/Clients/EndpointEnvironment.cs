@@ -1,7 +1,7 @@
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Clients;
 

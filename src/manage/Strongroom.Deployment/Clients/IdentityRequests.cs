@@ -1,6 +1,6 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Clients;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Clusters;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Strongroom.Client;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Clusters;
 

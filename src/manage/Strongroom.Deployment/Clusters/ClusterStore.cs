@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Deployment.Clusters;
 

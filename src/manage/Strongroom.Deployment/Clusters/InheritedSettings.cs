@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Settings;
+using Strongroom.Deployment.Clusters.Settings;
 
 namespace Strongroom.Deployment.Clusters;
 

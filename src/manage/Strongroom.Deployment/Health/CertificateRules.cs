@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Certificates;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Deployment.Health;
 

@@ -1,8 +1,8 @@
-using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Health;
 

@@ -1,17 +1,17 @@
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Apps;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.TestRestore;
-using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Forks;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
-using Strongroom.Deployment.SystemdDropIns;
-using Strongroom.Deployment.UserSeparation;
+using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Sandbox;
+using Strongroom.Deployment.Processes.UserSeparation;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Health;

@@ -1,9 +1,9 @@
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Certificates;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Health;
 

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Security.Cryptography;
 using Strongroom.Client;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Sharing;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Health;
 

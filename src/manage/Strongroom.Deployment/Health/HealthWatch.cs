@@ -1,8 +1,8 @@
 using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 using Strongroom.Client;
-using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 
 namespace Strongroom.Deployment.Health;
 

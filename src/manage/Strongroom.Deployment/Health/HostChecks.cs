@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Deployment.Health;
 

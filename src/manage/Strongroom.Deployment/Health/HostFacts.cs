@@ -1,11 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.MachineChanges;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.MovingToEtcd;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Status;
-using Strongroom.Deployment.UserSeparation;
+using Strongroom.Deployment.Processes.UserSeparation;
 
 namespace Strongroom.Deployment.Health;
 

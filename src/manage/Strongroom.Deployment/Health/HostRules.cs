@@ -1,9 +1,9 @@
-using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Health;
 

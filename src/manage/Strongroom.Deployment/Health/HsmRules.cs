@@ -1,8 +1,8 @@
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Health;
 

@@ -1,10 +1,10 @@
-using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Health;
 

@@ -2,12 +2,12 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Store;
 
 namespace Strongroom.Deployment.Health;

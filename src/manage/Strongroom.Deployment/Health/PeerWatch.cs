@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Health;
 

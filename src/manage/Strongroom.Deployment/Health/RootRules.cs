@@ -1,6 +1,6 @@
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.Deployment.Health;
 

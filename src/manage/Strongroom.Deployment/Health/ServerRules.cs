@@ -1,9 +1,9 @@
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Status;
-using Strongroom.Deployment.Supervision;
-using Strongroom.Deployment.UserSeparation;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Kms;
 
 namespace Strongroom.Deployment.Health;

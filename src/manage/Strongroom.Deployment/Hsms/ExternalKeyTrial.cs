@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Hsms;
 

@@ -2,8 +2,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Reporting;
 
 namespace Strongroom.Deployment.Hsms;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Hsms;
 

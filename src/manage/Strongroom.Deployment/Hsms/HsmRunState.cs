@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms;

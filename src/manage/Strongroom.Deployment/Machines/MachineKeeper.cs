@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 

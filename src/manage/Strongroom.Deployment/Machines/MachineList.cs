@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Machines;
 

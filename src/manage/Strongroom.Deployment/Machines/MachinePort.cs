@@ -9,8 +9,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Machines;
 

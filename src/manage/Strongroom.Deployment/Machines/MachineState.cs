@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Deployment.Machines;
 

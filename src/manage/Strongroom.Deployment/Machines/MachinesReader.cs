@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 

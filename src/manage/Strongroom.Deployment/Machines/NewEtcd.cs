@@ -1,9 +1,9 @@
 using System.Net;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
 using Strongroom.Store.Sqlite;

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Deployment.Machines;
 

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.ProcessLogs;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Logs;
+using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Processes;
 

@@ -3,10 +3,10 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Setup.Development;
 using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Servers;

@@ -4,9 +4,9 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Wire;
 using Strongroom.Xks;
 

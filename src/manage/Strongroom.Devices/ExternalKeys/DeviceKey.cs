@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Setup;
 using Strongroom.Devices.Pkcs11;
 
 namespace Strongroom.Devices.ExternalKeys;

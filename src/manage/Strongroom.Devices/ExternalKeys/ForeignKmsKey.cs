@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Setup;
 
 namespace Strongroom.Devices.ExternalKeys;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Devices.Pkcs11;

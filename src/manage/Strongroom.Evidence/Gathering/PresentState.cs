@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
-using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Wire;
 
 namespace Strongroom.Evidence.Gathering;

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Files;
 
 namespace Strongroom.Evidence.Output;

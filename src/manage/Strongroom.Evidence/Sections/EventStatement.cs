@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Audit.Exports;
-using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Evidence.Sections;

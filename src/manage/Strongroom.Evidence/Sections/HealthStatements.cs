@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Evidence.Sections;
 

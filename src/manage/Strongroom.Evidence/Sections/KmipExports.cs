@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Trail;
 
 namespace Strongroom.Evidence.Sections;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Trail;
 
 namespace Strongroom.Evidence.Sections;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Clusters.KeyRules;
 
 namespace Strongroom.Evidence.Sections;
 

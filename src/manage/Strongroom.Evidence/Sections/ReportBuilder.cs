@@ -1,6 +1,6 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Evidence.Sections;
 
@@ -12,7 +12,7 @@ internal static class ReportBuilder
         Layout layout,
         PresentState state,
         LogHistory history,
-        Deployment.Trail.DeploymentLogs? logs,
+        Deployment.Servers.Trail.DeploymentLogs? logs,
         KeyRuleFile rules,
         FindingList findings,
         List<string> gaps
@@ -23,7 +23,7 @@ internal static class ReportBuilder
         var exports = new KmipExports();
         EvidenceStatement[] calls =
         [
-            .. KmsStatements.Calls(logs is null ? null : new Deployment.Kms.KmsFiles(layout).Read(), logs, history, gaps, exports, state.Time),
+            .. KmsStatements.Calls(logs is null ? null : new Deployment.Servers.Kms.KmsFiles(layout).Read(), logs, history, gaps, exports, state.Time),
         ];
         EvidenceSection[] sections =
         [

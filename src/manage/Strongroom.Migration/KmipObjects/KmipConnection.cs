@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws;
-using Strongroom.Deployment.KmipServing;
+using Strongroom.Deployment.Servers.KmipServing;
 using Strongroom.Files;
 using Strongroom.Kmip;
 using static Strongroom.Kmip.KmipTag;

@@ -1,5 +1,5 @@
 using Strongroom.Aws;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Kmip;
 using Strongroom.Kmip.Keys;
 using Strongroom.Kmip.Objects;

@@ -1,5 +1,5 @@
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Migration.KmsKeys;
 

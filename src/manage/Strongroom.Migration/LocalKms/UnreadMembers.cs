@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Migration.LocalKms;
 

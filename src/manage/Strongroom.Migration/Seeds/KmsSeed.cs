@@ -1,6 +1,6 @@
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Kms.Seeds;
 
 namespace Strongroom.Migration.Seeds;

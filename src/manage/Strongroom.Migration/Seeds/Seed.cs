@@ -1,8 +1,8 @@
 using Strongroom.Aws.Clients;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
 
 namespace Strongroom.Migration.Seeds;

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Files;
 
 namespace Strongroom.Migration.Tokens;

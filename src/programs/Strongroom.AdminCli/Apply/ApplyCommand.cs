@@ -1,7 +1,7 @@
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
-using Strongroom.Deployment.Apply;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Setup.Apply;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

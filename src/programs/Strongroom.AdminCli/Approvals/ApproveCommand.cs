@@ -1,5 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Approvals;
 
 namespace Strongroom.AdminCli.Approvals;
 

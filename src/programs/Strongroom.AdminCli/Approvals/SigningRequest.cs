@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.Client;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Users;
 
 namespace Strongroom.AdminCli.Approvals;
 

@@ -2,11 +2,11 @@ using System.Security.Cryptography;
 using Strongroom.AdminCli.Apps;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.Client;
-using Strongroom.Deployment.Approvals;
-using Strongroom.Deployment.Apps;
-using Strongroom.Deployment.Ceremony;
-using Strongroom.Deployment.HsmJoining;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clients.Approving;
+using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Approvals;

@@ -1,7 +1,7 @@
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Apps;
-using Strongroom.Deployment.Init;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Setup;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Apps;

@@ -1,6 +1,6 @@
 using System.Net;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Apps;
+using Strongroom.Deployment.Clients.Apps;
 
 namespace Strongroom.AdminCli.Apps;
 

@@ -5,8 +5,8 @@ using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.AdminCli.Backups;
 

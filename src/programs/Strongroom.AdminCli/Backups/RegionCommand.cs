@@ -1,7 +1,7 @@
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Settings;
-using Strongroom.Deployment.SystemdDropIns;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Processes.Sandbox;
 
 namespace Strongroom.AdminCli.Backups;
 

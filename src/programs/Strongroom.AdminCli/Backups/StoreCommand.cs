@@ -3,7 +3,7 @@ using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Restore;
-using Strongroom.Deployment.MachineChanges;
+using Strongroom.Deployment.Machines.MovingToEtcd;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Backups;

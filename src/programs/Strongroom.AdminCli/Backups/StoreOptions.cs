@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.AdminCli.Backups;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.AdminCli.Ceremony;
 

@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Ceremony;
-using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Health;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.WebConsole;
 using Strongroom.Wire;
 

@@ -1,5 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Clusters;

@@ -1,5 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Strongroom.AdminCli.Users;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Clusters;
 

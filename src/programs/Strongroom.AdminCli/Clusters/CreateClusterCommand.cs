@@ -2,7 +2,7 @@ using System.Text.Json;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Hsms.Adding;
 
 namespace Strongroom.AdminCli.Clusters;
 

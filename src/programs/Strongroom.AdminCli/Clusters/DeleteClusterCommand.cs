@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Clusters.Deleting;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Hsms.Maintenance;
 
 namespace Strongroom.AdminCli.Clusters;
 

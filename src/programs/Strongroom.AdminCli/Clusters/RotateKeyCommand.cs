@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Clusters;

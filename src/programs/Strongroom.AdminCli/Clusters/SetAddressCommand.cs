@@ -1,7 +1,7 @@
 using System.Net;
 using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Hsms.Maintenance;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Hsms.Maintenance;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -4,10 +4,10 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
-using Strongroom.Deployment.HsmJoining;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.MachineJoining;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Hsms.Removing;
+using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

@@ -3,9 +3,10 @@ using System.Text.Json;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Hsms;

@@ -1,5 +1,5 @@
 using System.Net;
-using Strongroom.Deployment.HostPool;
+using Strongroom.Deployment.Hsms.Pool;
 
 namespace Strongroom.AdminCli.Hsms;
 

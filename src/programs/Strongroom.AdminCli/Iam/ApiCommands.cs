@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Development;
+using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.AdminCli.Iam;
 

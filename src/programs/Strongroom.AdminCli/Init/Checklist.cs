@@ -1,8 +1,8 @@
-using Strongroom.Deployment.Apps;
+using Strongroom.Deployment.Clients.Apps;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Init;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Init;
 

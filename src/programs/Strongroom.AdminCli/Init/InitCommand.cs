@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.AdminCli.Init;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Init;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Init;
 

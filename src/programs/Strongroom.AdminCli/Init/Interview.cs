@@ -1,5 +1,5 @@
 using Spectre.Console;
-using Strongroom.Deployment.Init;
+using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Init;
 

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.SystemdDropIns;
+using Strongroom.Deployment.Processes.Sandbox;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.AdminCli.Init;
 

@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Client;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.ServerChanges;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Servers.Starting;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;

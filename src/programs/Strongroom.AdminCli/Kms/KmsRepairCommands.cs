@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;

@@ -1,5 +1,5 @@
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;

@@ -1,5 +1,5 @@
 using System.Net;
-using Strongroom.Deployment.LoadBalancer;
+using Strongroom.Deployment.Machines.LoadBalancer;
 
 namespace Strongroom.AdminCli.Machines;
 

@@ -3,8 +3,8 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Init;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Processes;
 
 namespace Strongroom.AdminCli.Machines;

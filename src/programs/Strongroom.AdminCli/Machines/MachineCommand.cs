@@ -1,7 +1,8 @@
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.MachineChanges;
-using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Joining;
+using Strongroom.Deployment.Machines.Recovering;
+using Strongroom.Deployment.Machines.Removing;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Machines;

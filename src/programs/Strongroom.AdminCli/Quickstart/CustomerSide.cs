@@ -1,7 +1,7 @@
 using System.Text;
 using Strongroom.Client;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Quickstart;

@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Status;
 
 namespace Strongroom.AdminCli.Quickstart;
 

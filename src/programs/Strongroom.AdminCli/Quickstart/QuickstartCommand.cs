@@ -1,15 +1,16 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.Ceremony;
 using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Development;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Etcd;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.ServerChanges;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Deployment.Setup.Development;
 using Strongroom.WebConsole;
 
 namespace Strongroom.AdminCli.Quickstart;

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.ServerChanges;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Starting;
 
 namespace Strongroom.AdminCli.Servers;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
 using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.AdminCli.Status;

@@ -1,9 +1,9 @@
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.AdminCli.Status;
 
@@ -54,7 +54,7 @@ internal sealed record PrintedStatus(
     public LimitStatus[] Limits { get; init; } = [];
 
     /// <inheritdoc cref="DeploymentStatus.Forks"/>
-    public Deployment.Forks.ForkStatus[] Forks { get; init; } = [];
+    public Deployment.Machines.Forks.ForkStatus[] Forks { get; init; } = [];
 
     /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
     public Deployment.Machines.MachinesStatus? Machines { get; init; }

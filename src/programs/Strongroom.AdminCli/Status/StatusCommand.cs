@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.AdminCli.Status;

@@ -1,8 +1,8 @@
 using System.Globalization;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Status;
 

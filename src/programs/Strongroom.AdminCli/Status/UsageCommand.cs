@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Strongroom.Deployment.Usage;
+using Strongroom.Deployment.Clusters.Usage;
 
 namespace Strongroom.AdminCli.Status;
 

@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Status;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Hsms.Maintenance;
 
 namespace Strongroom.AdminCli.Supervision;
 

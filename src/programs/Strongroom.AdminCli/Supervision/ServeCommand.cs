@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Strongroom.Deployment.UserSeparation;
+using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.ServiceHost;
 using Strongroom.WebConsole;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Supervision;
 

@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Status;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.AdminCli.Supervision;
 

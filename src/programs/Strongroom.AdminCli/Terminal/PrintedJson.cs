@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Status;
 using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Users;
 
 namespace Strongroom.AdminCli.Terminal;
 

@@ -1,5 +1,5 @@
 using Strongroom.Aws.ApiModels;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Trail;
 
 namespace Strongroom.AdminCli.Trail;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Trail;
 
 namespace Strongroom.AdminCli.Trail;
 

@@ -2,7 +2,7 @@ using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Strongroom.Aws.Logging;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Trail;
 
 namespace Strongroom.AdminCli.Trail;
 

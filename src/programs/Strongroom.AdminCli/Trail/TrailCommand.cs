@@ -1,5 +1,5 @@
-using Strongroom.Deployment.ProcessLogs;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Processes.Logs;
+using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Trail;

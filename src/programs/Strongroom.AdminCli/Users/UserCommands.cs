@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Users;

@@ -1,8 +1,8 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.HostPool;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Hsms.Pool;
+using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Wire;
 
 namespace Strongroom.CloudHsmApi.Hsms;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.ServiceHost.ConsoleApis;
 

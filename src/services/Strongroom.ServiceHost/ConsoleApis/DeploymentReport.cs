@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Deployment.Clusters.Usage;
 using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Usage;
 using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.ServiceHost.ConsoleApis;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.SigV4;
-using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Kms;
 
 namespace Strongroom.ServiceHost.ConsoleApis;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Files;
 using Strongroom.Trail;
 

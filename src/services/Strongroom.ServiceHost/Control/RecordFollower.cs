@@ -2,9 +2,9 @@ using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
 using Strongroom.Kms.Machines;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Settings;
 using Strongroom.Files;
 using Strongroom.WebConsole;
 

@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Certificates;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.ServiceHost.Development;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.ProcessLogs;
+using Strongroom.Deployment.Processes.Logs;
 
 namespace Strongroom.ServiceHost.Development;
 

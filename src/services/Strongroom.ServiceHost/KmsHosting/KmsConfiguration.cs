@@ -1,6 +1,6 @@
-using Strongroom.Deployment.ControlPlane;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms;
 using Strongroom.Kms.CustomKeyStores;
 using Strongroom.Store.Etcd;

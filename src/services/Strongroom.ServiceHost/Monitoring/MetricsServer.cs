@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Certificates;
-using Strongroom.Deployment.ControlPlane;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 using Strongroom.Metrics;
 

@@ -1,8 +1,8 @@
 using System.Collections.Frozen;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.ControlPlane;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Files;
 using Strongroom.Kmip;
 using Strongroom.Kms;

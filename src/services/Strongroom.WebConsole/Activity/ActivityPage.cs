@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Trail;
 
 namespace Strongroom.WebConsole.Activity;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Strongroom.Client;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Users;
 using Strongroom.WebConsole.Logins;
 using Strongroom.Wire;
 

@@ -1,5 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Strongroom.Client;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Files;
 
 namespace Strongroom.WebConsole.Clusters;

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Files;
 using Strongroom.Wire;
 

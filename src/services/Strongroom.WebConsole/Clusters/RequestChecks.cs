@@ -1,6 +1,6 @@
 using System.Text;
 using Strongroom.Client;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Certificates;
+using Strongroom.Deployment.Clusters.Certificates;
 
 namespace Strongroom.WebConsole.Keys;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Clusters.KeyRules;
 
 namespace Strongroom.WebConsole.Keys;
 

@@ -1,7 +1,7 @@
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.ControlPlane;
-using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Pkcs11;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.Wire;

@@ -1,6 +1,6 @@
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.WebConsole.Logins;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 
 namespace Strongroom.WebConsole.Logins;

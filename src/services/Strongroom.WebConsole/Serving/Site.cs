@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
-using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.WebConsole.Logins;
 

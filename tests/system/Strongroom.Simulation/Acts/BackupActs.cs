@@ -3,7 +3,7 @@ using Strongroom.Audit;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Simulation.Acts;
 

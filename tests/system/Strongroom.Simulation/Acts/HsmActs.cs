@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Hsms.Maintenance;
+using Strongroom.Deployment.Hsms.Removing;
+using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Simulation.Acts;
 

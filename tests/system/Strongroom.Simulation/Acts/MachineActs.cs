@@ -1,8 +1,6 @@
-using Strongroom.Deployment.HsmJoining;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.MachineJoining;
-using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Hsms.Adding;
 
 namespace Strongroom.Simulation.Acts;
 

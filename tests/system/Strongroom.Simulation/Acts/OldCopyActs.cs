@@ -1,6 +1,6 @@
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Simulation.Acts;
 

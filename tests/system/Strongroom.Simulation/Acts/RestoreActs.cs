@@ -1,9 +1,9 @@
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Clusters.Deleting;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Simulation.Acts;
 

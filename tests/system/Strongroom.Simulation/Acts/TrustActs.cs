@@ -1,12 +1,12 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
-using Strongroom.Deployment.Ceremony;
-using Strongroom.Deployment.Certificates;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Provisioning;
-using Strongroom.Deployment.ServerChanges;
+using Strongroom.Deployment.Hsms.Maintenance;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.Simulation.Acts;
 

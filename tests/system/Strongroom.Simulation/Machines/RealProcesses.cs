@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Simulation.Machines;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Strongroom.Deployment.Etcd;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Store;
 using Strongroom.Store.Sqlite;
 

@@ -1,9 +1,10 @@
 using System.Globalization;
-using Strongroom.Deployment.Approvals;
-using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Clients.Approving;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.HsmJoining;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.Simulation.People;
 

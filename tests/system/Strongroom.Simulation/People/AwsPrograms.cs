@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 
 namespace Strongroom.Simulation.People;

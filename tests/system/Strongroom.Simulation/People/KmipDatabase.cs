@@ -3,8 +3,8 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.KmipServing;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.KmipServing;
 using Strongroom.Files;
 using Strongroom.Kmip;
 

@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Status;
 
 namespace Strongroom.Simulation.Rules;
 

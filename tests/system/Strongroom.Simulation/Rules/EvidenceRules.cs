@@ -1,5 +1,5 @@
 using Strongroom.Audit;
-using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Evidence;
 using Strongroom.ServiceHost.Monitoring;
 

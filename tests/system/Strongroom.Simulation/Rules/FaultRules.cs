@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Health;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Status;
 
 namespace Strongroom.Simulation.Rules;
 

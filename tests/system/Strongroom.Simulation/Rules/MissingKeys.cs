@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Pkcs11;

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Backups.Checks;
 

@@ -1,7 +1,7 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Backups.Checks;

@@ -1,7 +1,7 @@
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Checks;
 

@@ -2,7 +2,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Settings;
+using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups.Creation;

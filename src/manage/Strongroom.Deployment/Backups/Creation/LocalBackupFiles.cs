@@ -7,7 +7,7 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Backups.Creation;
 

@@ -7,8 +7,8 @@ using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Settings;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Creation;
 

@@ -1,9 +1,9 @@
-using Strongroom.Deployment.Certificates;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Backups.Parts;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Clusters.Sharing;
 
 namespace Strongroom.Deployment.Backups.Records;
 

@@ -1,5 +1,5 @@
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Clusters.Sharing;
 
 namespace Strongroom.Deployment.Backups.Records;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 using Strongroom.Aws.SigV4;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Clusters.Sharing;
 
 namespace Strongroom.Deployment.Backups.Repositories;
 

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Reporting;
-using Strongroom.Deployment.Settings;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Restore;
 

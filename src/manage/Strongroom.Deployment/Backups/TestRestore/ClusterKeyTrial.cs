@@ -1,5 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

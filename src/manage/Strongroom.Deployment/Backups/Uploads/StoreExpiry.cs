@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 

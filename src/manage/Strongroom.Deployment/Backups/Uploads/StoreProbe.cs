@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 

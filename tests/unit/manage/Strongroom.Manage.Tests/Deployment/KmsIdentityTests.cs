@@ -1,6 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Manage.Tests.Deployment;
 

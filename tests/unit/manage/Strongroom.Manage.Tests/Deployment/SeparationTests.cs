@@ -3,8 +3,8 @@ using System.Text;
 using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.ControlPlane;
-using Strongroom.Deployment.UserSeparation;
+using Strongroom.Deployment.Processes.UserSeparation;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment;

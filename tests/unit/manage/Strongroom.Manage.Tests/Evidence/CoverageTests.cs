@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Audit;
-using Strongroom.Deployment.Kms;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Evidence;
 using Strongroom.Evidence.Gathering;
 using Strongroom.Evidence.Sections;

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Ceremony;
+using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.AdminCli.Tests.Ceremony;
 

@@ -1,6 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.ControlPlane;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.ServiceHost.KmsHosting;
 
 namespace Strongroom.AdminCli.Tests.Servers;

@@ -3,7 +3,7 @@ using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 using Strongroom.WebConsole.Logins;
 

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.KmipServing;
 using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.KmipServing;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 

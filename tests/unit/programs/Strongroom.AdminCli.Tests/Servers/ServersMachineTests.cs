@@ -1,9 +1,9 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.ServiceHost.KmsHosting;
 
 namespace Strongroom.AdminCli.Tests.Servers;

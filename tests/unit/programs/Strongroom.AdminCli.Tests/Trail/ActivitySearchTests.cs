@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Trail;
 
 namespace Strongroom.AdminCli.Tests.Trail;
 

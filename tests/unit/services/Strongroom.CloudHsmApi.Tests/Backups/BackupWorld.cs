@@ -8,8 +8,8 @@ using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Settings;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;

@@ -1,7 +1,7 @@
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Findings;
+using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -155,7 +155,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
     [InlineData("expire", "-typo", "has no backups")]
     public async Task Card_that_the_store_withholds_is_not_taken_for_damage(string act, string suffix, string cause)
     {
-        var (store, progress) = (_world.InS3(_server.Url), new Progress<Deployment.Reporting.ProgressReport>());
+        var (store, progress) = (_world.InS3(_server.Url), new Progress<Deployment.Procedures.Reporting.ProgressReport>());
         await _world.SetStoreAsync(store);
         var (_, newest) = (_world.Make(), _world.Make());
         await _world.SettleAsync();

@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

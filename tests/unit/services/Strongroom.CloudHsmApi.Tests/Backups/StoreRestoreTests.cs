@@ -1,7 +1,7 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -5,9 +5,9 @@ using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Reporting;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
 using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.WebConsole.Activity;
 
 namespace Strongroom.WebConsole.Tests.Browser;

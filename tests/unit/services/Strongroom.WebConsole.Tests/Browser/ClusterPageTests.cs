@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Users;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Wire;
 using Role = Strongroom.Wire.Role;
 

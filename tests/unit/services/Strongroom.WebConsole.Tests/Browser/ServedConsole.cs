@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole.Tests.Browser;

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Apply;
+using Strongroom.Deployment.Setup.Apply;
 
 namespace Strongroom.Manage.Tests.Deployment.Apply;
 

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Apply;
+using Strongroom.Deployment.Setup.Apply;
 
 namespace Strongroom.Manage.Tests.Deployment.Apply;
 

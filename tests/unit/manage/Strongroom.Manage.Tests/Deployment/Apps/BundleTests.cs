@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Apps;
+using Strongroom.Deployment.Clients.Apps;
 
 namespace Strongroom.Manage.Tests.Deployment.Apps;
 

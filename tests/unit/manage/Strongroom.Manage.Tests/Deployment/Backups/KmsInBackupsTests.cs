@@ -1,8 +1,8 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Kms;
 using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Store;
 using ClusterId = Strongroom.Deployment.ClusterId;
 using HsmId = Strongroom.Deployment.HsmId;

@@ -1,7 +1,7 @@
 using System.Text;
 using Strongroom.Audit;
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Trail;
+using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Trail;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Ceremony;
-using Strongroom.Deployment.Endpoint;
 using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.Manage.Tests.Deployment.Certificates;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Clusters.Deleting;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
 

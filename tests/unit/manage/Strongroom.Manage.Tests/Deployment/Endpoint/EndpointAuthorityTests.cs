@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Manage.Tests.Deployment.Endpoint;
 

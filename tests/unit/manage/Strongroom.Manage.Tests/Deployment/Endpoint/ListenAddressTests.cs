@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Manage.Tests.Deployment.Endpoint;
 

@@ -1,8 +1,8 @@
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Manage.Tests.Deployment.Health;
 using Strongroom.Store.Anchors;
 

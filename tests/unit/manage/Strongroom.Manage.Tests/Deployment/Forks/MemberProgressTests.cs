@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Forks;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Store.Etcd.Administration;
 
 namespace Strongroom.Manage.Tests.Deployment.Forks;

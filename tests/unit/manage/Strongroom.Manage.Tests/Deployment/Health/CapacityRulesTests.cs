@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
 using Strongroom.Metrics;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;
 

@@ -1,7 +1,7 @@
-using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;
 

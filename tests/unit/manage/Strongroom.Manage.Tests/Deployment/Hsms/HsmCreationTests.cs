@@ -1,6 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Provisioning;
+using Strongroom.Deployment.Hsms.Adding;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.HostPool;
+using Strongroom.Deployment.Hsms.Pool;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Strongroom.Deployment;
-using Strongroom.Deployment.KeyRules;
+using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.KeyRules;

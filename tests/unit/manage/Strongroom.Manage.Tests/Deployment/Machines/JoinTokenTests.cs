@@ -1,8 +1,8 @@
 using System.Net;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Etcd;
-using Strongroom.Deployment.MachineJoining;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Joining;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;
 

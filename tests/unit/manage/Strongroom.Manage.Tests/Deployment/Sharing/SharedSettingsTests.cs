@@ -3,10 +3,10 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.KeyRules;
-using Strongroom.Deployment.Kms;
-using Strongroom.Deployment.Settings;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
 using Strongroom.WebConsole;
 

@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Endpoint;
-using Strongroom.Deployment.Findings;
-using Strongroom.Deployment.Settings;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 using Strongroom.WebConsole;
 

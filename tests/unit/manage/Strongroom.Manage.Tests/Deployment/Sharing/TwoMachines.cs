@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Sharing;
+using Strongroom.Deployment.Clusters.Sharing;
 
 namespace Strongroom.Manage.Tests.Deployment.Sharing;
 

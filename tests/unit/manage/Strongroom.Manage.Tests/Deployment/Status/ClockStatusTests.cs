@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Status;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Status;
 using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Status;

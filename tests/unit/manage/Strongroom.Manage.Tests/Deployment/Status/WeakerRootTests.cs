@@ -1,9 +1,9 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Findings;
 using Strongroom.Deployment.Health;
-using Strongroom.Deployment.HsmJoining;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Status;
+using Strongroom.Deployment.Hsms.Adding;
 
 namespace Strongroom.Manage.Tests.Deployment.Status;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

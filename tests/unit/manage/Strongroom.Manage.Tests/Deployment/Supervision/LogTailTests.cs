@@ -1,4 +1,4 @@
-using Strongroom.Deployment.ProcessLogs;
+using Strongroom.Deployment.Processes.Logs;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

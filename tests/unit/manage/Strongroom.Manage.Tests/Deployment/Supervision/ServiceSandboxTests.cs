@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.SystemdDropIns;
+using Strongroom.Deployment.Processes.Sandbox;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.ProcessLogs;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Logs;
+using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

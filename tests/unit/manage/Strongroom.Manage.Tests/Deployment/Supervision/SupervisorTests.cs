@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Supervision;
+using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

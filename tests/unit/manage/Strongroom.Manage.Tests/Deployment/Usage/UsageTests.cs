@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Usage;
+using Strongroom.Deployment.Clusters.Usage;
 
 namespace Strongroom.Manage.Tests.Deployment.Usage;
 

@@ -1,8 +1,0 @@
-using System.Text.Json.Serialization;
-
-namespace Strongroom.Deployment.Certificates;
-
-/// <summary>Reads and writes the dates of KMIP certificates.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, UseStringEnumConverter = true)]
-[JsonSerializable(typeof(KmipCertificateDates.Row[]))]
-internal sealed partial class KmipDatesJson : JsonSerializerContext;

@@ -1,0 +1,58 @@
+using System.Net;
+using Strongroom.Client;
+using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clients.Approving;
+
+/// <summary>An admin's side of a request.</summary>
+public static class RequestApproval
+{
+    /// <summary>Whether the request has a certificate signing request for exactly the HSM that its acts admit. The roots must certify no other.</summary>
+    public static bool HasOwnQuestion(WirePendingRequest request, string cluster)
+    {
+        try
+        {
+            var key = Machines.Joining.JoinRequest.IdentityKeyOf(request.Question);
+            return request.Acts.Split('\n').Any(act => act.Split(' ') is ["admit", var hsm, ..] && act == ApprovalActs.AdmitHsm(hsm, key, cluster));
+        }
+        catch (Exception broken) when (broken is System.Security.Cryptography.CryptographicException or ArgumentException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Adds the machine that a request adds. Otherwise the admin would not know the last machine that has joined.</summary>
+    public static Bundle WithMachineOf(Bundle bundle, WirePendingRequest request) =>
+        Machines.Joining.JoinRequest.FindAddress(request.Acts) is { } address && bundle.Hsms.Length < ClusterLimits.MaxHsms
+            ? bundle with
+            {
+                Hsms = [.. bundle.Hsms.Union([new IPEndPoint(address, HsmAddress.Port).ToString()])],
+            }
+            : bundle;
+
+    public static Task RejectAsync(HsmClient client, string cluster, WirePendingRequest request, string admin, ApprovalKey key, CancellationToken cancel) =>
+        client.CallAsync<RejectRequestRequest, RejectRequestReply>(
+            new(request.Id, admin, key.Sign(ApprovalActs.DigestOfRejection(cluster, request.Id))),
+            cancel
+        );
+
+    /// <summary>Signs exactly the acts that the admin has seen, whatever the HSM has stored.</summary>
+    /// <param name="certificates">Null if this admin does not certify the HSM.</param>
+    public static async Task<WirePendingRequest> ApproveAsync(
+        HsmClient client,
+        string cluster,
+        WirePendingRequest request,
+        string admin,
+        ApprovalKey key,
+        HsmCertificates? certificates,
+        CancellationToken cancel
+    )
+    {
+        var signature = key.Sign(ApprovalActs.Digest(cluster, request.Id, (long)request.Expires, request.Acts));
+        return (
+            await client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(new(request.Id, admin, signature, certificates?.Text ?? ""), cancel)
+        ).Request;
+    }
+}

@@ -1,0 +1,47 @@
+using System.Globalization;
+
+namespace Strongroom.Deployment.Clusters.Certificates;
+
+/// <summary>A row of the <c>CertificateTable</c>.</summary>
+/// <param name="Of">Its owner: the id of a cluster or HSM, or the name of a server or KMIP client.</param>
+/// <param name="Source">Where it is: a file, the address of a server, a fingerprint, or the reference of a trust anchor.</param>
+/// <param name="Expires">The last moment at which it is valid. Null if the file can't be read.</param>
+public sealed record DatedCertificate(CertificateKind Kind, string Of, string Source, DateTimeOffset? Expires)
+{
+    /// <summary>How long before its end a certificate is announced.</summary>
+    public static readonly TimeSpan Notice = TimeSpan.FromDays(90);
+
+    /// <summary>The first moment at which it is valid. Null for lists of CAs, and for certificates that are not in a file.</summary>
+    public DateTimeOffset? Begins { get; init; }
+
+    public static DatedCertificate OfChain(CertificateKind kind, string of, string file) =>
+        new(kind, of, file, CertificateDates.OfChain(file)) { Begins = CertificateDates.StartOfChain(file) };
+
+    public bool IsInvalid(DateTimeOffset now) => Expires < now || Begins > now;
+
+    public bool NeedsAttention(DateTimeOffset now) => Expires is not { } end || end - now < Notice || IsInvalid(now);
+
+    /// <summary>Says how to renew it.</summary>
+    public string Renewal(Layout layout, DateTimeOffset now) =>
+        IsInvalid(now) && Kind.RenewalAfterExpiry is { } late ? late(layout, this) : Kind.Renewal(layout, this);
+
+    /// <summary>Says when it expires and what fails then.</summary>
+    public string Describe(DateTimeOffset now) =>
+        Expires is not { } end ? $"{Of}: the {Kind.Name} certificate can't be read from {Source}, so nobody is warned before it expires"
+        : Begins > now ? $"{Of}: the {Kind.Name} certificate is not valid before {Begins:u}, so {Kind.Stops}. If this machine's clock is right, renew it"
+        : end < now ? $"{Of}: the {Kind.Name} certificate expired on {Day(end)}, so {Kind.Stops}"
+        : $"{Of}: the {Kind.Name} certificate expires on {Day(end)}. After that, {Kind.Stops}";
+
+    /// <summary>Says in one short sentence what is wrong with it.</summary>
+    public string Summarize(DateTimeOffset now) =>
+        $"The {Kind.Name} certificate of {Of} "
+        + (
+            Expires is not { } end ? "can't be read."
+            : Begins > now ? "is not valid yet."
+            : $"{(end < now ? "expired" : "expires")} on {Day(end)}."
+        );
+
+    private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+
+    internal static DatedCertificate OfAuthorities(CertificateKind kind, string of, string file) => new(kind, of, file, CertificateDates.OfAuthorities(file));
+}

@@ -1,0 +1,51 @@
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Processes.Supervision;
+
+namespace Strongroom.Deployment.Clusters.Deleting;
+
+/// <summary>
+/// Removes a cluster from DIR: stops its HSMs, then deletes their files and the cluster's store. strongroom.json lists the cluster until everything is deleted,
+/// so an interrupted deletion can be repeated. The caller must have the deployment's <see cref="ChangeTurn"/>.
+/// </summary>
+public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
+{
+    public async Task RunAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var hsms = new ClusterControl(layout).Hsms(cluster);
+        new RootKeyCopies(layout).KeepUsed(hsms);
+        var others = DeploymentFile
+            .Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(hsm => hsm.Cluster != cluster.Cluster)] })
+            .Hsms.Select(FolderOf)
+            .ToArray();
+        var supervisor = new SupervisorControl(layout, time);
+        await supervisor.DropAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel);
+        if (cluster.Etcd is not null || cluster.Member is not null)
+        {
+            DeploymentFile.Change(layout, cluster, known => known with { Etcd = null, Member = null });
+            await supervisor.DropAsync([.. cluster.Etcd?.Select(member => member.Name) ?? [MemberProgram.Name]], cancel);
+        }
+
+        // After an interrupted deletion, strongroom.json no longer lists the HSMs. They are found by their settings, which still name the store.
+        var left = Directory.GetDirectories(layout.Hsms).Except(others).Where(folder => ClusterStore.ClusterOf(folder) == cluster.Cluster);
+        foreach (var folder in hsms.Select(FolderOf).Union(left).Append(layout.Cluster(cluster.Id)).Where(Directory.Exists))
+        {
+            await RootsOfTrust.DestroyAsync(folder, cancel);
+            if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsOf(Path.GetFileName(folder), "hsm-"))
+            {
+                KeptAuditLogs.Keep(layout, HsmId.Parse(Path.GetFileName(folder))); // the cluster may continue on other machines
+            }
+
+            Directory.Delete(folder, recursive: true);
+            Files.DiskSync.DirectoryOf(folder);
+        }
+
+        HsmDraft.DeleteLeft(layout);
+        ClientFiles.Remove(layout, cluster);
+        DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters.Where(known => known.Cluster != cluster.Cluster)] });
+    }
+
+    private string FolderOf(HsmRecord hsm) => layout.Hsm(hsm.Id);
+}

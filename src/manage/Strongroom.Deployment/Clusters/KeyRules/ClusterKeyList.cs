@@ -1,0 +1,86 @@
+using System.Buffers.Binary;
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clusters.KeyRules;
+
+/// <summary>Lists the secret and private keys of a cluster.</summary>
+public static class ClusterKeyList
+{
+    private const int Page = 4096;
+    private const int ConcurrentRequests = 128;
+
+    private static readonly Dictionary<ulong, string> KeyTypes = new()
+    {
+        [Ckk.Rsa] = "RSA",
+        [Ckk.Ec] = "EC",
+        [Ckk.GenericSecret] = "generic",
+        [Ckk.Des3] = "3DES",
+        [Ckk.Aes] = "AES",
+        [Ckk.EcEdwards] = "EdDSA",
+        [Ckk.EcMontgomery] = "Montgomery",
+        [Ckk.MlKem] = "ML-KEM",
+        [Ckk.MlDsa] = "ML-DSA",
+    };
+
+    /// <summary>Returns a key's reference as all commands print it.</summary>
+    public static string Reference(ulong handle) => $"0x{handle:x16}";
+
+    /// <summary>Returns the keys of all users. <see cref="KeyFacts.MaterialSince"/> is null: the audit logs have the time, also for copies of keys.</summary>
+    /// <param name="admin">A client that is logged in as an admin.</param>
+    /// <param name="cluster">The cluster's id.</param>
+    public static async Task<IReadOnlyList<KeyFacts>> ReadAsync(HsmClient admin, string cluster, CancellationToken cancel)
+    {
+        // PKCS#11 gives an admin no read-only session.
+        await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);
+        var all = await SearchAsync(session, [], [Cka.Class, Cka.KeyType, Cka.Label], cancel);
+
+        // Admins can search by CKA_EXTRACTABLE, but they can't read it.
+        WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Cka.Extractable, new byte[] { 1 })];
+        var extractable = (await SearchAsync(session, query, [], cancel)).Select(key => key.Handle).ToHashSet();
+
+        var keys = new List<KeyFacts>();
+        foreach (var batch in all.Where(key => Number(key.Attributes[0]) is Cko.PrivateKey or Cko.SecretKey).Chunk(ConcurrentRequests))
+        {
+            keys.AddRange((await Task.WhenAll(batch.Select(DescribeAsync))).OfType<KeyFacts>());
+        }
+
+        return keys;
+
+        async Task<KeyFacts?> DescribeAsync(WireFoundKey key)
+        {
+            try
+            {
+                var info = await admin.GetKeyInfoAsync(key.Handle, cancel);
+                var type = Number(key.Attributes[1]);
+                return new KeyFacts(cluster, Reference(key.Handle), Encoding.UTF8.GetString(key.Attributes[2].Value.GetValueOrDefault().Span))
+                {
+                    Owner = info.Owner,
+                    Kind = $"{KeyTypes.GetValueOrDefault(type, $"type 0x{type:x}")} {(Number(key.Attributes[0]) == Cko.SecretKey ? "secret" : "private")} key",
+                    IsExtractable = extractable.Contains(key.Handle),
+                    Approvals = (int)info.ManageQuorum,
+                };
+            }
+            catch (HsmRefusedException refused) when (refused.Rv == Ckr.ObjectHandleInvalid)
+            {
+                return null; // The key was destroyed after the search.
+            }
+        }
+    }
+
+    private static ulong Number(WireAttributeResult attribute) => BinaryPrimitives.ReadUInt64LittleEndian(attribute.Value.GetValueOrDefault().Span);
+
+    private static async Task<List<WireFoundKey>> SearchAsync(HsmSession session, WireQueryTerm[] query, ulong[] types, CancellationToken cancel)
+    {
+        var found = new List<WireFoundKey>();
+        SearchKeysReply page;
+        do
+        {
+            page = await session.SearchAsync(query, found.Count == 0 ? 0 : found[^1].Handle, 0, Page, count: false, types, cancel);
+            found.AddRange(page.Keys);
+        } while (page.More);
+        return found;
+    }
+}

@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Clients;
+
+namespace Strongroom.Deployment.Clusters.KeyRules;
+
+/// <summary>Lists the KMS keys of one account in one region. It uses the KMS's API, so the caller's policies apply.</summary>
+public static class KmsKeyList
+{
+    /// <summary>Returns all keys. A key that the caller may not describe has unknown facts and a <see cref="KeyFacts.Refusal"/>.</summary>
+    /// <exception cref="KmsClientException">The KMS does not answer, or refuses ListKeys.</exception>
+    public static async Task<IReadOnlyList<KeyFacts>> ReadAsync(KmsConnection kms, CancellationToken cancel)
+    {
+        var keys = new List<KeyFacts>();
+        foreach (var listed in await kms.ListAsync("ListKeys", "Keys", [], cancel))
+        {
+            var arn = (string)listed["KeyArn"]!;
+            var key = new KeyFacts(arn.Split(':')[4], (string)listed["KeyId"]!, arn);
+            try
+            {
+                var metadata = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = arn }, cancel))["KeyMetadata"]!;
+                var (spec, origin) = ((string?)metadata["KeySpec"], (string?)metadata["Origin"]);
+                var rotations =
+                    spec == "SYMMETRIC_DEFAULT" && origin is "AWS_KMS" or "EXTERNAL"
+                        ? await kms.ListAsync("ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel)
+                        : [];
+                keys.Add(FactsOf(metadata, rotations.Select(rotation => (double?)rotation["RotationDate"]).Max()));
+            }
+            catch (KmsClientException refused) when (refused.Message.StartsWith("The KMS refused", StringComparison.Ordinal))
+            {
+                keys.Add(key with { Refusal = refused.Message });
+            }
+        }
+
+        return keys;
+    }
+
+    /// <summary>Returns the facts about a key.</summary>
+    /// <param name="metadata">The KeyMetadata of DescribeKey.</param>
+    /// <param name="rotated">The last rotation in seconds since 1970. Null if there was none.</param>
+    public static KeyFacts FactsOf(JsonNode metadata, double? rotated) =>
+        new((string)metadata["AWSAccountId"]!, (string)metadata["KeyId"]!, (string)metadata["Arn"]!)
+        {
+            Kind = (string?)metadata["KeySpec"],
+            IsExtractable = (string?)metadata["Origin"] is var origin && origin == "EXTERNAL_KEY_STORE" ? null : origin == "EXTERNAL",
+            IsRetired = (string?)metadata["KeyState"] is "Disabled" or "PendingDeletion" or "PendingReplicaDeletion",
+            MaterialSince = DateTimeOffset.UnixEpoch.AddSeconds(rotated ?? (double)metadata["CreationDate"]!),
+        };
+}

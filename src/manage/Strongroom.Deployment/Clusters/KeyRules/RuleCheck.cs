@@ -1,0 +1,73 @@
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clusters.KeyRules;
+
+/// <summary>Compares keys with their rules. <see cref="ClusterKeyList"/> and <see cref="KmsKeyList"/> provide the keys.</summary>
+public static class RuleCheck
+{
+    private const int TwoApprovers = 2;
+
+    /// <summary>Checks the keys of a cluster, and its quorum. Without a quorum, one admin could reset the passwords of a key's approvers.</summary>
+    public static IReadOnlyList<RuleFinding> OfCluster(
+        KeyRuleFile rules,
+        string cluster,
+        GetQuorumSettingsReply quorum,
+        IEnumerable<KeyFacts> keys,
+        DateTimeOffset now
+    )
+    {
+        if (rules.OfCluster(cluster) is not { } rule)
+        {
+            return [];
+        }
+
+        (string Name, ulong Approvals)[] services = [("user", quorum.User), ("quorum", quorum.Quorum), ("cluster", quorum.Cluster)];
+        return
+        [
+            .. services
+                .Where(service => rule.SecondApprover && service.Approvals < TwoApprovers)
+                .Select(service => new RuleFinding(cluster, null, KeyRule.SecondApproverName, true, $"the quorum service {service.Name} needs only one admin")),
+            .. keys.SelectMany(key => OfKey(rule, key, now)),
+        ];
+    }
+
+    /// <summary>Checks KMS keys against the rules of their accounts.</summary>
+    public static IReadOnlyList<RuleFinding> OfAccounts(KeyRuleFile rules, IEnumerable<KeyFacts> keys, DateTimeOffset now) =>
+        [.. keys.SelectMany(key => rules.OfAccount(key.Scope) is { } rule ? OfKey(rule, key, now) : [])];
+
+    private static IEnumerable<RuleFinding> OfKey(KeyRule rule, KeyFacts key, DateTimeOffset now)
+    {
+        if (rule.Except.Contains(key.Id))
+        {
+            yield break;
+        }
+
+        if (rule.RotateWithinDays is { } days && !key.IsRetired)
+        {
+            if (key.MaterialSince is not { } since)
+            {
+                yield return Unknown(KeyRule.RotationName, "the logs do not contain its creation");
+            }
+            else if (now - since > TimeSpan.FromDays(days))
+            {
+                yield return Violation(KeyRule.RotationName, $"its material is {(now - since).Days} days old, and the limit is {days}");
+            }
+        }
+
+        if (rule.NonExtractable && key.IsExtractable != false)
+        {
+            yield return key.IsExtractable is null
+                ? Unknown(KeyRule.NonExtractableName, "it is stored in an external key store")
+                : Violation(KeyRule.NonExtractableName, key.Owner is null ? "its material was imported, so a copy can exist elsewhere" : "it is extractable");
+        }
+
+        if (rule.SecondApprover && key.Approvals < TwoApprovers)
+        {
+            yield return Violation(KeyRule.SecondApproverName, "its owner can manage it without approvals");
+        }
+
+        RuleFinding Violation(string name, string reason) => new(key.Scope, key, name, true, reason);
+
+        RuleFinding Unknown(string name, string reason) => new(key.Scope, key, name, false, key.Refusal ?? reason);
+    }
+}

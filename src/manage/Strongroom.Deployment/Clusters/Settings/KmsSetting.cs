@@ -1,0 +1,60 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Servers.Kms;
+
+namespace Strongroom.Deployment.Clusters.Settings;
+
+/// <summary>A member of kms.json that is the same for all servers. Client certificates are not shared, because they identify a machine.</summary>
+public sealed class KmsSetting : SharedSetting
+{
+    private static readonly string[] Members =
+    [
+        "quotas",
+        "trail_gigabytes",
+        "trail_days",
+        "proxy_addresses",
+        "proxy_timeout_ms",
+        "proxy_authorities",
+        "attestation_authorities",
+    ];
+
+    private readonly KmsFiles _files;
+    private readonly string _member;
+
+    private KmsSetting(KmsFiles files, string member)
+        : base($"kms/{member}", files.RecordFile) => (_files, _member) = (files, member);
+
+    public override string Title => $"\"{_member}\" in {FileName}";
+
+    public override bool IsRestoredAsFile => true;
+
+    private bool NamesAuthorities => _member.EndsWith("_authorities", StringComparison.Ordinal);
+
+    public override JsonNode? Read() =>
+        (_member, ReadMember()) switch
+        {
+            (_, null) => null,
+            (_, var file) when NamesAuthorities => SettingFile.ReadAuthorities((string)file!),
+            ("trail_gigabytes" or "trail_days", var size) when (int)size < 1 => throw new DeploymentException($"{_member} must be at least 1."),
+            ("proxy_addresses", var hosts) when !hosts.AsObject().All(host => IPEndPoint.TryParse((string?)host.Value ?? "", out _)) =>
+                throw new DeploymentException("Each value in proxy_addresses must be an IP address with a port."),
+            var (_, value) => value,
+        };
+
+    public override void Write(JsonNode? value)
+    {
+        if (NamesAuthorities && value is not null)
+        {
+            value = SettingFile.WriteAuthorities((string)value!, (string?)ReadMember() is { } own ? [own] : [], _files.Folder);
+        }
+
+        SettingFile.WriteMember(FileName, _member, value);
+    }
+
+    internal static IEnumerable<SharedSetting> All(Layout layout) =>
+        new KmsFiles(layout) is var files && File.Exists(files.RecordFile) ? Members.Select(member => new KmsSetting(files, member)) : [];
+
+    private JsonNode? ReadMember() => JsonSerializer.SerializeToNode(_files.Read(), KmsJson.Default.KmsRecord!)?[_member];
+}

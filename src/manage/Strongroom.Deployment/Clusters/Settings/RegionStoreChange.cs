@@ -1,0 +1,39 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+
+namespace Strongroom.Deployment.Clusters.Settings;
+
+/// <summary>Sets a region's store for all machines, and copies the backups in its former store. The servers move the backups that are in DIR.</summary>
+public sealed class RegionStoreChange(Layout layout)
+{
+    private readonly RegionFiles _files = new(layout);
+
+    /// <param name="keyFile">The file with the region key: 64 hexadecimal digits, which must be the same in all deployments that share the store. Created if it
+    /// does not exist.</param>
+    /// <exception cref="DeploymentException">The store can't be used, the file does not contain a region key, or backups were not copied.</exception>
+    public async Task RunAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(record);
+        var isNew = !File.Exists(keyFile);
+        if (isNew && !Directory.Exists(Path.GetDirectoryName(keyFile)))
+        {
+            throw new DeploymentException($"There is no folder {Path.GetDirectoryName(keyFile)} for the new key. Nothing was changed.");
+        }
+
+        var key = isNew ? Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(RegionFiles.KeyBytes)) : RegionFiles.ReadKeyFile(keyFile);
+        await StoreProbe.RunAsync(record, Convert.FromHexString(key), keyFile, cancel);
+        if (isNew)
+        {
+            PrivateFile.Write(keyFile, key + "\n");
+        }
+
+        new SharedSettings(layout).Set(new RegionStoreSetting(layout, region), RegionStoreSetting.ValueOf(record, key), () =>
+            _files.Replace(region, record, key)
+        );
+        await _files.CopyBackupsAsync(region, record, cancel);
+
+        // The store has changed since the servers saw the new record.
+        _files.CheckSoon(region);
+    }
+}

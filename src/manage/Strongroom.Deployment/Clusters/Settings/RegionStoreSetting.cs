@@ -1,0 +1,45 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
+using Strongroom.Aws.SigV4;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Clusters.Settings;
+
+/// <summary>A region's store and its key. The credentials for S3 stay on each machine: only the path of their file is shared.</summary>
+internal sealed class RegionStoreSetting(Layout layout, string region) : SharedSetting(Prefix + region, new RegionFiles(layout).RecordFile(region))
+{
+    private const string Prefix = "regions/";
+
+    private readonly RegionFiles _files = new(layout);
+
+    public override string Title => $"the store or the key for the backups of {region}";
+
+    public override string ConflictRemedy =>
+        $"Choose one for all machines, and keep both keys: {OwnCommand.In(layout, "backup region store", "--region", region)} --store STORE --key FILE";
+
+    public override bool IsEssential => true;
+
+    public override bool IsLeftOutOfTrials => true;
+
+    private string KeyFile => _files.KeyFile(region);
+
+    public static IEnumerable<SharedSetting> All(Layout layout, RecordSet records) =>
+        records
+            .All(SharedValue.Kind)
+            .Where(value => value.Name.StartsWith(Prefix, StringComparison.Ordinal))
+            .Select(value => value.Name[Prefix.Length..])
+            .Where(name => RegionName.IsValid(name))
+            .Union(new RegionFiles(layout).Stored)
+            .Select(name => new RegionStoreSetting(layout, name));
+
+    public static JsonNode ValueOf(RegionRecord record, string key) =>
+        new JsonObject { ["store"] = JsonSerializer.SerializeToNode(record, RegionJson.Default.RegionRecord), ["key"] = key.ToLowerInvariant() };
+
+    public override JsonNode? Read() => _files.Read(region) is { } record ? ValueOf(record, RegionFiles.CheckKey(File.ReadAllText(KeyFile), KeyFile)) : null;
+
+    public override void Write(JsonNode? value) => _files.Replace(region, value!["store"].Deserialize(RegionJson.Default.RegionRecord)!, (string)value["key"]!);
+}

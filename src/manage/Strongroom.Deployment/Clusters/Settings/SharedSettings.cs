@@ -1,0 +1,164 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Servers.Kms;
+
+namespace Strongroom.Deployment.Clusters.Settings;
+
+/// <summary>
+/// Keeps each <see cref="SharedSetting"/> equal on all machines, and decides which store has it. Each cluster has the settings of its HSMs. The main
+/// cluster also has the stores for backups, the key rules and the prices. The KMS has its own settings and those of the console.
+/// </summary>
+/// <param name="more">Settings in the KMS's store that this project does not know.</param>
+public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
+{
+    private readonly ConcurrentDictionary<string, ClusterRecords> _clusters = new(StringComparer.Ordinal);
+
+    // It decrypts only those records that have changed since its last use.
+    private readonly KmsSettingStore _kmsStore = new(layout);
+
+    /// <summary>For the servers' loop. Null: each update compares all settings.</summary>
+    public SettledSettings? Settled { get; init; }
+
+    private SettingMerge OfKms => new(layout, Settled is null ? new KmsSettingStore(layout) : _kmsStore, _ => [.. KmsSetting.All(layout), .. more]);
+
+    /// <summary>Call this before a backup is restored into an HSM. The settings of this machine then count more than those of the backup.</summary>
+    /// <param name="isTrial">Whether to leave out the backup's stores for backups and its audit settings.</param>
+    public void PrepareRestore(string cluster, bool isTrial)
+    {
+        var records = Records(cluster);
+        Directory.CreateDirectory(Path.GetDirectoryName(records.RestoreFile)!, PrivateFile.OwnerOnlyDirectory);
+        SettingMerge.PrepareRestore(records, isTrial);
+    }
+
+    /// <summary>Call this before a restored KMS is installed.</summary>
+    public void PrepareRestoreOfKms() => SettingMerge.PrepareRestore(new KmsSettingStore(layout), isTrial: false);
+
+    /// <summary>Commits a value that an admin has chosen with a command, whatever the deployment had before.</summary>
+    /// <param name="write">Writes the value into this machine's file. It is not called if the commit fails.</param>
+    public void Set(SharedSetting setting, JsonNode? value, Action write)
+    {
+        ArgumentNullException.ThrowIfNull(write);
+        if (MergeOf(setting) is { } merge)
+        {
+            merge.Set(setting, value, write);
+        }
+        else
+        {
+            write();
+        }
+    }
+
+    /// <summary>Gives a setting of the KMS the deployment's value if it has none here, without waiting for the servers to do that.</summary>
+    public void Inherit(SharedSetting setting)
+    {
+        try
+        {
+            OfKms.Inherit(_ => [setting]);
+        }
+        catch (Exception failed) when (SettingMerge.IsFailure(failed))
+        {
+            // Check reports it.
+        }
+    }
+
+    /// <summary>Like <see cref="Inherit"/>, for all stores for backups.</summary>
+    public void InheritStores()
+    {
+        try
+        {
+            OfClusters(_ => true).FirstOrDefault()?.Inherit(records => RegionStoreSetting.All(layout, records));
+        }
+        catch (Exception failed) when (SettingMerge.IsFailure(failed))
+        {
+            // Check reports it. It must not prevent a backup.
+        }
+    }
+
+    /// <summary>Commits the edits of this machine, and follows those of other machines.</summary>
+    /// <param name="withKms">Whether the KMS serves.</param>
+    /// <returns>The settings that were written, and why others could not be updated.</returns>
+    public (SharedSetting[] Written, string[] Failures) Update(bool withKms) => Update(withKms, onlyCommits: false);
+
+    /// <summary>Commits this machine's edits now, so that a backup has them. A failure must not prevent the backup, and <see cref="Check"/> reports it.</summary>
+    public void CommitEdits() => Update(withKms: true, onlyCommits: true);
+
+    /// <summary>Whether settings of a restored cluster or KMS are not in this machine's files yet.</summary>
+    internal bool IsRestoring(string cluster) =>
+        OfClusters(one => one == cluster).Any(merge => merge.IsRestoring) || (ClusterOfKms() == cluster && OfKms.IsRestoring);
+
+    private (SharedSetting[] Written, string[] Failures) Update(bool withKms, bool onlyCommits)
+    {
+        var (written, failures) = (new List<SharedSetting>(), new List<string>());
+        foreach (var merge in OfClusters(_ => true).Concat(withKms ? [OfKms] : []))
+        {
+            try
+            {
+                merge.Update(written, failures, onlyCommits, Settled);
+            }
+            catch (Exception failed) when (SettingMerge.IsFailure(failed))
+            {
+                failures.Add(failed.Message);
+            }
+        }
+
+        return ([.. written], [.. failures.Distinct()]);
+    }
+
+    /// <summary>Returns the settings that are invalid, not committed, in conflict, or not in effect.</summary>
+    /// <param name="serves">Whether an HSM of this machine serves a cluster. Other clusters are not asked.</param>
+    public Finding[] Check(DateTimeOffset now, Func<string, bool> serves)
+    {
+        return [.. OfClusters(serves).Append(OfKms).SelectMany(FindingsOf).Distinct()];
+
+        Finding[] FindingsOf(SettingMerge merge)
+        {
+            try
+            {
+                return merge.Check(now);
+            }
+            catch (Exception failed) when (SettingMerge.IsFailure(failed))
+            {
+                return []; // The state of the endpoint or of the KMS names the file.
+            }
+        }
+    }
+
+    private ClusterRecords Records(string cluster) => _clusters.GetOrAdd(cluster, id => new(layout, id));
+
+    private SettingMerge? MergeOf(SharedSetting setting) => setting is RegionStoreSetting ? OfClusters(_ => true).FirstOrDefault() : OfKms;
+
+    // The main cluster is first. It is the one that other machines share, or else the KMS's, or else the oldest.
+    private IEnumerable<SettingMerge> OfClusters(Func<string, bool> isMeant)
+    {
+        var clusters = DeploymentFile.Read(layout).Clusters.Select(cluster => Records(cluster.Cluster)).Where(records => records.IsHere).ToArray();
+        var ofKms = clusters.Length > 1 ? ClusterOfKms() : null;
+        return clusters
+            .OrderBy(records => clusters.Length > 1 && !records.HasOtherMachines)
+            .ThenBy(records => records.Cluster != ofKms)
+            .Select((records, index) => (Records: records, IsMain: index == 0))
+            .Where(one => isMeant(one.Records.Cluster))
+            .Select(one => OfCluster(one.Records, one.IsMain));
+    }
+
+    private SettingMerge OfCluster(ClusterRecords cluster, bool isMain) =>
+        new(layout, cluster, records =>
+            HsmSetting.All(layout, cluster.Cluster).Concat(isMain ? [.. RegionStoreSetting.All(layout, records), .. WholeFileSetting.All(layout)] : [])
+        )
+        {
+            IsComplete = isMain,
+        };
+
+    private string? ClusterOfKms()
+    {
+        try
+        {
+            return new KmsFiles(layout).Read()?.Cluster;
+        }
+        catch (DeploymentException)
+        {
+            return null; // The state of the KMS names the file.
+        }
+    }
+}

@@ -1,0 +1,27 @@
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clusters.Users;
+
+/// <summary>The names of the roles in cloudhsm-cli.</summary>
+public static class RoleName
+{
+    public static readonly string[] Creatable = ["admin", "crypto-user"];
+
+    public static string Of(Role role) =>
+        role switch
+        {
+            Role.Admin => "admin",
+            Role.CryptoUser => "crypto-user",
+            Role.ApplianceUser => "internal(APPLIANCE_USER)",
+            Role.UnactivatedAdmin => "unactivated-admin",
+            _ => $"unknown ({(ulong)role})",
+        };
+
+    public static Role Parse(string name) =>
+        name switch
+        {
+            "admin" => Role.Admin,
+            "crypto-user" => Role.CryptoUser,
+            _ => throw new DeploymentException($"'{name}' is not a role; the roles are {string.Join(" and ", Creatable)}."),
+        };
+}

@@ -1,0 +1,49 @@
+using Strongroom.Client;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clusters.Users;
+
+/// <summary>Logs in to a cluster of this deployment. Users with a second factor are supported.</summary>
+public static class UserLogin
+{
+    /// <param name="passwords">The forms of the password.</param>
+    /// <param name="sign">Signs a challenge. Called if the user has a second factor.</param>
+    public static async Task<HsmClient> LoginAsync(
+        ClusterControl clusters,
+        DeployedCluster cluster,
+        Role role,
+        string name,
+        byte[][] passwords,
+        Func<ReadOnlyMemory<byte>, Task<ReadOnlyMemory<byte>>> sign,
+        CancellationToken cancel
+    )
+    {
+        var client = await clusters.ConnectAsync(cluster, cancel);
+        var type = role == Role.Admin ? UserType.So : UserType.User;
+        try
+        {
+            var hasSecondFactor = (await client.ListUsersAsync(cancel)).Any(user =>
+                user.MultiFactor && user.Role == (ulong)role && string.Equals(user.Name, name, StringComparison.OrdinalIgnoreCase)
+            );
+            await PasswordForms.TryAsync(
+                client,
+                passwords,
+                TypedText.FormsOf,
+                hasSecondFactor ? WithSignatureAsync : password => client.LoginAsync(type, name, password, cancel),
+                cancel
+            );
+            return client;
+        }
+        catch
+        {
+            await client.DisposeAsync();
+            throw;
+        }
+
+        async Task WithSignatureAsync(byte[] password)
+        {
+            var challenge = await client.BeginMfaLoginAsync(type, name, cancel);
+            await client.LoginWithMfaAsync(type, name, password, challenge, await sign(challenge), cancel);
+        }
+    }
+}

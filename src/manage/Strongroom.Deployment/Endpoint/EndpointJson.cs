@@ -1,8 +1,0 @@
-using System.Text.Json.Serialization;
-
-namespace Strongroom.Deployment.Endpoint;
-
-/// <summary>Reads and writes endpoint.json.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, UseStringEnumConverter = true)]
-[JsonSerializable(typeof(EndpointRecord))]
-internal sealed partial class EndpointJson : JsonSerializerContext;

@@ -1,0 +1,78 @@
+using static Strongroom.Deployment.Health.Findings.FindingKind;
+
+namespace Strongroom.Deployment.Health.Findings;
+
+/// <summary>Which findings explain others. The rows have no cycle, and only a fault explains a fault. So hiding symptoms never hides the last fault.</summary>
+internal static class Causes
+{
+    private static readonly FindingKind[] OfKms =
+    [
+        ServerFailing,
+        KeyStoreFailing,
+        BackgroundWorkFailing,
+        TrailJobFailing,
+        SettingPending,
+        BackupDue,
+        BackupIncomplete,
+    ];
+    private static readonly FindingKind[] OfHsm = [KmsFailing, KmsKeysUnusable, MachineFailing, .. OfKms];
+    private static readonly FindingKind[] OfStore = [HsmWithoutStore, HsmStarting, HsmProbeFailed, .. OfHsm];
+    private static readonly FindingKind[] OfMember = [MemberSilent, MemberCutOff, MemberDamaged];
+    private static readonly FindingKind[] OfServers = [EndpointFailing, MachineSilent, KmsFailing, .. OfKms];
+    private static readonly FindingKind[] OfProcesses = [HsmDown, ServersDown, ServersSilent, EtcdMemberDown, NoLeader, .. OfMember, .. OfServers, .. OfStore];
+
+    private static readonly (FindingKind[] Causes, Scope Scope, FindingKind[] Symptoms)[] Rows =
+    [
+        ([AddressChanged, MachineRemoved], Scope.Machine, [NotRunning, NoMajority, HsmSealed, HsmSilent, HsmFailed, HsmPortClosed, .. OfProcesses]),
+        ([AddressChanged], Scope.Deployment, [MachineUnreachable]),
+        ([CommandUnfinished], Scope.Machine, [HsmUnaccepted, NoMajority, .. OfProcesses]),
+        ([NotRunning, NoSupervisor], Scope.Machine, [HsmDown, ServersDown, EtcdMemberDown]),
+        ([NotRunning], Scope.Machine, [OtherHsmFailing, NoMajority, .. OfProcesses]),
+        ([DiskFull, FolderReadOnly], Scope.Machine, [DiskNearlyFull, AuditLogFull, AuditLogSkipping, BackupsNotStored, CheckFailed, .. OfProcesses]),
+        ([ClockWrong], Scope.Machine, [EndpointCertificateInvalid, XksCertificateInvalid, CertificateInvalid, NoLeader, .. OfMember, .. OfStore]),
+        // During a fork, the usual steps could give up the only disk that has all keys.
+        ([StoreForked], Scope.Deployment, [HsmUnaccepted, MachineUnreachable, NoMajority, NoLeader, BackupOutranked, StoreMayBeOld, .. OfMember, .. OfStore]),
+        ([MachineKeyDamaged], Scope.Deployment, [NoLeader, MemberSilent]),
+        ([MachineKeyDamaged], Scope.Machine, [MachineSilent, .. OfStore]),
+        ([NoMajority], Scope.Deployment, [MachineUnreachable]),
+        ([LinkCut], Scope.Deployment, [MemberCutOff, NoLeader, HsmWithoutStore]),
+        ([NoMajority, NoLeader], Scope.Deployment, [MemberCutOff, HsmSilent, .. OfStore]),
+        (OfMember, Scope.Machine, OfStore),
+        ([ReceiverFailing], Scope.Subject, [TrailJobFailing]),
+        // A member repairs itself only while its machine is unsealed.
+        ([HsmSealed], Scope.Machine, [MemberSilent, MemberDamaged]),
+        ([HsmSealed], Scope.Subject, [ExternalKeyFailing]),
+        ([FipsModuleFailing, ExternalKeyFailing], Scope.Subject, [HsmDown, HsmStarting]),
+        ([HsmSealed, HsmStarting, HsmDown, HsmSilent, HsmFailed, HsmUnaccepted, HsmWithoutStore, HsmProbeFailed, AuditLogFull], Scope.Machine, OfHsm),
+        ([HsmSealed, HsmDown, OtherHsmSealed, OtherHsmFailing, MachineUnreachable, NotRunning], Scope.Deployment, [OldClusterKeysKept, KmsServerLagging]),
+        ([CertificateInvalid], Scope.Machine, [HsmProbeFailed]),
+        ([ServersDown, ServersSilent], Scope.Machine, OfServers),
+        ([KmsFailing], Scope.Machine, OfKms),
+        ([EndpointFailing], Scope.Machine, [ServerFailing]),
+        ([KeyFileMissing], Scope.Machine, [SettingPending, TrailJobFailing, CheckFailed]),
+        ([MachinePortClosed], Scope.Machine, [MemberSilent, MemberCutOff, .. OfStore]),
+        ([KmsServerWithoutMachine], Scope.Subject, [KmsServerLagging]),
+        ([BackupsNotStored], Scope.Subject, [BackupLost, OlderBackupsLost]),
+    ];
+
+    // The part that a cause and its symptom must have in common.
+    private enum Scope
+    {
+        Subject,
+        Machine,
+        Deployment,
+    }
+
+    public static bool CanExplain(FindingKind kind) => Array.Exists(Rows, row => row.Causes.Contains(kind));
+
+    public static bool Explains(Finding cause, Finding symptom) =>
+        Array.Exists(Rows, row => row.Causes.Contains(cause.Kind) && row.Symptoms.Contains(symptom.Kind) && AreInScope(cause, symptom, row.Scope));
+
+    private static bool AreInScope(Finding cause, Finding symptom, Scope scope) =>
+        scope switch
+        {
+            Scope.Subject => cause.Subject == symptom.Subject,
+            Scope.Machine => cause.Machine == symptom.Machine && !cause.IsIsolated,
+            _ => true,
+        };
+}

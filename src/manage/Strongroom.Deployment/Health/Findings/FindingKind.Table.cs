@@ -1,0 +1,511 @@
+namespace Strongroom.Deployment.Health.Findings;
+
+// All kinds of findings. Causes.Table.cs says which of them explain others.
+public sealed partial record FindingKind
+{
+    // Each row below adds itself, so this field must be the first.
+    private static readonly List<FindingKind> Rows = [];
+
+    public static IReadOnlyList<FindingKind> All => Rows;
+
+    public static FindingKind Passed { get; } = new("ok", Severity.Ok, "A check has passed.", "");
+
+    // ---- This machine ----
+    public static FindingKind NoHsm { get; } =
+        Fault("no-hsm", "The deployment has no HSM.", "Run `strongroom quickstart` or `strongroom init`.", stops: Calls.Hsm);
+    public static FindingKind NotRunning { get; } =
+        Fault("not-running", "Strongroom is not running.", "Start its service, or run `strongroom up`.", stops: Calls.All);
+    public static FindingKind AddressChanged { get; } =
+        Fault("address-changed", "The machine's address has changed.", "Give it that address again.", stops: Calls.All);
+    public static FindingKind DiskFull { get; } = Fault("disk-full", "A disk is full.", "Free some space. Strongroom then continues by itself.", "HsmDiskFull");
+    public static FindingKind DiskNearlyFull { get; } =
+        Warning(
+            "disk-nearly-full",
+            "Less than 1 GiB is free on a disk.",
+            "Free some space. On a full disk, changes are refused, and later the use of keys too.",
+            "HsmDiskNearlyFull"
+        );
+    public static FindingKind FolderReadOnly { get; } =
+        Fault("folder-read-only", "The deployment's folder can't be written.", "Run strongroom as the user who owns it. If the disk is read-only, repair it.");
+    public static FindingKind ClockWrong { get; } =
+        Fault("clock-wrong", "The machine's clock is wrong.", "Correct the wrong clock, for example with NTP.", stops: Calls.Aws | Calls.Xks);
+    public static FindingKind DeletionsDelayed { get; } =
+        Note("deletions-delayed", "Deletions will happen later than their dates say.", "If the clock is wrong, correct it. Otherwise, there is nothing to do.");
+    public static FindingKind NoSupervisor { get; } =
+        Fault("no-supervisor", "No supervisor runs, so a failed HSM would stay down.", "Start the service, or run `strongroom up`.");
+    public static FindingKind SupervisorSilent { get; } =
+        Warning(
+            "supervisor-silent",
+            "The supervisor has not answered.",
+            "Wait if the machine is overloaded. Otherwise, kill it and run `strongroom up`. The HSMs continue meanwhile."
+        );
+    public static FindingKind OlderProgram { get; } =
+        Warning("older-program", "A part runs an older version than the others.", "Install the newest version there, and restart that part.");
+    public static FindingKind ProgramMissing { get; } =
+        Warning("program-missing", "The deployment points to programs that no longer exist.", "Run `strongroom up`.");
+    public static FindingKind HostUnfit { get; } =
+        Fault("host-unfit", "An HSM could not start on this machine.", "Raise the limit for locked memory, or free the ports, as `strongroom doctor` says.");
+    public static FindingKind HostAdvice { get; } =
+        Advice("host-advice", "The machine lacks a tool, a time service or a safer setting.", "Follow the printed advice.");
+    public static FindingKind DevelopmentMode { get; } =
+        Note("development-mode", "The deployment is in development mode.", "For production, run `strongroom init` with another --dir.");
+    public static FindingKind KeyFileMissing { get; } =
+        Fault(
+            "key-file-missing",
+            "A running part has lost a file that its next start needs.",
+            "Don't restart this machine. Put back a copy of the file, or replace the machine: docs/operate/machines.md"
+        );
+    public static FindingKind CheckFailed { get; } =
+        Warning("check-failed", "A check could not run, so the list may lack findings.", "Remove the cause that `strongroom status` prints.");
+
+    // ---- HSMs ----
+    public static FindingKind HsmSealed { get; } =
+        Fault("hsm-sealed", "An HSM is sealed.", "Run `strongroom unseal` on its machine.", "HsmSealed", stops: Calls.Hsm);
+    public static FindingKind HsmStarting { get; } =
+        Fault(
+            "hsm-starting",
+            "An HSM is starting.",
+            "Wait. It continues by itself when its store and its root of trust answer.",
+            "HsmSealed",
+            stops: Calls.Hsm
+        );
+    public static FindingKind HsmDown { get; } =
+        Fault(
+            "hsm-down",
+            "An HSM's process has ended.",
+            "Read the cause with `strongroom logs`, and remove it. The supervisor keeps trying.",
+            "HsmNotReached",
+            stops: Calls.Hsm
+        );
+    public static FindingKind HsmSilent { get; } =
+        Fault(
+            "hsm-silent",
+            "An HSM has not answered.",
+            "Wait if the machine is overloaded. Otherwise, run `strongroom hsm restart`.",
+            "HsmNotReached",
+            stops: Calls.Hsm
+        );
+    public static FindingKind HsmFailed { get; } =
+        Fault("hsm-failed", "An HSM has stopped itself.", "Read the cause with `strongroom logs`.", "HsmFailed", stops: Calls.Hsm);
+    public static FindingKind HsmNotSetUp { get; } =
+        Fault("hsm-not-set-up", "The set-up of an HSM is not finished.", "Run the command that `strongroom status` prints.", "HsmUnhealthy", stops: Calls.Hsm);
+    public static FindingKind HsmUnaccepted { get; } =
+        Fault(
+            "hsm-unaccepted",
+            "An HSM refuses a store that is restored, older or damaged.",
+            "Follow the steps that `strongroom status` prints.",
+            stops: Calls.Hsm
+        );
+    public static FindingKind HsmWithoutStore { get; } =
+        Fault(
+            "hsm-without-store",
+            "An HSM can't read the cluster's store.",
+            "Repair the store, or the network to it. The HSM then continues by itself.",
+            "HsmStoreAway",
+            stops: Calls.Hsm
+        );
+    public static FindingKind HsmProbeFailed { get; } =
+        Fault("hsm-probe-failed", "A client could not use a key at an HSM.", "Check the firewall and the HSM's log.", stops: Calls.Hsm);
+    public static FindingKind HsmNotProbed { get; } =
+        Note(
+            "hsm-not-probed",
+            "An HSM says that it serves, but this machine could not try a key there.",
+            "If the cluster enforces mTLS, give this machine a client certificate. If the HSM runs an earlier release, restart it."
+        );
+    public static FindingKind HsmPortClosed { get; } =
+        Fault("hsm-port-closed", "No other machine reaches the HSM's port 2223.", "Open that port in the firewall.", stops: Calls.Hsm);
+    public static FindingKind HsmPortFiltered { get; } =
+        Warning("hsm-port-filtered", "Some machines don't reach the HSM's port 2223.", "Open that port in the firewall.");
+    public static FindingKind HsmNeedsRestart { get; } =
+        Warning("hsm-needs-restart", "An HSM does not use its new address or FIPS module yet.", "Run `strongroom hsm restart`.");
+    public static FindingKind HsmLacksKmsKeys { get; } =
+        Warning(
+            "hsm-lacks-kms-keys",
+            "An HSM lacks the KMS's domain keys.",
+            "Start and unseal an HSM that has them. If no such HSM is left, restore a backup."
+        );
+    public static FindingKind OtherHsmSealed { get; } =
+        Warning("other-hsm-sealed", "An HSM on another machine is sealed.", "Run `strongroom unseal` there.", "HsmSealed", isShared: true);
+    public static FindingKind OtherHsmFailing { get; } =
+        Fault("other-hsm-failing", "An HSM on another machine does not serve.", "Run `strongroom status` there.", "HsmNotReached", isShared: true);
+    public static FindingKind LimitNear { get; } =
+        Warning(
+            "limit-near",
+            "A limit on connections or sessions is nearly reached.",
+            "Add a machine, or find the program that uses so many: docs/operate/monitoring.md",
+            "LimitNearlyReached"
+        );
+    public static FindingKind UsersNearLimit { get; } =
+        Warning(
+            "users-near-limit",
+            "The cluster has room for fewer than 20 more users.",
+            "Delete the users that you no longer need.",
+            "HsmUsersNearlyFull",
+            isShared: true
+        );
+
+    // ---- Logs ----
+    public static FindingKind AuditLogFull { get; } =
+        Fault(
+            "audit-log-full",
+            "An HSM uses no key, because its audit log is full or can't be written.",
+            "Check the log's disk. If it has space, raise capacityMiB, or make room as docs/operate/audit.md describes.",
+            "AuditLogStopped",
+            stops: Calls.Hsm
+        );
+    public static FindingKind AuditLogSkipping { get; } =
+        Warning(
+            "audit-log-skipping",
+            "An HSM uses keys without logging that.",
+            "Check the log's disk. If it has space, raise capacityMiB, or make room as docs/operate/audit.md describes.",
+            "AuditLogStopped"
+        );
+    public static FindingKind AuditLogFilling { get; } =
+        Warning(
+            "audit-log-filling",
+            "An audit log has used over 80 % of its space.",
+            "Raise capacityMiB, or make room as docs/operate/audit.md describes.",
+            "AuditLogFilling"
+        );
+    public static FindingKind ReceiverFailing { get; } =
+        Warning("receiver-failing", "An audit log does not reach a receiver.", "Read the cause with `strongroom logs`. The HSM keeps trying.");
+    public static FindingKind TrailJobFailing { get; } =
+        Warning("trail-job-failing", "The log of calls can't be signed, stored or forwarded.", "Remove the cause. The servers then continue by themselves.");
+    public static FindingKind TrailCut { get; } =
+        Warning(
+            "trail-cut",
+            "Somebody has deleted or shortened the newest file of the log of calls.",
+            "Run `strongroom trail verify`, and find out who did it. The warning ends after a day, or when the servers restart."
+        );
+
+    // ---- Servers ----
+    public static FindingKind ServersDown { get; } =
+        Fault(
+            "servers-down",
+            "The process of the servers has ended.",
+            "Read the cause with `strongroom logs`, and remove it. The supervisor keeps trying.",
+            "ServersNotReached",
+            stops: Calls.ToServers
+        );
+    public static FindingKind ServersSilent { get; } =
+        Fault(
+            "servers-silent",
+            "The servers have not answered.",
+            "Wait if they are starting, or the machine is overloaded. Otherwise, kill their process.",
+            "ServersNotReached",
+            stops: Calls.ToServers
+        );
+    public static FindingKind EndpointFailing { get; } =
+        Fault(
+            "endpoint-failing",
+            "The endpoint does not answer.",
+            "Remove the cause. The servers then continue by themselves.",
+            "ServerNotWorking",
+            stops: Calls.Aws
+        );
+    public static FindingKind EndpointOnLoopback { get; } =
+        Fault(
+            "endpoint-on-loopback",
+            "The endpoint has a loopback address, so the load balancer can't reach it.",
+            "Move it with the commands that `strongroom status` prints."
+        );
+    public static FindingKind KmsFailing { get; } =
+        Fault(
+            "kms-failing",
+            "The KMS does not serve.",
+            "Remove the cause, which docs/reference/messages.md explains. The KMS then continues by itself.",
+            "ServerNotWorking",
+            stops: Calls.ThroughKms
+        );
+    public static FindingKind ServerFailing { get; } =
+        Fault(
+            "server-failing",
+            "The server for Vault's clients, KMIP or XKS does not work.",
+            "Remove the cause. The server then continues by itself.",
+            "ServerNotWorking"
+        );
+    public static FindingKind KmsKeysUnusable { get; } =
+        Fault(
+            "kms-keys-unusable",
+            "The HSMs can't use some KMS keys.",
+            "Start and unseal all HSMs. If the keys stay unusable, see docs/operate/repair.md.",
+            isShared: true
+        );
+    public static FindingKind DatabaseKeyUnusable { get; } =
+        Fault(
+            "database-key-unusable",
+            "A database would not get its key.",
+            "Make the key usable again, or correct the policy. Don't restart the database before that.",
+            isShared: true
+        );
+    public static FindingKind KeyStoreFailing { get; } =
+        Fault(
+            "key-store-failing",
+            "The keys of a custom key store can't be used.",
+            "Repair its cluster or proxy, and connect the store again if it has failed.",
+            "KeyStoreNotWorking",
+            isShared: true
+        );
+    public static FindingKind BackgroundWorkFailing { get; } =
+        Fault(
+            "background-work-failing",
+            "Some background work of the servers has failed.",
+            "Remove the cause. The servers repeat the work, and the finding ends two minutes after the last failure."
+        );
+    public static FindingKind KmsServerLagging { get; } =
+        Warning(
+            "kms-server-lagging",
+            "A KMS server delays the destruction of deleted keys.",
+            "Start it. If it is lost, run `strongroom kms withdraw`.",
+            "KmsServerLagging",
+            isShared: true
+        );
+    public static FindingKind KmsServerWithoutMachine { get; } =
+        Warning(
+            "kms-server-without-machine",
+            "A KMS server is enrolled, but its machine is not in the cluster.",
+            "If it is lost, run `strongroom kms withdraw`.",
+            isShared: true
+        );
+    public static FindingKind SettingPending { get; } =
+        Warning("setting-pending", "A setting is not the same on all machines.", "Run the command that `strongroom status` prints.");
+    public static FindingKind SettingConflict { get; } =
+        Fault("setting-conflict", "Machines disagree about an essential setting.", "Choose one value, as `strongroom status` says.");
+
+    // ---- Several machines ----
+    public static FindingKind MachineKeyDamaged { get; } =
+        Fault(
+            "machine-key-damaged",
+            "This machine can't prove its identity to the others.",
+            "Don't restart this machine. Put back a copy of the file, or replace the machine: docs/operate/machines.md"
+        );
+    public static FindingKind StoreForked { get; } =
+        Fault("store-forked", "The store lacks acknowledged changes.", "Keep all disks, and follow the steps that `strongroom status` prints.", isShared: true);
+    public static FindingKind StoreMayBeOld { get; } =
+        Warning("store-may-be-old", "The store may be older than a backup.", "If a disk or a snapshot was put back, see docs/operate/old-disks.md.");
+    public static FindingKind CommandUnfinished { get; } = Fault("command-unfinished", "A change of the store has not finished.", "Repeat the command.");
+    public static FindingKind NoMajority { get; } =
+        Fault(
+            "no-majority",
+            "Most members of etcd don't answer.",
+            "Start them with `strongroom up`, or repair the network. Only if they are lost for good, run `strongroom machine recover`.",
+            "HsmStoreAway"
+        );
+    public static FindingKind NoLeader { get; } =
+        Fault(
+            "no-leader",
+            "Most members of etcd run, but no leader has answered.",
+            "Wait if the machines are overloaded. Otherwise, repair the network between their ports 2380.",
+            "HsmStoreAway"
+        );
+    public static FindingKind StoreRefusesWrites { get; } =
+        Fault("store-refuses-writes", "The store refuses writes.", "See \"Limits\" in docs/operate/machines.md.", isShared: true);
+    public static FindingKind MachineUnreachable { get; } =
+        Fault(
+            "machine-unreachable",
+            "A machine can't be reached.",
+            "Repair it or its network. If it is lost for good, run `strongroom machine remove`.",
+            "ServersNotReached"
+        );
+    public static FindingKind LinkCut { get; } =
+        Fault("link-cut", "Two machines don't reach each other, but a third reaches both.", "Repair the network between them.");
+
+    public static FindingKind MachinePortClosed { get; } =
+        Fault("machine-port-closed", "No other machine reaches port 2227, 2379 or 2380.", "Open these ports in the firewall.");
+
+    public static FindingKind ClientPortClosed { get; } =
+        Warning(
+            "client-port-closed",
+            "A firewall closes a port for clients on only one machine.",
+            "Check that the load balancer reaches that port, and give all machines the same firewall."
+        );
+
+    public static FindingKind MachineSilent { get; } =
+        Fault(
+            "machine-silent",
+            "A machine runs, but its servers have not answered.",
+            "Wait if it is overloaded. Otherwise, run `strongroom status` there.",
+            "ServersNotReached"
+        );
+    public static FindingKind MachineFailing { get; } = Fault("machine-failing", "A part of the machine does not work.", "Run `strongroom status` there.");
+    public static FindingKind MachineJoining { get; } =
+        Fault("machine-joining", "A machine is joining.", "Wait. A join that does not finish is undone after three minutes.");
+    public static FindingKind MachineLeaving { get; } =
+        Fault("machine-leaving", "The removal of a machine is not finished.", "Repeat `strongroom machine remove` on another machine.");
+    public static FindingKind MachineRemoved { get; } =
+        Fault("machine-removed", "The machine was removed from the cluster.", "Run `strongroom stop`, and move the deployment's folder away.");
+    public static FindingKind MemberSilent { get; } =
+        Fault("member-silent", "A machine's member of etcd does not answer.", "Run `strongroom status` there.", "EtcdMemberDown");
+    public static FindingKind MemberCutOff { get; } =
+        Fault("member-cut-off", "A machine's member of etcd does not reach a majority.", "Start the other machines, or repair the network.", "EtcdMemberDown");
+    public static FindingKind MemberDamaged { get; } =
+        Fault(
+            "member-damaged",
+            "A machine's member of etcd has an old or damaged database.",
+            "Wait. The member copies the store again when the machine's HSM and KMS serve.",
+            "EtcdMemberDown"
+        );
+    public static FindingKind EtcdMemberDown { get; } =
+        Warning(
+            "etcd-member-down",
+            "A member of a separate etcd does not serve.",
+            "Start it, or replace it as docs/operate/etcd.md describes.",
+            "EtcdMemberDown",
+            isShared: true
+        );
+    public static FindingKind EtcdWithoutSpare { get; } =
+        Note("etcd-without-spare", "One more failure of a member stops etcd.", "Run three members: docs/operate/etcd.md");
+    public static FindingKind NoSpareMachine { get; } =
+        Advice("no-spare-machine", "The deployment has no machine to spare.", "Add machines until there are three.");
+    public static FindingKind EtcdUnsafe { get; } = Advice("etcd-unsafe", "The installed etcd can lose writes in a crash.", "Install a later version.");
+
+    // ---- Certificates ----
+    public static FindingKind EndpointCertificateInvalid { get; } =
+        Fault(
+            "endpoint-certificate-invalid",
+            "The endpoint's certificate has expired, or is not valid yet.",
+            "Renew it: docs/operate/certificates.md",
+            "HsmCertificateEndsNow",
+            stops: Calls.ThroughKms
+        );
+    public static FindingKind XksCertificateInvalid { get; } =
+        Fault(
+            "xks-certificate-invalid",
+            "The XKS proxy's certificate has expired, or is not valid yet.",
+            "Renew it: docs/operate/certificates.md",
+            "HsmCertificateEndsNow",
+            stops: Calls.Xks
+        );
+    public static FindingKind CertificateInvalid { get; } =
+        Fault(
+            "certificate-invalid",
+            "A certificate has expired, or is not valid yet.",
+            "Renew it: docs/operate/certificates.md",
+            "HsmCertificateEndsNow",
+            isShared: true
+        );
+    public static FindingKind CertificateLacksAddress { get; } =
+        Warning("certificate-lacks-address", "The endpoint's certificate is not for this machine's address.", "Renew it: docs/operate/certificates.md");
+    public static FindingKind CertificateExpiring { get; } =
+        Warning(
+            "certificate-expiring",
+            "A certificate expires within 90 days, or can't be read.",
+            "Renew it: docs/operate/certificates.md",
+            "HsmCertificateEnds"
+        );
+
+    // ---- Backups ----
+    public static FindingKind BackupsNotStored { get; } =
+        Fault("backups-not-stored", "Backups do not reach the repository.", "Repair the repository, and make a backup.", "BackupFailing", isShared: true);
+    public static FindingKind BackupLost { get; } =
+        Fault(
+            "backup-lost",
+            "The newest backup is missing or damaged.",
+            "Find out what has changed the files, and make a backup.",
+            "BackupFailing",
+            isShared: true
+        );
+    public static FindingKind BackupIncomplete { get; } =
+        Fault(
+            "backup-incomplete",
+            "There is no recent backup with all keys.",
+            "Run `strongroom backup --region REGION`. It makes one, or says what is wrong.",
+            "BackupFailing",
+            isShared: true
+        );
+    public static FindingKind BackupOutranked { get; } =
+        Fault(
+            "backup-outranked",
+            "A restore would not choose the newest backup.",
+            "Keep all disks, and follow docs/operate/old-disks.md.",
+            "BackupFailing",
+            isShared: true
+        );
+    public static FindingKind KmsNotRestored { get; } =
+        Fault(
+            "kms-not-restored",
+            "The restored KMS is not in use yet.",
+            "Run `strongroom restore --replace-endpoint`, or restore into another folder.",
+            "BackupFailing"
+        );
+    public static FindingKind BackupDue { get; } =
+        Warning(
+            "backup-due",
+            "A complete backup is due.",
+            "Wait for the servers to make it, or run `strongroom backup --region REGION`.",
+            "HsmBackupMissed",
+            isShared: true
+        );
+    public static FindingKind OlderBackupsLost { get; } =
+        Warning("older-backups-lost", "Older backups are missing or damaged.", "Find out what has changed the files.", isShared: true);
+    public static FindingKind BackupsDeletedEarly { get; } =
+        Warning(
+            "backups-deleted-early",
+            "Backups will be deleted before their retention time is over.",
+            "If nobody wanted that, run `aws cloudhsmv2 restore-backup`.",
+            isShared: true
+        );
+    public static FindingKind BackupsNotExpiring { get; } =
+        Advice("backups-not-expiring", "Old backups don't expire, so they keep deleted keys.", "Delete them, as `strongroom doctor` says.");
+    public static FindingKind FileNotBackedUp { get; } =
+        Advice(
+            "file-not-backed-up",
+            "Backups don't contain a file in a server's folder.",
+            "If you need it after a restore, keep a copy elsewhere. Otherwise delete it."
+        );
+
+    // ---- Restarts, approvals and secrets ----
+    public static FindingKind ExternalKeyFailing { get; } =
+        Fault(
+            "external-key-failing",
+            "The external key would not unseal an HSM at its next start.",
+            "Remove the cause. If the key is lost, choose another one while the HSM is unsealed."
+        );
+    public static FindingKind FipsModuleFailing { get; } =
+        Fault(
+            "fips-module-failing",
+            "The FIPS module would not load at an HSM's next start.",
+            "Repair the module, or name another one with `strongroom fips use`."
+        );
+    public static FindingKind FipsLenient { get; } =
+        Advice("fips-lenient", "A cluster in FIPS mode allows more than the standard.", "Turn on strict-fips and require-fips-provider: docs/security/fips.md");
+    public static FindingKind ShareSetsDiffer { get; } =
+        Warning(
+            "share-sets-differ",
+            "The HSMs of a cluster have different sets of shares.",
+            "Keep all shares. Run `strongroom hsm set-root-of-trust --share-set FOLDER` for each HSM that has the old set.",
+            isShared: true
+        );
+    public static FindingKind FewApprovers { get; } =
+        Warning("few-approvers", "The quorum has no admin to spare.", "Let another admin register an approval key: docs/operate/approvals.md", isShared: true);
+    public static FindingKind TpmUnused { get; } =
+        Warning("tpm-unused", "An HSM runs without its TPM.", "If you trust the machine, run `strongroom hsm set-root-of-trust`.");
+    public static FindingKind OldRootStillOpens { get; } =
+        Fault(
+            "old-root-still-opens",
+            "An HSM has not finished changing its root of trust.",
+            "The HSM finishes by itself when it can write to the store and all HSMs are upgraded."
+        );
+    public static FindingKind WeakRoot { get; } =
+        Warning("weak-root", "A root of trust protects less than it seems to.", "Run the command that `strongroom status` prints.");
+    public static FindingKind RootInFile { get; } =
+        Note("root-in-file", "An HSM's root of trust is a file.", "For production, choose another one: docs/operate/roots-of-trust.md");
+    public static FindingKind SecretLeft { get; } =
+        Warning(
+            "secret-left",
+            "A file on this machine opens backups without a passphrase or shares.",
+            "Move it to another medium, or delete it, as `strongroom status` says."
+        );
+    public static FindingKind OldClusterKeysKept { get; } =
+        Warning("old-cluster-keys-kept", "An HSM delays the destruction of old cluster keys.", "Start and unseal that HSM.", isShared: true);
+    public static FindingKind ReplacedKeyInUse { get; } =
+        Warning("replaced-key-in-use", "A program still uses an access key that will end.", "Give that program the new bundle.");
+    public static FindingKind SeededKey { get; } =
+        Advice(
+            "seeded-key",
+            "A key comes from a seed file, so it is not secret.",
+            "Use seeded keys only for tests. Before production, re-encrypt their data under new keys, and delete them."
+        );
+    public static FindingKind IdleStatement { get; } =
+        Advice("idle-statement", "A statement of a policy never applies.", "Correct or delete the statement. If it is a Deny, check who can do what it names.");
+}

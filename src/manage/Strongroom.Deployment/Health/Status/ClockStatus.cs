@@ -1,0 +1,42 @@
+namespace Strongroom.Deployment.Health.Status;
+
+/// <summary>Whether the machine's clock has jumped, and how long deletions are delayed because of it.</summary>
+/// <param name="Late">How much later than their dates things are deleted, at most.</param>
+/// <param name="Jumped">When the clock was set ahead, by the time that it showed before. Null if it was not set ahead, but the machine was off.</param>
+public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
+{
+    // Jumps are shown for 30 days, because most waiting periods are over by then.
+    private static readonly TimeSpan Told = TimeSpan.FromDays(30),
+        MinJump = TimeSpan.FromHours(1);
+
+    /// <summary>An explanation for people.</summary>
+    public string Text
+    {
+        get
+        {
+            var cause = Jumped is { } jump ? $"the machine's clock jumped ahead on {jump.UtcDateTime:yyyy-MM-dd}" : "the machine was off";
+            var delay = Late < TimeSpan.FromDays(2) ? $"{Math.Ceiling(Late.TotalHours)} hours" : $"{Math.Ceiling(Late.TotalDays)} days";
+            return $"{cause}, so what is to be deleted waits up to {delay} longer than its date says: KMS keys, imported key material, backups";
+        }
+    }
+
+    /// <returns>Null if no deletion is delayed.</returns>
+    public static ClockStatus? Read(Layout layout)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        return new[] { layout.TimeFile, Path.Combine(layout.Root, "kms", "time.json") }
+            .Select(PassedTime.Read)
+            .OfType<TimeRecord>()
+            .Select(Of)
+            .OfType<ClockStatus>()
+            .MaxBy(status => status.Late);
+    }
+
+    internal static ClockStatus? Of(TimeRecord time)
+    {
+        // A waiting period that began before a jump has an end date by the clock of that time.
+        var lately = time.Jumps.Where((_, i) => i == time.Jumps.Length - 1 || time.Counted - time.Jumps[i + 1].At < Told).ToArray();
+        var ahead = lately[^1].Ahead - lately.Min(jump => jump.Ahead);
+        return ahead + time.Owed < MinJump ? null : new ClockStatus(ahead + time.Owed, ahead < MinJump ? null : lately[^1].At + lately[^2].Ahead);
+    }
+}

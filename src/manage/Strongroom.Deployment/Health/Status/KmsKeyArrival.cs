@@ -1,0 +1,49 @@
+using Strongroom.Deployment.Clusters;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Health.Status;
+
+/// <summary>
+/// A new HSM gets the KMS's domain keys from another HSM after it has joined. Until then, the loss of the other HSMs destroys all KMS keys. The admission
+/// does not contain the domain keys, because a kept copy of it would outlast their destruction.
+/// </summary>
+public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
+{
+    /// <summary>An HSM has this counter while it lacks the keys.</summary>
+    internal const string Missing = "strongroom_kms_keys_missing";
+
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
+
+    /// <summary>Waits until an HSM that has joined could be the only HSM of its cluster.</summary>
+    /// <exception cref="DeploymentException">The HSM does not serve, or the keys have not arrived.</exception>
+    public async Task WaitAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout) { Liveness = new(time) };
+        for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
+        {
+            var seen = await clusters.DescribeHsmAsync(hsm, cancel);
+            var state = (HsmState)seen.State;
+            var serves = state is HsmState.Active or HsmState.Initialized;
+            if (serves && seen.Counters.All(counter => counter.Name != Missing))
+            {
+                return;
+            }
+
+            if (poll.IsOver || state is HsmState.Failed or HsmState.Unaccepted)
+            {
+                var cause = serves ? "it lacks the KMS's domain keys. It gets them when another HSM serves and the disks have room" : seen.Cause;
+                throw new DeploymentException(
+                    $"{hsm.Hsm} can't replace the other HSMs of {hsm.Cluster} yet: {cause}. Keep the other HSMs until `strongroom doctor` reports nothing about {hsm.Hsm}."
+                );
+            }
+        }
+    }
+
+    /// <summary>Returns the cluster's other HSMs on this machine that report that they lack the keys. It does not wait for busy HSMs.</summary>
+    public async Task<string[]> FindOthersLackingAsync(HsmRecord hsm, CancellationToken cancel) =>
+        [
+            .. (await new StatusReader(layout, time).ReadHsmsAsync(cancel))
+                .Hsms.Where(other => other.Cluster == hsm.Cluster && other.Hsm != hsm.Hsm && other.Counters.ContainsKey(Missing))
+                .Select(other => other.Hsm),
+        ];
+}

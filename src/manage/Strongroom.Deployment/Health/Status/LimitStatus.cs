@@ -1,0 +1,12 @@
+namespace Strongroom.Deployment.Health.Status;
+
+/// <summary>The use of one limit. See <see cref="Metrics.LimitUse"/>.</summary>
+/// <param name="Of">An HSM's id, or "servers".</param>
+public sealed record LimitStatus(string Of, string Name, ulong Used, ulong Max, ulong Evicted, ulong Refused)
+{
+    /// <summary>Returns all limits of this machine.</summary>
+    public static IEnumerable<LimitStatus> All(DeploymentStatus status) =>
+        from part in status.Hsms.Select(hsm => (Name: hsm.Hsm, Limits: Metrics.LimitUse.FindIn(hsm.Counters))).Append(("servers", status.ServerLimits))
+        from limit in part.Limits
+        select new LimitStatus(part.Name, limit.Name, limit.Used, limit.Max, limit.Evicted, limit.Refused);
+}

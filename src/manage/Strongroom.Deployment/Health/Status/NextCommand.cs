@@ -1,0 +1,52 @@
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Store.Anchors;
+
+namespace Strongroom.Deployment.Health.Status;
+
+/// <summary>Finds the command that a user has to run next, so that an HSM can serve.</summary>
+public static class NextCommand
+{
+    /// <returns>The command. Empty if there is none.</returns>
+    public static string For(string directory, HsmStatus hsm) =>
+        hsm.State switch
+        {
+            HsmRunState.Sealed => In(directory, "unseal"),
+            HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "host enroll", "--cluster", hsm.Cluster),
+            HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm add", ["--cluster", hsm.Cluster, .. Ceremony(hsm), "--as", "admin"]),
+            HsmRunState.Blank when new BegunRestore(new Layout(directory), hsm.Cluster).Options is { } options => In(directory, "restore", options),
+            HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. Ceremony(hsm)]),
+            HsmRunState.Uninitialized => In(directory, "cluster csr", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
+            HsmRunState.Initialized => In(directory, "cluster activate", "--cluster", hsm.Cluster),
+            HsmRunState.Unaccepted when FindMember(directory, hsm)?.Unfinished is { } command => In(directory, command),
+            HsmRunState.Down when FindMember(directory, hsm)?.Transfer is { } command => In(directory, command),
+            HsmRunState.Unaccepted when MayHaveNewerCopy(directory, hsm) => In(directory, "status"),
+            HsmRunState.Unaccepted => In(directory, "store accept", "--cluster", hsm.Cluster),
+            HsmRunState.Down when hsm.IsSilent => In(directory, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm),
+            HsmRunState.Down when !hsm.IsSupervised => OwnService.StartCommand(directory),
+            HsmRunState.Down or HsmRunState.Failed => In(directory, "logs", "--hsm", hsm.Hsm),
+            _ => "",
+        };
+
+    /// <summary>Returns the command that seals the key of a recovered HSM to its TPM again.</summary>
+    public static string ToSealAgain(string directory, HsmStatus hsm) =>
+        In(
+            directory,
+            "hsm set-root-of-trust",
+            ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? ["--shares"] : Array.Empty<string>()]
+        );
+
+    // Only the status of all machines shows whether an acceptance would give up keys that still exist.
+    internal static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
+        new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(seen => !seen.IsOwn || FindMember(directory, hsm) is not null);
+
+    private static ManagedMember? FindMember(string directory, HsmStatus hsm) =>
+        MachineList.Find(new Layout(directory)) is { } list && list.Cluster.Cluster == hsm.Cluster ? list.Member : null;
+
+    private static string[] Ceremony(HsmStatus hsm) => hsm.Ceremony is { } roots ? ["--ceremony", roots] : [];
+
+    private static string In(string directory, string command, params IEnumerable<string> options) => OwnCommand.Of(command, ["--dir", directory, .. options]);
+}

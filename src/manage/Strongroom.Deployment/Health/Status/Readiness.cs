@@ -1,0 +1,93 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Processes.Supervision;
+
+namespace Strongroom.Deployment.Health.Status;
+
+/// <summary>Starts a DIR and waits until each HSM reports that it serves, or what it waits for.</summary>
+public sealed class Readiness(Layout layout, TimeProvider? time = null)
+{
+    // An HSM with one million keys is ready within 30 s. A busy machine is given twice that time.
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
+
+    // If an HSM ends this often during the wait, waiting longer does not help. Starts before the wait don't count.
+    private const int HopelessStarts = 3;
+
+    // The servers for other clients need the HSMs, so they begin to serve after the HSMs.
+    private static readonly TimeSpan ServersWithin = TimeSpan.FromSeconds(10);
+
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
+
+    /// <summary>Whether the wait for a single HSM also ends when that HSM keeps failing.</summary>
+    internal bool GivesUp { get; init; }
+
+    public async Task<DeploymentStatus> StartAsync(CancellationToken cancel)
+    {
+        // After an upgrade, the older program's folder will be deleted. So DIR must not point to it again.
+        if (!await new SupervisorControl(layout, _time).IsNewerAsync(cancel))
+        {
+            InstalledPrograms.Link(layout);
+            ShellEnvironment.FollowMove(layout);
+        }
+
+        WriteEnvironment();
+        await new SupervisorControl(layout, _time).StartAsync(cancel);
+        var reader = new StatusReader(layout, _time);
+        var status = await WaitForHsmsAsync(reader, only: null, cancel);
+        new HsmAddresses(layout).Follow(status.Hsms.ToDictionary(hsm => hsm.Hsm, hsm => hsm.Address));
+        using var deadline = new AnswerDeadline(ServersWithin, _time, cancel);
+        for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
+        {
+            status = await reader.AddServersAsync(status, cancel);
+            if (status.ServersServe || !status.IsServing || deadline.IsOver || poll.IsOver)
+            {
+                return await reader.AddEtcdAsync(status, cancel);
+            }
+        }
+    }
+
+    /// <summary>Makes the running supervisor start one HSM, and waits only for that HSM.</summary>
+    internal async Task<HsmStatus> StartOneAsync(string hsm, CancellationToken cancel)
+    {
+        await new SupervisorControl(layout, _time).ReloadAsync(cancel);
+        return (await WaitForHsmsAsync(new StatusReader(layout, _time), hsm, cancel)).Hsms.Single();
+    }
+
+    private async Task<DeploymentStatus> WaitForHsmsAsync(StatusReader reader, string? only, CancellationToken cancel)
+    {
+        var startsBefore = new Dictionary<string, int>();
+        var paused = MachineList.Find(layout) is { Member.Transfer: not null } list ? list.Cluster.Cluster : null;
+        for (var poll = new PollTimer(Within, _time); ; await poll.PauseAsync(cancel))
+        {
+            var status = await reader.ReadHsmsAsync(only, cancel);
+            foreach (var hsm in status.Hsms)
+            {
+                startsBefore.TryAdd(hsm.Hsm, hsm.Starts);
+            }
+
+            if (
+                status.Hsms.All(hsm =>
+                    hsm.State is not (HsmRunState.Down or HsmRunState.Starting)
+                    || hsm.Cluster == paused
+                    || ((only is null || GivesUp) && hsm.Starts - startsBefore[hsm.Hsm] >= HopelessStarts)
+                ) || poll.IsOver
+            )
+            {
+                return status;
+            }
+        }
+    }
+
+    // The HSMs must start even if the endpoint's files can't be read. The status names these files.
+    private void WriteEnvironment()
+    {
+        try
+        {
+            EndpointEnvironment.Write(layout);
+        }
+        catch (Exception broken) when (broken is DeploymentException or IdentityException or IOException or UnauthorizedAccessException) { }
+    }
+}

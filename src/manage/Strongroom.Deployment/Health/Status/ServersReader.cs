@@ -1,0 +1,105 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+
+namespace Strongroom.Deployment.Health.Status;
+
+/// <summary>Reads the state of the endpoint, the KMS and the other servers of this machine.</summary>
+internal sealed class ServersReader(Layout layout)
+{
+    /// <returns>Null if their process does not answer.</returns>
+    public Task<ChildReport[]?> AskAsync(CancellationToken cancel) => SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel);
+
+    /// <param name="status">Must have the supervisor's report.</param>
+    /// <param name="answer">The result of <see cref="AskAsync"/>.</param>
+    public DeploymentStatus Add(DeploymentStatus status, ChildReport[]? answer)
+    {
+        var process = status.Processes?.GetValueOrDefault(ServersProgram.Name);
+        if (process is null)
+        {
+            // A supervisor that reports no process for the servers runs them itself.
+            answer ??= status.Processes?.Values.Where(child => child.Name is ChildReport.EndpointName or ChildReport.KmsName).ToArray();
+        }
+
+        // An empty text means that the process is starting.
+        var withoutReport = status.SupervisorPid == 0 ? "it is not started" : "it has not answered";
+        var trouble = answer is null ? process?.Cause ?? withoutReport : null;
+        var reports = (answer ?? []).ToDictionary(report => report.Name);
+        var (endpoint, kms) = (ReadEndpoint(reports, trouble), ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble));
+        var others = reports
+            .Values.Where(report => report.Name is not (ChildReport.EndpointName or ChildReport.KmsName))
+            .Select(report => new ServerStatus(report.Name, report.State == ChildState.Running, report.Cause) { Code = report.Code });
+
+        // The state of the endpoint and the KMS already shows the cause. Without them, the process is listed itself.
+        var isTold = trouble is null or "" || endpoint is not null || kms is not null || status.SupervisorPid == 0;
+        return status with
+        {
+            Endpoint = endpoint,
+            Kms = kms,
+            Servers = isTold ? [.. others] : [new(ServersProgram.Name, false, trouble!)],
+            AreServersSilent = answer is null,
+            ServersVersion = reports.Values.Select(report => report.SenderVersion ?? InstalledPrograms.UnreportedVersion).FirstOrDefault(),
+            ServerLimits = [.. reports.Values.SelectMany(report => report.Limits ?? [])],
+            Reported = [.. reports.Values.SelectMany(report => report.Findings ?? []).Select(finding => finding.ToFinding())],
+        };
+    }
+
+    // A running server continues with the settings that it has read.
+    private static string? CodeIfRunning(ChildReport? report) => report?.State == ChildState.Running ? FindingKind.KeyFileMissing.Code : null;
+
+    private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)
+    {
+        try
+        {
+            var report = reports.GetValueOrDefault(ChildReport.EndpointName);
+            var files = new EndpointFiles(layout);
+            if (files.Read() is not { } endpoint)
+            {
+                var isLost = new KmsFiles(layout).HasServed && (!files.IsRemoved || MachineList.Find(layout) is not null);
+                return isLost ? new("", "", false, $"{files.RecordFile} is missing. Put back a copy, or run `strongroom endpoint create`") : null;
+            }
+
+            // Until the KMS serves, its own state names the cause.
+            if (endpoint.AwaitsCertificate && reports.GetValueOrDefault(ChildReport.KmsName)?.State == ChildState.Running)
+            {
+                return new EndpointStatus(endpoint.Url, endpoint.Region, false, EndpointStatus.AwaitsCertificate);
+            }
+
+            return new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "");
+        }
+        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return new EndpointStatus("", "", false, broken.Message) { Code = CodeIfRunning(reports.GetValueOrDefault(ChildReport.EndpointName)) };
+        }
+    }
+
+    private KmsStatus? ReadKms(ChildReport? report, string? trouble)
+    {
+        try
+        {
+            var files = new KmsFiles(layout);
+            if (files.HasServed && !File.Exists(files.RecordFile))
+            {
+                return new KmsStatus("", false, $"{files.RecordFile} is missing. Put back a copy, or restore a backup") { Code = CodeIfRunning(report) };
+            }
+
+            return files.Read() is { } kms
+                ? new KmsStatus(
+                    kms.Cluster,
+                    report?.State == ChildState.Running,
+                    report?.Cause ?? (trouble is { Length: > 0 } ? trouble : "it is just starting")
+                )
+                {
+                    Code = report?.Code,
+                    Server = kms.Server,
+                }
+                : null;
+        }
+        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        {
+            return new KmsStatus("", false, broken.Message) { Code = CodeIfRunning(report) };
+        }
+    }
+}

@@ -1,6 +1,0 @@
-namespace Strongroom.Deployment.HostPool;
-
-/// <summary>An HSM on a machine of the pool.</summary>
-/// <param name="Hsm">The HSM's id.</param>
-/// <param name="Cluster">The cluster's id.</param>
-public sealed record PoolHsm(string Hsm, string Cluster, string Host);

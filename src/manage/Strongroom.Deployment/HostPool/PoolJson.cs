@@ -1,8 +1,0 @@
-using System.Text.Json.Serialization;
-
-namespace Strongroom.Deployment.HostPool;
-
-/// <summary>Reads and writes hosts.json.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, UseStringEnumConverter = true)]
-[JsonSerializable(typeof(PoolRecord))]
-internal sealed partial class PoolJson : JsonSerializerContext;

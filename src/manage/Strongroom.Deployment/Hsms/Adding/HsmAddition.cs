@@ -1,0 +1,93 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Hsms.Adding;
+
+/// <summary>Adds an HSM on this machine to an existing cluster.</summary>
+public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
+
+    /// <summary>Creates an HSM, which another HSM on this machine admits.</summary>
+    /// <param name="passphrase">The passphrase of the roots' keys.</param>
+    /// <param name="rootsOptions">The options that name the roots, for the command that continues this one.</param>
+    public async Task AddAsync(
+        string? clusterId,
+        NewHsm wanted,
+        ReadOnlyMemory<byte> passphrase,
+        WireAdminWord[] credentials,
+        string[] rootsOptions,
+        CancellationToken cancel
+    )
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Find(clusterId);
+        if (wanted.RootOfTrust == RootsOfTrust.InFile && clusters.RootOfTrust(cluster) != RootsOfTrust.InFile)
+        {
+            progress.Warning(
+                $"The cluster's other HSMs have the root of trust {clusters.RootOfTrust(cluster)}. The new one has its key in a file beside its data, so anyone who copies that folder has the cluster's keys."
+            );
+        }
+
+        var again = OwnCommand.In(layout, "hsm add", ["--cluster", cluster.Cluster, .. rootsOptions]);
+        try
+        {
+            await _provisioner.AddAsync(cluster, wanted, passphrase, credentials, again, cancel);
+        }
+        catch (HsmRefusedException refusal) when (credentials.Length == 0 && refusal.Rv == Ckr.FunctionRejected)
+        {
+            throw new RefusalException(
+                $"The new HSM waits to be admitted: {refusal.Message}",
+                OwnCommand.In(layout, "hsm add", ["--cluster", cluster.Cluster, "--as", "admin", .. rootsOptions])
+            );
+        }
+    }
+
+    /// <summary>Creates an HSM for a cluster on other machines, and writes its request to join.</summary>
+    /// <param name="root">The root of trust, if the user has chosen one.</param>
+    /// <param name="wanted">Called only if no earlier run has created the HSM.</param>
+    /// <param name="file">The file for the request. Null: it is named after the HSM.</param>
+    public async Task<(HsmRecord Hsm, string File, string Sha256)> EnrollAsync(
+        ClusterId id,
+        string? root,
+        Func<NewHsm> wanted,
+        string? file,
+        CancellationToken cancel,
+        IReadOnlyList<string>? options = null,
+        bool withServers = false
+    )
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        if (withServers && new EndpointFiles(layout).Exist)
+        {
+            throw new RefusalException($"{layout.Root} already has servers.", "Choose an empty --dir, or leave out --with-servers.");
+        }
+
+        var cluster = new ClusterControl(layout).Adopt(id.Value, DeployedCluster.UnknownMode, time);
+
+        // After a restart of the machine, the HSM of an earlier run is down.
+        var begun = cluster.Mode == DeployedCluster.UnknownMode ? Array.Find(new ClusterControl(layout).Hsms(cluster), one => !layout.HasJoined(one.Id)) : null;
+        var hsm = begun ?? await _provisioner.FindUnjoinedAsync(cluster, cancel) ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
+        FipsFiles.Require(layout, hsm, options ?? [], OwnCommand.In(layout, "cluster delete", "--cluster", id.Value));
+        if (root is not null && root != hsm.RootOfTrust)
+        {
+            throw new RefusalException(
+                $"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:",
+                OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
+            );
+        }
+
+        string[] rootOption = root is null ? [] : ["--root-of-trust", root];
+        string[] fileOption = file is null ? [] : ["--out", Path.GetFullPath(file)];
+        string[] serversOption = withServers ? ["--with-servers"] : [];
+        var again = OwnCommand.In(layout, "host enroll", ["--cluster", id.Value, .. rootOption, .. fileOption, .. serversOption]);
+        await _provisioner.StartAsync(hsm, again, cancel, unsealsFromPipe: withServers);
+        file ??= $"{hsm.Hsm}.application";
+        return (hsm, file, await new RemoteJoining(layout, time).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel, withServers));
+    }
+}

@@ -1,0 +1,109 @@
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Setup.Development;
+
+namespace Strongroom.Deployment.Hsms.Adding;
+
+/// <summary>Creates the state directory of a new HSM, with the HSM's own program. The caller must have the deployment's <see cref="ChangeTurn"/>.</summary>
+internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
+{
+    /// <summary>
+    /// Creates an HSM. Only after that does strongroom.json list the HSM, and its cluster if that is new. So a failure or a cancelled passphrase leaves nothing
+    /// behind.
+    /// </summary>
+    public async Task<HsmRecord> RunAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
+    {
+        DevelopmentMode.RequireSame(layout, cluster.Cluster);
+        var (hsm, id) = (wanted.Id ?? HsmId.New(), cluster.Id);
+        var taken = DeploymentFile.Read(layout).Hsms.Select(known => known.Address).ToHashSet();
+        HsmAddress.RequireReachable(cluster, wanted.Address);
+        if (wanted.Address is not null)
+        {
+            HsmAddress.Check(wanted.Address, taken);
+        }
+
+        var address = wanted.Address ?? HsmAddress.Choose(taken);
+        var record = new HsmRecord(
+            hsm.Value,
+            cluster.Cluster,
+            address.ToString(),
+            wanted.RootOfTrust ?? new ClusterControl(layout).RootOfTrust(cluster),
+            wanted.Zone
+        )
+        {
+            Ceremony = wanted.Ceremony == layout.Ceremony ? null : wanted.Ceremony,
+        };
+        if (record.RootOfTrust != RootsOfTrust.InFile)
+        {
+            DevelopmentMode.Refuse(layout);
+        }
+
+        layout.Create();
+        var draft = new HsmDraft(layout, hsm);
+        try
+        {
+            string[] arguments =
+            [
+                "create",
+                "--state",
+                draft.Path,
+                "--hsm",
+                record.Hsm,
+                "--address",
+                record.Address,
+                "--store",
+                wanted.Store ?? new ClusterStore(layout, cluster).Location,
+                "--root-of-trust",
+                record.RootOfTrust,
+                .. wanted.Options,
+                .. DevelopmentMode.IsOf(cluster.Cluster) ? ["--development"] : Array.Empty<string>(),
+                .. wanted.Options.Any(option => option.StartsWith("--fips-", StringComparison.Ordinal)) ? [] : UsualFipsModule(cluster)?.Options ?? [],
+                .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
+                "--zone",
+                record.Zone,
+                // etcd trusts a machine that joins only after admins have approved it.
+                .. cluster is { Mode: DeployedCluster.UnknownMode, Member: null } ? ["--store-exists"]
+                : cluster.Member is { Peers: null } ? ["--store-later"]
+                : Array.Empty<string>(),
+            ];
+            var checksShares = !RootsOfTrust.NeedsPerson(record.RootOfTrust) && wanted.Options.Contains("--share-set");
+            commands.ForgetSecrets();
+            if (await commands.ProvisionAsync(arguments, RootsOfTrust.HasPassphrase(record.RootOfTrust) || checksShares, cancel) != 0)
+            {
+                throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
+            }
+
+            draft.Place();
+            Directory.CreateDirectory(layout.Cluster(id), PrivateFile.OwnerOnlyDirectory);
+            DeploymentFile.Change(layout, deployment =>
+                deployment with
+                {
+                    Clusters = deployment.Clusters.Any(known => known.Cluster == cluster.Cluster) ? deployment.Clusters : [.. deployment.Clusters, cluster],
+                    Hsms = [.. deployment.Hsms, record],
+                }
+            );
+        }
+        catch
+        {
+            draft.Delete();
+            throw;
+        }
+
+        draft.Finish();
+        return record;
+    }
+
+    private FipsFiles? UsualFipsModule(DeployedCluster cluster) =>
+        new ClusterControl(layout).Hsms(cluster).Select(other => FipsFiles.Of(layout, other.Id)).FirstOrDefault(fips => fips is not null)
+        ?? (cluster.Mode == "FIPS" ? FipsFiles.OfMachine(layout) : null);
+
+    // Returns the backup or the other HSM that supplies the details of the root of trust that were not given.
+    private string? Like(DeployedCluster cluster, HsmRecord record, NewHsm wanted) =>
+        record.RootOfTrust is RootsOfTrust.InFile or RootsOfTrust.Passphrase
+            ? null
+            : wanted.Like
+                ?? new ClusterControl(layout)
+                    .Hsms(cluster)
+                    .OrderByDescending(other => other.RootOfTrust == record.RootOfTrust)
+                    .Select(other => layout.Hsm(other.Id))
+                    .FirstOrDefault(other => RootsOfTrust.SetOf(other) is not null);
+}

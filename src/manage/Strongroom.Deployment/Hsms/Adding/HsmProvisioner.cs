@@ -1,0 +1,189 @@
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms.Removing;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Hsms.Adding;
+
+/// <summary>
+/// Creates, starts and certifies HSMs, and joins them to their cluster. Each step can be repeated after an interruption. The caller must have the deployment's
+/// turn (<see cref="HsmChanges"/>).
+/// </summary>
+/// <remarks>
+/// <c>again</c> is the command with which a person continues if the HSM stays sealed. <c>passphrase</c> opens the keys of the roots in the folder
+/// <c>ceremony</c>, and is empty if they are not encrypted.
+/// </remarks>
+public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly ClusterControl _clusters = new(layout);
+
+    /// <summary>Whether the supervisor runs the caller. Such a caller must not start a supervisor, and other HSMs that don't start must not delay it.</summary>
+    public bool IsInServer { get; init; }
+
+    /// <summary>Creates an HSM without starting it.</summary>
+    public Task<HsmRecord> CreateAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel) =>
+        new HsmCreation(layout, commands).RunAsync(cluster, wanted, cancel);
+
+    public async Task<HsmRecord> FindOrCreateFirstAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel) =>
+        _clusters.Hsms(cluster) is [var first, ..] ? FipsFiles.Require(layout, first, wanted.Options) : await CreateAsync(cluster, wanted, cancel);
+
+    /// <summary>Returns an HSM that was created for the cluster but has not joined it. Returns null if there is none.</summary>
+    public async Task<HsmRecord?> FindUnjoinedAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var status = await new StatusReader(layout, time).ReadAsync(cancel);
+        var blank = status
+            .Hsms.Where(hsm => hsm.State == HsmRunState.Blank || (hsm.State == HsmRunState.Sealed && !layout.HasJoined(hsm.Id)))
+            .Select(hsm => hsm.Hsm)
+            .ToHashSet();
+        return _clusters.Hsms(cluster).FirstOrDefault(hsm => blank.Contains(hsm.Hsm));
+    }
+
+    /// <summary>Starts the HSM, and unseals it if its passphrase or shares are available.</summary>
+    /// <exception cref="RefusalException">The HSM does not run, or is still sealed.</exception>
+    /// <param name="unsealsFromPipe">Released scripts for <c>cluster create</c> and <c>host enroll</c> rely on an HSM that stays sealed.</param>
+    public async Task<HsmRunState> StartAsync(HsmRecord hsm, string again, CancellationToken cancel, bool unsealsFromPipe = false)
+    {
+        try
+        {
+            return await StartAndKeepSecretsAsync(hsm, again, unsealsFromPipe, cancel);
+        }
+        finally
+        {
+            commands.ForgetSecrets();
+        }
+    }
+
+    /// <summary>Like <see cref="StartAsync"/>, but a restore can then use the secrets from the pipe.</summary>
+    internal async Task<HsmRunState> StartAndKeepSecretsAsync(HsmRecord hsm, string again, bool unsealsFromPipe, CancellationToken cancel)
+    {
+        var state = RequireRunning(await StartProcessAsync(hsm, cancel));
+        var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
+
+        if (state == HsmRunState.Sealed && (commands.Source is SecretSource.Terminal or SecretSource.File || unsealsFromPipe))
+        {
+            if (commands.Source == SecretSource.Terminal)
+            {
+                progress.Note($"{hsm.Hsm} runs. After every start it waits for its {secret}, also now:");
+            }
+
+            var isAccepted = await commands.ProvisionAsync(["unseal", "--state", layout.Hsm(hsm.Id)], takesPassphrase: true, cancel) == 0;
+            state = isAccepted ? RequireRunning(await StartProcessAsync(hsm, cancel)) : state;
+        }
+
+        return state == HsmRunState.Sealed
+            ? throw new RefusalException(
+                $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its {secret}. Next:",
+                $"{OwnCommand.In(layout, "unseal")}\n{again}"
+            )
+            : state;
+    }
+
+    /// <summary>Certifies the hardware identity of a running HSM, unless it is already certified.</summary>
+    public Task CertifyAsync(HsmRecord hsm, string ceremony, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
+        HsmCertification.RunAsync(_clusters.ControlSocket(hsm), new CeremonyRoots(ceremony), passphrase, time, cancel);
+
+    /// <summary>Returns the first HSM of a new cluster when that HSM is running, blank and certified.</summary>
+    public async Task<HsmRecord> PrepareFirstAsync(
+        DeployedCluster cluster,
+        NewHsm wanted,
+        ReadOnlyMemory<byte> passphrase,
+        string again,
+        CancellationToken cancel
+    )
+    {
+        var hsm = await FindOrCreateFirstAsync(cluster, wanted, cancel);
+        if (await StartAsync(hsm, again, cancel) != HsmRunState.Blank)
+        {
+            throw new RefusalException(
+                $"{cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
+                $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", "--cluster", cluster.Cluster)}"
+            );
+        }
+
+        await CertifyAsync(hsm, wanted.Ceremony, passphrase, cancel);
+        return hsm;
+    }
+
+    /// <summary>Creates an UNINITIALIZED cluster with one HSM. Clears <paramref name="passphrase"/> when the HSM is certified.</summary>
+    public async Task<CreatedCluster> CreateClusterAsync(DeployedCluster cluster, NewHsm wanted, byte[] passphrase, string again, CancellationToken cancel)
+    {
+        await PrepareFirstAsync(cluster, wanted, passphrase, again, cancel);
+        CryptographicOperations.ZeroMemory(passphrase);
+        try
+        {
+            return await _clusters.CreateClusterAsync(cluster, cancel);
+        }
+        catch (HsmRefusedException refused)
+        {
+            throw new RefusalException($"The HSM was created, but not {cluster.Cluster}: {refused.Message}", again);
+        }
+    }
+
+    /// <summary>Adds an HSM to an active cluster. If an interrupted run has already created one, this continues with that HSM.</summary>
+    /// <param name="credentials">The admins who approve this. Empty if the cluster's setting auto-join is on.</param>
+    public async Task AddAsync(
+        DeployedCluster cluster,
+        NewHsm wanted,
+        ReadOnlyMemory<byte> passphrase,
+        WireAdminWord[] credentials,
+        string again,
+        CancellationToken cancel
+    )
+    {
+        var hsm = await FindUnjoinedAsync(cluster, cancel) is { } begun
+            ? FipsFiles.Require(layout, begun, wanted.Options)
+            : await CreateAsync(cluster, wanted, cancel);
+        await StartAsync(hsm, again, cancel, unsealsFromPipe: true);
+        await JoinAsync(cluster, hsm, wanted.Ceremony, passphrase, credentials, cancel);
+    }
+
+    /// <summary>Certifies a running, blank HSM and joins it to its cluster.</summary>
+    public Task JoinAsync(
+        DeployedCluster cluster,
+        HsmRecord hsm,
+        string ceremony,
+        ReadOnlyMemory<byte> passphrase,
+        WireAdminWord[] credentials,
+        CancellationToken cancel
+    ) =>
+        progress.StepAsync(
+            time,
+            $"{hsm.Hsm} joins {cluster.Cluster}",
+            async () =>
+            {
+                await CertifyAsync(hsm, ceremony, passphrase, cancel);
+                await new HsmMembership(layout, time).JoinAsync(cluster, hsm, ceremony, credentials, cancel);
+                return hsm;
+            },
+            joined => $"{joined.Hsm} has joined {cluster.Cluster}; it runs on {joined.Address} in zone {joined.Zone}"
+        );
+
+    /// <summary>Starts the HSM's process, and waits until it answers or keeps failing.</summary>
+    internal async Task<HsmStatus> StartProcessAsync(HsmRecord hsm, CancellationToken cancel) =>
+        IsInServer
+            ? await new Readiness(layout, time).StartOneAsync(hsm.Hsm, cancel)
+            : (await new Readiness(layout, time).StartAsync(cancel)).Hsms.Single(known => known.Hsm == hsm.Hsm);
+
+    // The API's callers see a server's message, so it must not name this machine's processes and sockets.
+    private HsmRunState RequireRunning(HsmStatus hsm) =>
+        hsm.State switch
+        {
+            HsmRunState.Down when IsInServer => throw new DeploymentException($"{hsm.Hsm} does not start: The HSM does not answer."),
+            HsmRunState.Failed or HsmRunState.Starting or HsmRunState.Sealed when IsInServer => throw new DeploymentException(
+                $"{hsm.Hsm} does not start: {hsm.Cause}"
+            ),
+            HsmRunState.Down or HsmRunState.Failed => throw new RefusalException(
+                $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}",
+                NextCommand.For(layout.Root, hsm)
+            ),
+            HsmRunState.Sealed when RootsOfTrust.IsExternal(hsm.RootOfTrust) => throw new RefusalException(
+                $"{hsm.Hsm} is sealed: {hsm.Cause}",
+                "Remove the cause, and repeat the command."
+            ),
+            _ => hsm.State,
+        };
+}

@@ -1,0 +1,91 @@
+using System.Diagnostics;
+
+namespace Strongroom.Deployment.Hsms.Pool;
+
+/// <summary>Another machine with its own deployment. It can have one HSM of each cluster.</summary>
+/// <param name="Address">The address at which applications reach the HSM.</param>
+/// <param name="Reach">The command that runs a shell command on that machine, for example ssh, strongroom@10.0.0.12.</param>
+/// <param name="Directory">DIR of the deployment on that machine.</param>
+/// <param name="EtcdCa">A file on that machine: the CA of etcd's members.</param>
+/// <param name="EtcdCertificate">A file on that machine: its client certificate for etcd.</param>
+/// <param name="EtcdKey">A file on that machine: the certificate's key.</param>
+public sealed record PoolHost(string Address, string Zone, string[] Reach, string Directory, string EtcdCa, string EtcdCertificate, string EtcdKey)
+{
+    private static readonly TimeSpan Within = TimeSpan.FromMinutes(2);
+
+    /// <summary>Whether all values are equal. The operator == can't be used, because it does not compare the content of <c>Reach</c>.</summary>
+    public bool IsSame(PoolHost other) => other is not null && Reach.SequenceEqual(other.Reach) && this == other with { Reach = Reach };
+
+    /// <summary>Runs a shell command on the machine.</summary>
+    /// <param name="line">The command. Its standard output is returned. Messages must go to standard error.</param>
+    /// <param name="input">The text for its standard input.</param>
+    /// <exception cref="DeploymentException">The command failed, or the machine can't be reached.</exception>
+    public async Task<string> RunAsync(string line, string input, CancellationToken cancel)
+    {
+        var start = new ProcessStartInfo(Reach[0], [.. BatchMode(), .. Reach[1..], line])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(Within);
+        Process process;
+        try
+        {
+            process = Process.Start(start)!;
+        }
+        catch (System.ComponentModel.Win32Exception missing)
+        {
+            throw new DeploymentException($"{Address} can't be reached: {Reach[0]}: {missing.Message}", inner: missing);
+        }
+
+        using (process)
+        {
+            try
+            {
+                var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
+                var errors = process.StandardError.ReadToEndAsync(deadline.Token);
+                await SendAsync(process, input, deadline.Token);
+                await process.WaitForExitAsync(deadline.Token);
+                if (process.ExitCode == 0)
+                {
+                    return await output;
+                }
+
+                var errorText = (await errors).Trim();
+                var cause = errorText.Length > 0 ? errorText : $"{Reach[0]} failed with exit code {process.ExitCode} and said nothing.";
+                throw new DeploymentException($"{Address}: {cause}");
+            }
+            catch (IOException closed)
+            {
+                throw new DeploymentException($"{Address} can't be reached: {closed.Message}", inner: closed);
+            }
+            catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+            {
+                process.Kill(entireProcessTree: true);
+                throw new DeploymentException($"{Address} did not finish within {Within.TotalMinutes:0} minutes.");
+            }
+        }
+    }
+
+    private static async Task SendAsync(Process process, string input, CancellationToken cancel)
+    {
+        try
+        {
+            await process.StandardInput.WriteAsync(input.AsMemory(), cancel);
+            process.StandardInput.Close();
+        }
+        catch (IOException)
+        {
+            // The program has ended before it read its input. Its exit code and message say why.
+        }
+    }
+
+    // Without this option, ssh asks at the terminal for a password or about an unknown host key. That would work for `hsm host add`, but the
+    // server that uses the machine later has no terminal.
+    private string[] BatchMode() =>
+        Path.GetFileName(Reach[0]) == "ssh" && !Reach.Any(word => word.Contains("BatchMode", StringComparison.OrdinalIgnoreCase))
+            ? ["-o", "BatchMode=yes"]
+            : [];
+}

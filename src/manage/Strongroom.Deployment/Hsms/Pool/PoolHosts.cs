@@ -1,0 +1,186 @@
+using System.Text.Json;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms.Adding;
+
+namespace Strongroom.Deployment.Hsms.Pool;
+
+/// <summary>
+/// Creates and deletes HSMs on other machines, with the same commands that a person would type there. The clusters of these HSMs have their records in etcd.
+/// hosts.json lists the unfinished steps, so that an interrupted step is repeated.
+/// </summary>
+public sealed class PoolHosts(Layout layout, TimeProvider time)
+{
+    private string RecordFile => Path.Combine(layout.Root, "hosts.json");
+
+    /// <exception cref="DeploymentException">hosts.json can't be read.</exception>
+    public PoolRecord Read()
+    {
+        try
+        {
+            return !File.Exists(RecordFile)
+                ? PoolRecord.Empty
+                : SavedJson.Read(RecordFile, PoolJson.Default.PoolRecord) switch
+                {
+                    { Format: PoolRecord.CurrentFormat, Hosts: not null, Hsms: not null } record => record,
+                    { Format: > PoolRecord.CurrentFormat } record => throw new DeploymentException(
+                        $"{RecordFile} has format {record.Format}; this version knows {PoolRecord.CurrentFormat}.",
+                        Problem.NewerFormat
+                    ),
+                    _ => throw new DeploymentException($"{RecordFile} is incomplete."),
+                };
+        }
+        catch (JsonException error)
+        {
+            throw new DeploymentException($"{RecordFile} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    /// <summary>Adds a machine, or changes the machine with the same address. The machine must answer first.</summary>
+    public async Task AddAsync(PoolHost host, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(host);
+        RequireUnattended(host);
+        await host.RunAsync("strongroom --version", "", cancel);
+        Change(record => record with { Hosts = [.. record.Hosts.Where(known => known.Address != host.Address), host] });
+    }
+
+    /// <summary>Removes a machine.</summary>
+    /// <exception cref="DeploymentException">The machine is not in the pool, or has HSMs.</exception>
+    public void Remove(string address) =>
+        Change(record =>
+            record.Hsms.FirstOrDefault(hsm => hsm.Host == address) is { } used
+                ? throw new DeploymentException($"{address} has {used.Hsm} of {used.Cluster}: delete that HSM first.")
+            : record.Hosts.All(host => host.Address != address) ? throw new DeploymentException($"There is no machine {address} in the pool.")
+            : record with { Hosts = [.. record.Hosts.Where(host => host.Address != address)] }
+        );
+
+    /// <summary>The machine that has an HSM or will get it. Null if this is the local machine.</summary>
+    /// <param name="hsm">The HSM's id.</param>
+    public PoolHost? Choose(string hsm, string cluster, string zone)
+    {
+        var record = Read();
+        return HostOf(hsm)
+            ?? record.Hosts.FirstOrDefault(host => host.Zone == zone && record.Hsms.All(made => made.Host != host.Address || made.Cluster != cluster));
+    }
+
+    /// <summary>The machine that has an HSM. Null if this is the local machine.</summary>
+    public PoolHost? HostOf(string hsm) =>
+        Read() is var record && record.Hsms.FirstOrDefault(made => made.Hsm == hsm) is { } found
+            ? record.Hosts.First(host => host.Address == found.Host)
+            : null;
+
+    /// <summary>
+    /// Creates an HSM on the machine and joins it to the cluster. This works without an admin's approval, so the setting auto-join must be on.
+    /// </summary>
+    public async Task JoinAsync(
+        PoolHost host,
+        DeployedCluster cluster,
+        string hsm,
+        IReadOnlyList<string> etcdMembers,
+        string ceremony,
+        CancellationToken cancel
+    )
+    {
+        Change(record =>
+            record.Hsms.Any(made => made.Hsm == hsm) ? record : record with { Hsms = [.. record.Hsms, new PoolHsm(hsm, cluster.Cluster, host.Address)] }
+        );
+        string[] enroll =
+        [
+            "strongroom",
+            "host",
+            "enroll",
+            "--dir",
+            host.Directory,
+            "--cluster",
+            cluster.Cluster,
+            "--hsm",
+            hsm,
+            "--zone",
+            host.Zone,
+            "--address",
+            host.Address,
+            "--etcd-endpoints",
+            string.Join(',', etcdMembers),
+            "--etcd-ca",
+            host.EtcdCa,
+            "--etcd-cert",
+            host.EtcdCertificate,
+            "--etcd-key",
+            host.EtcdKey,
+            .. new ClusterControl(layout).Hsms(cluster).Any(own => FipsFiles.Of(layout, own.Id) is not null) ? ["--machine-fips-module"] : (string[])[],
+        ];
+        var application = await host.RunAsync(
+            $"f=$(mktemp -d) && {Line(enroll)} --out \"$f/application\" >&2 && cat \"$f/application\"; s=$?; rm -rf \"$f\"; exit $s",
+            "",
+            cancel
+        );
+        var folder = Directory.CreateTempSubdirectory("sr-pool-").FullName;
+        try
+        {
+            var (sent, admission) = (Path.Combine(folder, "application"), Path.Combine(folder, "admission"));
+            var joining = new RemoteJoining(layout, time);
+            await joining.AdmitAsync(RemoteJoining.Read(sent, SentFile.Keep(sent, application)), ceremony, default, [], admission, cancel);
+            var text = await File.ReadAllTextAsync(admission, cancel);
+            await host.RunAsync(
+                $"f=$(mktemp) && cat >\"$f\" && {Line("strongroom", "host", "join", "--dir", host.Directory, "--admission")} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
+                text,
+                cancel
+            );
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    /// <summary>Makes an HSM destroy its keys.</summary>
+    /// <returns>The HSM's receipt.</returns>
+    public static async Task<ReadOnlyMemory<byte>> EraseAsync(PoolHost host, string hsm, CancellationToken cancel) =>
+        Convert.FromBase64String(
+            await host.RunAsync(
+                $"f=$(mktemp -d) && {Line("strongroom", "host", "leave", "--dir", host.Directory, "--hsm", hsm)} --out \"$f/receipt\" >&2 && base64 -w 0 \"$f/receipt\"; s=$?; rm -rf \"$f\"; exit $s",
+                "",
+                cancel
+            )
+        );
+
+    /// <summary>Deletes the remaining files of an HSM that is no longer in the cluster.</summary>
+    public async Task DeleteAsync(PoolHost host, string cluster, string hsm, CancellationToken cancel)
+    {
+        await host.RunAsync(
+            $"if grep -qs {Line(hsm)} {Line(host.Directory + "/strongroom.json")}; then {Line("strongroom", "cluster", "delete", "--dir", host.Directory, "--cluster", cluster, "--yes")} >&2; fi",
+            "",
+            cancel
+        );
+        Change(record => record with { Hsms = [.. record.Hsms.Where(made => made.Hsm != hsm)] });
+    }
+
+    /// <summary>Clusters in etcd whose HSMs wait for a passphrase. The API can't type a passphrase, so it creates no HSMs for these clusters.</summary>
+    public DeployedCluster[] Attended => [.. InEtcd.Where(IsAttended)];
+
+    private IEnumerable<DeployedCluster> InEtcd => DeploymentFile.Read(layout).Clusters.Where(cluster => new ClusterStore(layout, cluster).IsEtcd);
+
+    private bool IsAttended(DeployedCluster cluster) => new ClusterControl(layout).RootOfTrust(cluster) != HsmStatus.KeyInFile;
+
+    private void RequireUnattended(PoolHost host)
+    {
+        if (Attended is [var cluster, ..] && InEtcd.All(IsAttended))
+        {
+            throw new DeploymentException(
+                $"The HSMs of {cluster.Cluster} wait for a passphrase after every start, which the CloudHSM API can't type on {host.Address}.",
+                Problem.PassphraseNeeded,
+                $"host enroll --cluster {cluster.Cluster} --zone {host.Zone} --address {host.Address} --root-of-trust passphrase"
+            );
+        }
+    }
+
+    private void Change(Func<PoolRecord, PoolRecord> change)
+    {
+        layout.Create();
+        using var alone = FileLock.Take(RecordFile + ".lock");
+        var changed = change(Read());
+        PrivateFile.Write(RecordFile, JsonSerializer.Serialize(changed, PoolJson.Default.PoolRecord) + "\n");
+    }
+
+    private static string Line(params string[] words) => string.Join(' ', words.Select(ShellWord.Quote));
+}

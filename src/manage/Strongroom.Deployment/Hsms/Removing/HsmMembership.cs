@@ -1,0 +1,200 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Hsms.Removing;
+
+/// <summary>Joins HSMs of DIR to an existing cluster, and removes them from it. Each step can be repeated after an interruption.</summary>
+public sealed class HsmMembership(Layout layout, TimeProvider time)
+{
+    private readonly ClusterControl _clusters = new(layout);
+
+    /// <summary>Has a member admit a running, certified HSM. Returns when the new HSM serves and has all keys.</summary>
+    /// <param name="cluster">An initialized cluster.</param>
+    /// <param name="ceremony">The folder of the roots that certified both HSMs.</param>
+    /// <param name="credentials">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
+    public async Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, WireAdminWord[] credentials, CancellationToken cancel)
+    {
+        var member = await _clusters.ServingHsmAsync(cluster, except: hsm.Hsm, cancel);
+        await using var joining = new ControlClient(_clusters.ControlSocket(hsm));
+        await using var admitting = new ControlClient(_clusters.ControlSocket(member));
+        InheritedSettings.Of(layout, cluster, except: hsm.Hsm).GiveTo(layout, hsm.Id);
+        var application = await joining.RequestMembershipAsync(cluster.Cluster, cancel);
+        var roots = new CeremonyRoots(ceremony);
+        var admission = await admitting.AdmitHsmAsync(
+            application,
+            roots.Certificate(RootKind.Owner),
+            roots.Certificate(RootKind.Manufacturer),
+            credentials,
+            cancel
+        );
+        await joining.JoinAsync(admission, cancel);
+        ClientFiles.FollowHsms(layout, cluster);
+        await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
+    }
+
+    /// <summary>
+    /// Removes an HSM from its cluster. First, another member releases it, which requires the admins' approval. Then the HSM destroys its keys, the other HSMs
+    /// delete it from the cluster and begin a new epoch, and its directory is deleted. The HSMs refuse this if no other HSM would have the keys.
+    /// </summary>
+    /// <param name="credentials">The admins' approvals. None is needed if the setting auto-join is on.</param>
+    /// <exception cref="HsmRefusedException">An HSM refused. The HSM was not removed.</exception>
+    public async Task<Removal> RemoveAsync(DeployedCluster cluster, HsmRecord hsm, WireAdminWord[] credentials, CancellationToken cancel)
+    {
+        if (_clusters.Hsms(cluster).All(known => known.Hsm == hsm.Hsm))
+        {
+            throw new DeploymentException($"{hsm.Hsm} is the only HSM that {cluster.Cluster} has on this machine.", Problem.LastHsm, cluster.Cluster);
+        }
+
+        await using var remaining = await RemainingAsync(cluster, hsm.Hsm, cancel);
+        if (!await ReleaseAsync(remaining, cluster, hsm.Hsm, credentials, cancel))
+        {
+            await ForgetAsync(cluster, hsm.Hsm, cancel);
+            return Removal.NeverJoined;
+        }
+
+        new RootKeyCopies(layout).KeepUsed([hsm]);
+        var receipt = await EraseAsync(hsm, cancel);
+        await remaining.WithdrawHsmAsync(hsm.Hsm, receipt, credentials, cancel);
+        await ForgetAsync(cluster, hsm.Hsm, cancel);
+        return receipt is null ? Removal.Lost : Removal.Erased;
+    }
+
+    /// <summary>Removes an HSM on another machine from the cluster.</summary>
+    /// <param name="hsm">The HSM's id.</param>
+    /// <param name="erase">Makes the HSM destroy its keys, as <see cref="LeaveAsync"/> does on that machine, and returns its receipt. If null, nobody can prove
+    /// that the keys are destroyed.</param>
+    /// <param name="credentials">The admins' approvals.</param>
+    public async Task RemoveRemoteAsync(
+        DeployedCluster cluster,
+        string hsm,
+        Func<Task<ReadOnlyMemory<byte>>>? erase,
+        WireAdminWord[] credentials,
+        CancellationToken cancel
+    )
+    {
+        await using var remaining = await RemainingAsync(cluster, hsm, cancel);
+        // If the HSM was on this machine and its removal was interrupted, its folder is still here.
+        var isLeftHere = Directory.Exists(layout.Hsm(HsmId.Parse(hsm)));
+        if (await ReleaseAsync(remaining, cluster, hsm, credentials, cancel))
+        {
+            await remaining.WithdrawHsmAsync(hsm, erase is null ? (ReadOnlyMemory<byte>?)null : await erase(), credentials, cancel);
+        }
+        else if (!isLeftHere)
+        {
+            throw new DeploymentException($"{cluster.Cluster} has no HSM {hsm}.");
+        }
+
+        if (isLeftHere)
+        {
+            await ForgetAsync(cluster, hsm, cancel);
+        }
+    }
+
+    /// <summary>On the machine of an HSM that must leave the cluster: makes the HSM destroy its keys.</summary>
+    /// <returns>The receipt for the other HSMs.</returns>
+    /// <exception cref="DeploymentException">The HSM does not answer, or can't use its keys.</exception>
+    /// <exception cref="HsmRefusedException">The HSM stays in the cluster, for example because no other HSM would have the cluster's keys.</exception>
+    public async Task<ReadOnlyMemory<byte>> LeaveAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(hsm);
+        return await EraseAsync(hsm, cancel) ?? throw new DeploymentException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
+    }
+
+    /// <summary>Stops an HSM that is not a member of the cluster, and deletes its directory. Its audit log is kept.</summary>
+    public async Task ForgetAsync(DeployedCluster cluster, string hsm, CancellationToken cancel)
+    {
+        DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(known => known.Hsm != hsm)] });
+        await new SupervisorControl(layout, time).DropAsync([hsm], cancel);
+        if (Directory.Exists(layout.Hsm(HsmId.Parse(hsm))))
+        {
+            KeptAuditLogs.Keep(layout, HsmId.Parse(hsm));
+            await RootsOfTrust.DestroyAsync(layout.Hsm(HsmId.Parse(hsm)), cancel);
+            Directory.Delete(layout.Hsm(HsmId.Parse(hsm)), recursive: true);
+            Files.DiskSync.Directory(layout.Hsms);
+        }
+
+        ClientFiles.FollowHsms(layout, cluster);
+    }
+
+    /// <summary>The file in which an HSM stores the proof that it has destroyed its keys.</summary>
+    internal static string ReceiptOf(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "erased.receipt");
+
+    // Connects to a member that stays in the cluster.
+    private async Task<ControlClient> RemainingAsync(DeployedCluster cluster, string leaving, CancellationToken cancel)
+    {
+        var member = await _clusters.ServingHsmAsync(cluster, except: leaving, cancel);
+        var state = (HsmState)(await _clusters.DescribeHsmAsync(member, cancel)).State;
+        return state is HsmState.Active or HsmState.Initialized
+            ? new ControlClient(_clusters.ControlSocket(member))
+            : throw new DeploymentException(
+                $"{leaving} was not removed, because no other HSM of {cluster.Cluster} serves on this machine now: {member.Hsm} is {state.ToString().ToLowerInvariant()}.",
+                Problem.NoOtherHsmServes,
+                cluster.Cluster
+            );
+    }
+
+    // Returns whether the cluster knows the HSM. It may not know an HSM whose creation was interrupted.
+    private async Task<bool> ReleaseAsync(ControlClient remaining, DeployedCluster cluster, string hsm, WireAdminWord[] credentials, CancellationToken cancel)
+    {
+        try
+        {
+            await remaining.ReleaseHsmAsync(hsm, credentials, cancel);
+            return true;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ArgumentsBad)
+        {
+            // The return value can also have other causes. An HSM that the cluster does not know is deleted, so ask the cluster for its members first.
+            await using var client = await _clusters.ConnectAsync(cluster, cancel);
+            var members = (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
+            if (members.Any(member => member.Hsm == hsm))
+            {
+                throw;
+            }
+
+            return false;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            throw new DeploymentException(
+                $"{hsm} was not removed: the cluster's other HSMs run an older version, which can't make sure that one of them keeps the keys. Restart them first with `strongroom hsm restart`.",
+                inner: refusal
+            );
+        }
+    }
+
+    // The HSM stores its receipt in its directory, because it can't sign another one. Returns null if the HSM can't prove anything, because it does not run or
+    // can't open its keys.
+    private async Task<ReadOnlyMemory<byte>?> EraseAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        var kept = ReceiptOf(layout, hsm);
+        try
+        {
+            await using var leaving = new ControlClient(_clusters.ControlSocket(hsm));
+            if (
+                !File.Exists(kept)
+                && (HsmState)(await new HsmLiveness(time).AskAsync(leaving.DescribeAsync, cancel)).State is HsmState.Active or HsmState.Initialized
+            )
+            {
+                var receipt = await leaving.EraseAsync(hsm.Hsm, cancel);
+                if (!File.Exists(kept))
+                {
+                    await File.WriteAllBytesAsync(kept, receipt.ToArray(), cancel); // HSMs of earlier releases don't store it
+                }
+            }
+        }
+        catch (HsmUnreachableException)
+        {
+            // Even so, the HSM may have destroyed its keys and stored the receipt.
+        }
+
+        // Without the cast, null would become an empty receipt.
+        return File.Exists(kept) ? await File.ReadAllBytesAsync(kept, cancel) : (ReadOnlyMemory<byte>?)null;
+    }
+}

@@ -1,0 +1,89 @@
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Hsms.Removing;
+
+/// <summary>Removes an HSM on any machine from its cluster, and reports whether its keys are destroyed.</summary>
+public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private const string NotErased = "so it may still have the old keys. Logins go on, but programs that connect again must log in again";
+
+    /// <param name="receiptFile">For an HSM on another machine: its proof that it has destroyed its keys.</param>
+    /// <param name="credentials">The admins who approve this, at least one.</param>
+    public async Task RunAsync(string? clusterId, string id, string? receiptFile, WireAdminWord[] credentials, CancellationToken cancel)
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Find(clusterId);
+        var epoch = await EpochAsync(cluster, cancel);
+        if (clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id) is not { } hsm)
+        {
+            await RemoveRemoteAsync(cluster, id, receiptFile, epoch, credentials, cancel);
+            return;
+        }
+
+        var removal = await new HsmMembership(layout, time).RemoveAsync(cluster, hsm, credentials, cancel);
+        progress.Done(
+            removal switch
+            {
+                Removal.Erased => $"{id} has destroyed its keys and is removed",
+                Removal.NeverJoined => $"{id} had not joined {cluster.Cluster} yet, and is deleted",
+                _ => $"{id} is removed; it did not serve, {NotErased}",
+            }
+        );
+        if (removal != Removal.NeverJoined)
+        {
+            await ReportEpochAsync(cluster, epoch, cancel);
+            progress.Line($"The audit logs of removed HSMs are in {Path.GetDirectoryName(layout.LostAudit(HsmId.Parse(id)))}.");
+        }
+    }
+
+    private async Task RemoveRemoteAsync(
+        DeployedCluster cluster,
+        string id,
+        string? receiptFile,
+        ulong epoch,
+        WireAdminWord[] credentials,
+        CancellationToken cancel
+    )
+    {
+        var receipt = receiptFile is null ? null : await File.ReadAllBytesAsync(receiptFile, cancel);
+        var wasMember = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(hsm => hsm.Hsm == id);
+        await new HsmMembership(layout, time).RemoveRemoteAsync(
+            cluster,
+            id,
+            receipt is null ? null : () => Task.FromResult<ReadOnlyMemory<byte>>(receipt),
+            credentials,
+            cancel
+        );
+        if (!wasMember)
+        {
+            progress.Done($"{id} was removed from {cluster.Cluster} before");
+            return;
+        }
+
+        progress.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
+        await ReportEpochAsync(cluster, epoch, cancel);
+        progress.Line(
+            "On the HSM's machine, run `strongroom cluster delete` to delete its files. If that machine has other HSMs of the cluster, run `strongroom hsm remove` there instead. The removed HSM's audit log stays on that machine."
+        );
+        await LeftKmsServers.ReportAsync(layout, cluster, id, credentials[0], progress, cancel);
+    }
+
+    private async Task ReportEpochAsync(DeployedCluster cluster, ulong before, CancellationToken cancel) =>
+        progress.Line(
+            await EpochAsync(cluster, cancel) is var epoch && epoch > before
+                ? $"The cluster has begun epoch {epoch} with a new cluster key."
+                : "This run has begun no new epoch. Either an interrupted run has done so, or the other HSMs run an older version: docs/operate/upgrading.md"
+        );
+
+    private async Task<ulong> EpochAsync(DeployedCluster cluster, CancellationToken cancel) =>
+        (await new StatusReader(layout, time).ReadHsmsAsync(cancel))
+            .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
+            .Select(hsm => hsm.Epoch)
+            .DefaultIfEmpty()
+            .Max();
+}

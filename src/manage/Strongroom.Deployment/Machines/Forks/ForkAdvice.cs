@@ -1,0 +1,144 @@
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Machines.Forks;
+
+/// <summary>Names a fork and the way out that loses least. It only combines the given facts. A line that begins with "NAME$" is a command for that machine.</summary>
+/// <param name="machines">Empty unless Strongroom runs a member of etcd on each machine.</param>
+/// <param name="repository">Null if the deployment has none.</param>
+internal sealed class ForkAdvice(string directory, string cluster, ForkFacts facts, MachineStatus[] machines, string? repository)
+{
+    private const string Page = "docs/operate/old-disks.md";
+
+    /// <returns>Null if there is no fork, or if the state of an HSM says all that is known.</returns>
+    public ForkStatus? Find()
+    {
+        if (Array.Find(machines, machine => machine.IsAccepting) is { } deciding)
+        {
+            return Status(
+                $"admins have accepted the store of {cluster} on {deciding.Name}, but the command has not finished",
+                $"Unseal {deciding.Name} if it is sealed, and repeat the command with --as for each admin:",
+                On(deciding.Name, "store accept")
+            );
+        }
+
+        var holder = machines
+            .Where(machine => machine.Fork is { HasHistory: not false })
+            .MaxBy(machine => machine.Fork is { HasHistory: null, HasFailed: false } ? ulong.MaxValue : machine.Fork!.Commits);
+        if (holder is not null)
+        {
+            return ForHolder(holder.Name, holder.Fork!);
+        }
+
+        if (facts.Missing is [] || (machines is [] && facts.OfKms is [] && facts.OfHsms.All(seen => seen.IsOwn)))
+        {
+            return null;
+        }
+
+        var witness = facts.Missing.FirstOrDefault(seen => !seen.IsOwn && !seen.IsOfBackup)?.Witness;
+        var text = $"the store of {cluster} is forked: it lacks commits that {witness ?? facts.Backup ?? "this machine"} knows";
+        string[] unasked =
+        [
+            .. machines.Where(machine => machine.Fork is null && machine.Hsm is not (MachineState.Active or "unaccepted")).Select(machine => machine.Name),
+        ];
+        if (unasked is not [])
+        {
+            return Status(
+                text,
+                $"Another disk may have them. Start and unseal {Names(unasked)}, and repeat this command.",
+                facts.Backup is { } newest
+                    ? $"If that is not possible, restore {newest}: {Page}"
+                    : $"If the cluster was recovered without this machine, erase this machine. Otherwise, see {Page}."
+            );
+        }
+
+        var isReported = machines.Any(machine => machine.Fork is not null);
+        if (machines is not [] && !isReported && (witness is not null || facts.Own is not []))
+        {
+            return Status(text, $"The machines are comparing their databases. Repeat this command in a minute. If this stays, see {Page}.");
+        }
+
+        if (witness is not null && !isReported)
+        {
+            return Status(text, $"If {witness} uses another copy of the store, let all HSMs use that copy. Otherwise, see {Page}.");
+        }
+
+        if (facts.Backup is { } backup)
+        {
+            return ForBackup(text, backup);
+        }
+
+        return Status(
+            text,
+            "No known database or backup has them. If you have no newer copy to put back, admins run:",
+            $"    {OwnCommand.Of("store accept", "--dir", directory, "--cluster", cluster)}"
+        );
+    }
+
+    private static string Names(IEnumerable<string> names) => string.Join(" and ", names);
+
+    private static string OrNothing(string counts) => counts is "" ? "nothing" : counts;
+
+    private ForkStatus ForHolder(string holder, ForkReport report)
+    {
+        var text = $"the store of {cluster} is forked: the machine {holder} has commits that the cluster's store lacks";
+        if (report.NewerBackup is { } backup)
+        {
+            return ForBackup($"{text}, and {backup} is even newer", backup);
+        }
+
+        // A sealed machine does not know yet whether admins have decided.
+        if (machines.Any(machine => machine.Name == holder && machine.Hsm == "sealed") && facts.OfHsms is [])
+        {
+            return Status(
+                text,
+                $"Unseal {holder}, so that it can compare and save both sides, and repeat this command:",
+                On(holder, "unseal"),
+                $"If it can't decrypt the store, run `strongroom status` on {holder}."
+            );
+        }
+
+        if (report is { StoreBackup: null, HasFailed: false })
+        {
+            return Status(text, $"{holder} is saving both sides as backups. Repeat this command in a minute.");
+        }
+
+        if (report.Difference is not { } difference)
+        {
+            return Status(
+                text,
+                $"{holder} can't read both sides. To see the cause, run:",
+                On(holder, "logs", "--hsm", "servers"),
+                $"If its database is lost, see {Page}."
+            );
+        }
+
+        string[] others = [.. machines.Select(machine => machine.Name).Where(name => name != holder)];
+        return Status(
+            text,
+            [
+                $"Only {holder} has: {OrNothing(difference.OnlyOnMachine)}. Only the cluster's store has: {OrNothing(difference.OnlyInStore)}. Different: {OrNothing(difference.Changed)}.",
+                report is { OwnBackup: { } own, StoreBackup: { } store }
+                    ? $"Both sides are saved in DIR/backups on {holder}, as {own} and {store}. {ForkSides.ListOf(own)} lists the differences."
+                    : $"{holder} has not saved both sides yet. First unseal all machines, so that each saves its side in its DIR/backups.\n"
+                        + $"If {holder} can't decrypt the store, both sides have rotated the cluster key. Then run `strongroom backup` on a machine that serves, keep that file, and go on.",
+                $"To lose least, continue from {holder}. Add --as for each admin of the quorum to the last command:",
+                .. others.Select(other => On(other, "stop")),
+                On(holder, "machine recover", others.SelectMany(other => new[] { "--off", other })),
+                $"Then let {Names(others)} join again, and copy their HSM keys from the backup. Their KMS keys work only in a restored copy of it: {Page}",
+            ]
+        );
+    }
+
+    private ForkStatus ForBackup(string text, string backup) =>
+        Status(
+            text,
+            "To lose least, stop all machines, and restore that backup into a new folder. Add the options of docs/operate/restore.md:",
+            $"    {OwnCommand.Of("restore", "--dir", $"{directory}-restored", "--from", repository ?? "REPOSITORY", "--backup", backup)}",
+            $"An unsealed machine saves the present store in its DIR/backups. {Page} shows how to take keys from it, or how to keep it instead."
+        );
+
+    private string On(string machine, string command, params IEnumerable<string> options) =>
+        $"    {machine}$ {OwnCommand.Elsewhere(directory, command, options)}";
+
+    private ForkStatus Status(string text, params string[] steps) => new(cluster, text, steps);
+}

@@ -1,0 +1,203 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+
+namespace Strongroom.Deployment.Machines.Forks;
+
+/// <summary>The control plane's work against old disks. It carries heads to the HSMs and the KMS, keeps the sides of a fork, and repairs the member of etcd.</summary>
+public sealed class ForkService(Layout layout, ILogger log) : IDisposable
+{
+    private static readonly TimeProvider Time = TimeProvider.System;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2),
+        MaxPause = TimeSpan.FromSeconds(15);
+
+    // A starting HSM waits for this loop.
+    private static readonly TimeSpan StartsEvery = TimeSpan.FromSeconds(0.5);
+
+    private readonly ConcurrentDictionary<string, RepositoryCheck> _checks = new();
+    private readonly ConcurrentDictionary<string, ClusterRecords> _records = new();
+
+    // Each of these belongs to one loop.
+    private readonly HashSet<string> _saved = [];
+    private MemberRepair? _repair;
+    private PollTimer? _pause;
+
+    /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
+    public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
+        [
+            Loop("comparing the store with the backups", StartsEvery, CheckRepositoryAsync),
+            Loop("keeping the sides of a fork", Interval, KeepSidesAsync),
+            Loop("repairing the member of etcd", Interval, RepairMemberAsync),
+        ];
+
+    /// <summary>Returns the lines of the heads that the KMS's records must contain.</summary>
+    public async Task<string[]> ListKmsHeadsAsync(CancellationToken cancel)
+    {
+        var kms = new KmsFiles(layout).Require();
+        var records = RecordsOf(kms.Cluster);
+        if (!kms.IsShared && records.HasOtherMachines)
+        {
+            return []; // Their backups may have a KMS of their own.
+        }
+
+        var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == kms.Cluster);
+        var ofBackups = await Task.WhenAll(hsms.Select(hsm => CheckOf(hsm).ListKmsHeadsAsync(cancel)));
+        var ofServers = kms.IsShared ? records.Read()?.Records.All(MissingKmsHead.Kind) : null;
+        return [.. ofBackups.SelectMany(lines => lines), .. (ofServers ?? []).Where(one => one.Server != kms.Server).Select(one => $"{one.Head} {one.Server}")];
+    }
+
+    /// <summary>Returns the HSMs of the KMS's cluster that a fork has stopped on this machine, even if they are sealed now.</summary>
+    public string[] ListForkedHsms()
+    {
+        var cluster = new KmsFiles(layout).Require().Cluster;
+        return
+        [
+            .. from hsm in DeploymentFile.Read(layout).Hsms where hsm.Cluster == cluster && new ForkFiles(layout.Hsm(hsm.Id)).Missing is not [] select hsm.Hsm,
+        ];
+    }
+
+    public void Dispose() => _repair?.Dispose();
+
+    private static bool IsExpected(Exception failed) =>
+        failed
+            is DeploymentException
+                or RefusalException
+                or StoreException
+                or HsmRefusedException
+                or HsmUnreachableException
+                or IOException
+                or UnauthorizedAccessException
+                or FormatException;
+
+    private (string, Func<CancellationToken, Task>) Loop(string name, TimeSpan interval, Func<CancellationToken, Task> step)
+    {
+        var last = "";
+        return (name, stop => Background.RepeatAsync(interval, Time, cancel => Task.Run(() => step(cancel), cancel), IsExpected, Report, stop));
+
+        void Report(string cause)
+        {
+            if (cause != last)
+            {
+                log.ForkStepFailed(name, last = cause);
+            }
+        }
+    }
+
+    private RepositoryCheck CheckOf(HsmRecord hsm) => _checks.GetOrAdd(hsm.Hsm, _ => new(layout, hsm));
+
+    private ClusterRecords RecordsOf(string cluster) => _records.GetOrAdd(cluster, _ => new(layout, cluster));
+
+    private Task CheckRepositoryAsync(CancellationToken cancel)
+    {
+        var deployment = DeploymentFile.Read(layout);
+        return Task.WhenAll(
+            from hsm in deployment.Hsms
+            join cluster in deployment.Clusters on hsm.Cluster equals cluster.Cluster
+            where layout.HasJoined(hsm.Id)
+            select CheckOf(hsm).StepAsync(cluster, cancel)
+        );
+    }
+
+    private async Task RepairMemberAsync(CancellationToken cancel)
+    {
+        if (MachineList.Find(layout) is not { Member: { Peers: not null, Transfer: null, IsRecovering: false } } list)
+        {
+            return;
+        }
+
+        if (_repair?.Member != list.Member)
+        {
+            Dispose();
+            _repair = new(layout, list, Time, log);
+        }
+
+        await _repair.StepAsync(cancel);
+    }
+
+    // During a fork, each round reads both sides completely. So a long round is followed by a longer pause.
+    private async Task KeepSidesAsync(CancellationToken cancel)
+    {
+        if (_pause is { IsOver: false })
+        {
+            return;
+        }
+
+        var began = Time.GetTimestamp();
+        try
+        {
+            await KeepSidesOnceAsync(cancel);
+        }
+        finally
+        {
+            _pause = new PollTimer(TimeSpan.FromTicks(Math.Min(4 * Time.GetElapsedTime(began).Ticks, MaxPause.Ticks)));
+        }
+    }
+
+    private async Task KeepSidesOnceAsync(CancellationToken cancel)
+    {
+        foreach (var cluster in DeploymentFile.Read(layout).Clusters.Where(cluster => cluster.Member is not { IsRecovering: true }))
+        {
+            var facts = await ForkFacts.ReadAsync(layout, cluster, cancel);
+            var list = cluster.Member is null ? null : new MachineList(layout, cluster);
+            TellKmsServers(cluster, facts);
+            if (list is not null && facts.Own is not [])
+            {
+                await KeepBothAsync(list, facts, cancel);
+            }
+            else if (facts.Missing.Any(seen => !seen.IsOwn))
+            {
+                await KeepStoreAsync(cluster, cancel);
+            }
+            else if (facts is { Missing: [], IsKmsChecked: true })
+            {
+                _saved.Remove(cluster.Cluster);
+                if (list is not null && await new ForkSides(layout, list, Time).EndAsync(facts, cancel) is { } backup)
+                {
+                    log.MachineStep($"admins have given up this machine's side of a fork. It is in {Path.Combine(layout.Backups, backup)}");
+                }
+            }
+        }
+    }
+
+    private async Task KeepBothAsync(MachineList list, ForkFacts facts, CancellationToken cancel)
+    {
+        try
+        {
+            await new ForkSides(layout, list, Time).KeepBothAsync(facts, cancel);
+        }
+        catch (Exception failed) when (IsExpected(failed) && ForkReport.FindOpen(list) is { } report)
+        {
+            (report with { HasFailed = true }).Write(list);
+            throw;
+        }
+    }
+
+    // Saves the present store once, because a recovery or a restore abandons it.
+    private async Task KeepStoreAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        if (_saved.Contains(cluster.Cluster))
+        {
+            return;
+        }
+
+        var store = new StorePair(new ClusterStore(layout, cluster).Location, await new KmsInBackups(layout).FindStoreAsync(cluster, cancel) ?? "");
+        await new SideBackup(layout, cluster).WriteAsync(store, "store", cancel);
+        _saved.Add(cluster.Cluster);
+    }
+
+    // The record stays. It stops nobody once the records contain that head, or admins have accepted them.
+    private void TellKmsServers(DeployedCluster cluster, ForkFacts facts)
+    {
+        var records = RecordsOf(cluster.Cluster);
+        if (facts.OfKms is [{ IsOwn: true } own, ..] && new KmsFiles(layout).Read() is { IsShared: true } kms && records.Read() is not null)
+        {
+            records.Change(all => all.With(MissingKmsHead.Kind, new(kms.Server, own.Head.ToString())));
+        }
+    }
+}

@@ -1,0 +1,148 @@
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Store.Heads;
+
+namespace Strongroom.Deployment.Machines.Forks;
+
+/// <summary>
+/// Keeps both sides of a fork on a machine that has seen commits which the cluster's store lacks. So admins lose no key, whichever side they choose.
+/// Each step can be repeated.
+/// </summary>
+internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider time)
+{
+    private readonly string _folder = Path.Combine(list.Files.Folder, "own-side");
+    private readonly SideBackup _backup = new(layout, list.Cluster);
+
+    /// <summary>This machine's side. It exists while <see cref="ForkReport.HasHistory"/> is true and the fork is not decided.</summary>
+    public StorePair Own => StorePair.InFolder(_folder);
+
+    /// <summary>The name of the file in DIR/backups that lists the differences.</summary>
+    public static string ListOf(string ownBackup) => Path.ChangeExtension(ownBackup, ".txt");
+
+    /// <summary>Whether this machine's member has nothing that only it knows, so that its data may be replaced.</summary>
+    public static bool AreSettled(MachineList list, ForkFacts facts) =>
+        facts is { Missing: [], IsKmsChecked: true }
+        && ForkReport.FindOpen(list) is null
+        && (facts.Abandoned is [] || ForkReport.Read(list)?.Head == IdOf(facts.Abandoned));
+
+    /// <summary>For a fork that is not decided.</summary>
+    public async Task KeepBothAsync(ForkFacts facts, CancellationToken cancel)
+    {
+        var report = ForkReport.FindOpen(list) ?? new ForkReport(IdOf(facts.Own)).Write(list);
+        var store = FindMajority();
+        if (report.HasHistory is null)
+        {
+            var position = await ExportAsync(facts.Own, store, cancel) ? await Own.ReadPositionAsync(cancel) : null;
+            report = (report with { HasHistory = position is not null, Commits = position?.Sequence + position?.KmsSequence ?? 0 }).Write(list);
+        }
+
+        if (report.HasHistory == true)
+        {
+            var comparison = await SideComparison.RunAsync(Own, store, cancel);
+            report = (report with { Difference = comparison.Counts, NewerBackup = facts.FindBackupAfter(await Own.ReadHeadsAsync(cancel)) }).Write(list);
+            report = (report with { OwnBackup = await BackUpOwnAsync(comparison, cancel) }).Write(list);
+        }
+
+        var earlier = report.StoreBackup;
+        report = (report with { StoreBackup = await _backup.WriteAsync(store, "store", cancel), HasFailed = false }).Write(list);
+        if (earlier is not null && earlier != report.StoreBackup)
+        {
+            File.Delete(Path.Combine(layout.Backups, earlier));
+        }
+    }
+
+    /// <summary>For a machine that serves. Admins may have given its side up while it was off, so that side is kept now.</summary>
+    /// <returns>The name of the backup that this has written; null if there is none.</returns>
+    public async Task<string?> EndAsync(ForkFacts facts, CancellationToken cancel)
+    {
+        var report = ForkReport.Read(list);
+        if (facts.Abandoned is [])
+        {
+            ForkReport.Delete(list);
+            MemberExport.Delete(_folder);
+            return null;
+        }
+
+        if (report is { IsAbandoned: true } && report.Head == IdOf(facts.Abandoned))
+        {
+            return null;
+        }
+
+        var hasHistory = ForkReport.FindOpen(list)?.HasHistory ?? await ExportAbandonedAsync(facts.Abandoned, cancel);
+        var backup = hasHistory ? await BackUpOwnAsync(await SideComparison.RunAsync(Own, FindMajority(), cancel), cancel) : null;
+        new ForkReport(IdOf(facts.Abandoned)) { IsAbandoned = true, OwnBackup = backup }.Write(list);
+        MemberExport.Delete(_folder);
+        return backup;
+    }
+
+    /// <summary>For a recovery, which has made this machine's side the cluster's store.</summary>
+    public void Forget()
+    {
+        ForkReport.Delete(list);
+        MemberExport.Delete(_folder);
+    }
+
+    private static string IdOf(HeadId[] heads) => string.Join(' ', heads.Select(head => $"{head.Position.Epoch}/{head.Position.Sequence}"));
+
+    private async Task<string> BackUpOwnAsync(SideComparison comparison, CancellationToken cancel)
+    {
+        var name = await _backup.WriteAsync(Own, $"of-{list.Member.Name}", cancel);
+        PrivateFile.Write(Path.Combine(layout.Backups, ListOf(name)), comparison.List(list.Member.Name));
+        return name;
+    }
+
+    // This machine's own member can answer from its own side.
+    private StorePair FindMajority()
+    {
+        string[] others = [.. list.Known.Where(machine => machine.Name != list.Member.Name).Select(machine => machine.EtcdAddress)];
+        var access = new EtcdAccess(others, list.Files.Trusted, list.Files.Certificate, list.Files.Key);
+        return StorePair.InEtcd(layout, list.Cluster, others is [] ? list.LocationWith([]) : access.StoreOf(list.Cluster.Id));
+    }
+
+    private async Task<bool> ExportAbandonedAsync(HeadId[] lost, CancellationToken cancel)
+    {
+        try
+        {
+            return list.Known.Length > 1 && await ExportAsync(lost, FindMajority(), cancel);
+        }
+        catch (RefusalException) when (list.Data.IsSuspended)
+        {
+            return false; // The repair keeps the unreadable database, so it need not wait.
+        }
+    }
+
+    // Returns whether a database has the lost side. Each test is weaker than the one before, because the member may have been behind or ahead of its HSM.
+    // The present database comes first, because it also has the last moments before a power cut.
+    private async Task<bool> ExportAsync(HeadId[] lost, StorePair store, CancellationToken cancel)
+    {
+        Func<Task<bool>>[] tests = [EndsWithAnchorAsync, () => Own.HasCommitsBesideAsync(store, cancel), HasOwnRecordsAsync];
+        RefusalException? unread = null;
+        foreach (var test in tests)
+        {
+            foreach (var database in new[] { list.Data.Database, list.Data.DatabaseAtStart }.Where(File.Exists))
+            {
+                try
+                {
+                    await new MemberExport(layout, list, time).RunAsync(database, _folder, cancel);
+                    if (await test())
+                    {
+                        return true;
+                    }
+                }
+                catch (RefusalException failed)
+                {
+                    unread = failed;
+                }
+            }
+        }
+
+        return unread is null ? false : throw unread;
+
+        async Task<bool> EndsWithAnchorAsync()
+        {
+            var (cluster, kms) = await Own.ReadHeadsAsync(cancel);
+            return lost.Any(head => head.Hash == cluster.Hash || head.Hash == kms.Hash);
+        }
+
+        async Task<bool> HasOwnRecordsAsync() => (await SideComparison.RunAsync(Own, store, cancel)).Counts.OnlyOnMachine != "";
+    }
+}

@@ -1,0 +1,93 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.Supervision;
+
+namespace Strongroom.Deployment.Machines.Forks;
+
+/// <summary>
+/// Copies the records of a member's database into SQLite, and leaves the database unchanged. A member without a majority serves no reads. So the database
+/// is restored as a snapshot, and a temporary etcd serves that.
+/// </summary>
+internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider time)
+{
+    private readonly string _data = list.Files.DataOf("reader");
+
+    public static string RequireProgram() =>
+        EtcdVersion.FindProgram("etcdutl")
+        ?? EtcdVersion.FindProgram("etcdctl")
+        ?? throw new RefusalException("The recovery needs etcdutl or etcdctl.", "As root: apt-get install etcd-client");
+
+    /// <param name="folder">Its content is replaced.</param>
+    public async Task<StorePair> RunAsync(string database, string folder, CancellationToken cancel)
+    {
+        using var turn = await Task.Run(() => FileLock.Take(Path.Combine(list.Files.Folder, "reader.lock")), cancel);
+        var (clients, peers) = ChoosePorts();
+        var program = MemberProgram.Reader(list.Files, _data, clients, peers);
+        using (var left = program.Find())
+        {
+            await (left is null ? Task.CompletedTask : SupervisedProcess.EndAsync(program, left, time, NullLogger.Instance));
+        }
+
+        Delete(_data);
+        Delete(folder);
+        list.Data.RequireRoomForCopy(database);
+        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
+        try
+        {
+            await RestoreSnapshotAsync(database, peers, cancel);
+            var access = new EtcdAccess([clients.ToString()], list.Files.Certificate, list.Files.Certificate, list.Files.Key);
+            var source = StorePair.InEtcd(layout, list.Cluster, access.StoreOf(list.Cluster.Id));
+            var copy = StorePair.InFolder(folder);
+            await new OwnMember(layout, list, time).RunAloneAsync(program, clients.ToString(), () => source.CopyToAsync(copy, cancel), cancel);
+            return copy;
+        }
+        finally
+        {
+            Delete(_data);
+        }
+    }
+
+    public static void Delete(string folder)
+    {
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    // The machine's certificate is valid only for its own address.
+    private (IPEndPoint Clients, IPEndPoint Peers) ChoosePorts()
+    {
+        using TcpListener clients = new(IPAddress.Parse(list.Member.Address), 0),
+            peers = new(IPAddress.Parse(list.Member.Address), 0);
+        clients.Start();
+        peers.Start();
+        return ((IPEndPoint)clients.LocalEndpoint, (IPEndPoint)peers.LocalEndpoint);
+    }
+
+    private async Task RestoreSnapshotAsync(string database, IPEndPoint peers, CancellationToken cancel)
+    {
+        string[] options =
+        [
+            "--skip-hash-check",
+            $"--data-dir={_data}",
+            $"--initial-cluster=default=https://{peers}",
+            $"--initial-advertise-peer-urls=https://{peers}",
+        ];
+        var start = new ProcessStartInfo(RequireProgram(), ["snapshot", "restore", database, .. options]) { RedirectStandardError = true };
+        start.Environment.Clear();
+        using var process = Process.Start(start)!;
+        var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
+        if (process.ExitCode != 0)
+        {
+            throw new RefusalException(
+                $"{database} can't be read: {errors.Trim().Split('\n')[^1]}",
+                "Correct that, and repeat the command. Or restore a backup into another --dir."
+            );
+        }
+    }
+}

@@ -1,0 +1,141 @@
+using System.Buffers.Text;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Heads;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Machines.Forks;
+
+/// <summary>
+/// Reports the repository's newest backups to one HSM after its start. Anybody who can write to the repository can forge them, so only the HSM decides
+/// whether a backup stops it. Everything else is a warning.
+/// </summary>
+internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
+{
+    private const int MaxProofs = 32,
+        MaxProofBytes = 512;
+
+    // The HSM waits 10 s. A listing that takes longer still counts when it arrives.
+    private static readonly TimeSpan ListWithin = TimeSpan.FromMinutes(1),
+        ListAgainAfter = TimeSpan.FromSeconds(30);
+
+    private readonly string _file = FileOf(layout, hsm.Id);
+
+    // The KMS's requests also read the proofs.
+    private volatile WireBackupProof[] _proofs = [];
+    private ListedBackup[]? _listed;
+    private PollTimer? _failed;
+    private DateTime _started;
+    private bool _isCompared;
+
+    public static IEnumerable<Finding> FindWarnings(Layout layout, IEnumerable<HsmId> hsms) =>
+        from text in hsms.Select(hsm => ReadWarning(FileOf(layout, hsm))).Distinct()
+        where text is { Length: > 0 }
+        select new Finding(FindingKind.StoreMayBeOld, "store", text);
+
+    /// <summary>Does the work that is due. It is quick while the HSM keeps running.</summary>
+    public async Task StepAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var regions = new RegionFiles(layout);
+        if (regions.Stored is [])
+        {
+            File.Delete(_file);
+            return;
+        }
+
+        // Each start creates the socket again.
+        var started = File.GetLastWriteTimeUtc(layout.ControlSocket(hsm.Id));
+        if (started != _started || _failed is { IsOver: true })
+        {
+            (_started, _isCompared, _listed, _failed) = (started, false, null, new PollTimer(ListAgainAfter));
+            await ListAsync(() => regions.ReadTarget(regions.RegionOf(cluster))!, cancel);
+        }
+
+        if (!_isCompared && await CompareAsync(cancel) is { Epoch: > 0 } store)
+        {
+            _isCompared = true;
+            WarnOfUnproven(new(store.Epoch, store.Sequence));
+        }
+    }
+
+    /// <summary>Returns the KMS's heads in the backups that the HSM has authenticated. Any thread may call it.</summary>
+    public async Task<string[]> ListKmsHeadsAsync(CancellationToken cancel) =>
+        _proofs is not [] && await CompareAsync(cancel) is { } reply ? reply.KmsHeads.Split('\n') : [];
+
+    private static string FileOf(Layout layout, HsmId hsm) => Path.Combine(layout.Hsm(hsm), ForkFiles.BackupCheckName);
+
+    private static string? ReadWarning(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
+
+    // The newest backup of each epoch comes first, because an old disk can authenticate only those of its own epoch.
+    private static IEnumerable<WireBackupProof> ProofsOf(ListedBackup[] newestFirst) =>
+        from epoch in newestFirst.GroupBy(backup => backup.Entry!.Position!.Epoch)
+        from ranked in epoch.Index()
+        let proof = ranked.Item.Entry!.Position!.Proof
+        where Base64.IsValid(proof, out var length) && length is > 0 and <= MaxProofBytes
+        orderby ranked.Index
+        select new WireBackupProof(ranked.Item.Id, Convert.FromBase64String(proof));
+
+    private async Task ListAsync(Func<RegionRecord> repository, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(ListWithin);
+        string? cause;
+        try
+        {
+            var all = await ListedBackup.ListAsync(repository(), deadline.Token);
+            _listed = Array.FindAll(all, backup => backup is { Fault: null, Entry: { Position: not null } entry } && entry.Content == hsm.Cluster);
+            _proofs = [.. ProofsOf(_listed).Take(MaxProofs)];
+            cause = Array.Find(all, backup => backup.IsUnread)?.Fault;
+        }
+        catch (Exception failed)
+            when (failed is DeploymentException or UnauthorizedAccessException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            cause = failed is OperationCanceledException ? "the repository does not answer" : failed.Message;
+        }
+
+        _failed = cause is null ? null : new PollTimer(ListAgainAfter);
+        Warn(cause is null ? "" : $"the store of {hsm.Cluster} is not compared with the newest backup yet: {cause.TrimEnd('.')}");
+    }
+
+    // The listing is older than the HSM's answer, so no backup of this history can be ahead of it.
+    private void WarnOfUnproven(HeadPosition store)
+    {
+        var newer = _listed?.FirstOrDefault(backup => new HeadPosition(backup.Entry!.Position!.Epoch, backup.Entry.Position.Sequence) > store);
+        if (newer is not null)
+        {
+            Warn(
+                $"{newer.Id} claims to be newer than the store of {hsm.Cluster}, but the HSM can't authenticate it. It is of another epoch or release, or forged"
+            );
+        }
+    }
+
+    private void Warn(string text)
+    {
+        if (ReadWarning(_file) != text)
+        {
+            PrivateFile.Write(_file, text);
+        }
+    }
+
+    private async Task<CompareBackupsReply?> CompareAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await using var control = new ControlClient(layout.ControlSocket(hsm.Id));
+            return await control.CompareBackupsAsync(_proofs, cancel);
+        }
+        catch (HsmUnreachableException)
+        {
+            return null;
+        }
+        catch (HsmRefusedException)
+        {
+            // The HSM runs an earlier release, and would log each refusal.
+            (_proofs, _isCompared) = ([], true);
+            return null;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using System.Globalization;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Clusters;
+
+namespace Strongroom.Deployment.Machines.Forks;
+
+/// <summary>Keeps one side of a fork as a backup in DIR/backups. It never goes to the repository, where a restore could take it for the newest one.</summary>
+internal sealed class SideBackup(Layout layout, DeployedCluster cluster)
+{
+    /// <summary>Does nothing if the backup exists. Needs an unsealed HSM.</summary>
+    /// <param name="name">Names the side in the file's name.</param>
+    /// <returns>The file's name.</returns>
+    public async Task<string> WriteAsync(StorePair side, string name, CancellationToken cancel)
+    {
+        var state = await SideComparison.FingerprintAsync(side, cancel);
+        var file = Path.Combine(
+            layout.Backups,
+            string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}{BackupFile.ForkInfix}{name}-{state:x8}.backup")
+        );
+        if (!File.Exists(file))
+        {
+            var clusters = new ClusterControl(layout);
+            var hsm = clusters.Hsms(cluster)[0];
+            new RootKeyCopies(layout).Keep([hsm]);
+            Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+            await using var control = new ControlClient(clusters.ControlSocket(hsm));
+            var kms = (await side.ReadHeadsAsync(cancel)).Kms.IsOfCommit ? side.Kms : "";
+            await new KmsInBackups(layout).WriteAsync(
+                cluster,
+                withKms: kms != "",
+                file,
+                parts => control.BackupCopyAsync(new(file, side.Cluster, kms, parts?.Files ?? []), cancel),
+                cancel
+            );
+        }
+
+        return Path.GetFileName(file);
+    }
+}

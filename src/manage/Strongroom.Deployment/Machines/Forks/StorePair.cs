@@ -1,0 +1,77 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Store;
+using Strongroom.Store.Heads;
+using Strongroom.Store.Sealing;
+
+namespace Strongroom.Deployment.Machines.Forks;
+
+/// <summary>The locations of one copy of a cluster's records and of its KMS's records. The second store need not exist.</summary>
+internal sealed record StorePair(string Cluster, string Kms)
+{
+    public static StorePair InFolder(string folder) => new(Path.Combine(folder, "store.db"), Path.Combine(folder, "kms.db"));
+
+    public static StorePair InEtcd(Layout layout, DeployedCluster cluster, string location) => new(location, new ClusterStore(layout, cluster).OfKms(location));
+
+    public async Task CopyToAsync(StorePair target, CancellationToken cancel)
+    {
+        await NewEtcd.CopyAsync(Cluster, target.Cluster, cancel);
+        await NewEtcd.CopyAsync(Kms, target.Kms, cancel);
+    }
+
+    /// <inheritdoc cref="SealedStore.PeekHeadAsync"/>
+    public async Task<(HeadId Cluster, HeadId Kms)> ReadHeadsAsync(CancellationToken cancel) =>
+        (await ReadHeadAsync(Cluster, cancel), await ReadHeadAsync(Kms, cancel));
+
+    /// <summary>
+    /// Whether this copy has commits that the other lacks. If it has none, each record that the other copy wrote before this one's end
+    /// is the same in both. The check can miss a fork whose records were all replaced since.
+    /// </summary>
+    public async Task<bool> HasCommitsBesideAsync(StorePair other, CancellationToken cancel) =>
+        await DiffersAsync(Cluster, other.Cluster, cancel) || await DiffersAsync(Kms, other.Kms, cancel);
+
+    public async Task<BackupPosition> ReadPositionAsync(CancellationToken cancel)
+    {
+        var (cluster, kms) = await ReadHeadsAsync(cancel);
+        return new(cluster.Position.Epoch, cluster.Position.Sequence, kms.Position.Sequence);
+    }
+
+    /// <summary>Returns the sequence and a hash of each record. Returns no records if the store does not exist.</summary>
+    public static async Task<Dictionary<string, (ulong Sequence, ulong Hash)>> ListAsync(string location, CancellationToken cancel)
+    {
+        Dictionary<string, (ulong, ulong)> records = [];
+        await using var store = await OpenAsync(location, cancel);
+        await (store is null ? Task.CompletedTask : StoreCopy.ReadAsync(store, AddAsync, cancel));
+        return records;
+
+        Task AddAsync(IReadOnlyList<StoredRecord> page)
+        {
+            foreach (var record in page)
+            {
+                records[record.Path] = (Sealer.VersionOf(record.Value), BitConverter.ToUInt64(SHA256.HashData(record.Value.Span)));
+            }
+
+            return Task.CompletedTask;
+        }
+    }
+
+    private static async Task<bool> DiffersAsync(string location, string other, CancellationToken cancel)
+    {
+        var own = await ListAsync(location, cancel);
+        var end = own.GetValueOrDefault(Head.Path).Sequence;
+        return (await ListAsync(other, cancel)).Any(record => record.Value.Sequence <= end && own.GetValueOrDefault(record.Key) != record.Value);
+    }
+
+    private static async Task<HeadId> ReadHeadAsync(string location, CancellationToken cancel)
+    {
+        await using var store = await OpenAsync(location, cancel);
+        return store is null ? default : await SealedStore.PeekHeadAsync(store, cancel);
+    }
+
+    private static async Task<IStore?> OpenAsync(string location, CancellationToken cancel)
+    {
+        var kind = NewEtcd.KindOf(location);
+        return location != "" && await kind.ExistsAsync(location, cancel) ? await kind.OpenAsync(location, cancel) : null;
+    }
+}

@@ -1,0 +1,176 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Machines.Joining;
+
+/// <summary>
+/// On a machine of the cluster: takes the next step for a <see cref="JoinRequest"/>. All state is in the cluster, so any machine can continue. The HSM is
+/// admitted last, because only admins can undo that.
+/// </summary>
+internal sealed class Admission(Layout layout, MachineList list, TimeProvider time)
+{
+    private readonly ClusterControl _clusters = new(layout);
+    private readonly PendingRequests _requests = new(layout, list.Cluster);
+
+    public async Task<JoinAnswer> ContinueAsync(JoinRequest request, CancellationToken cancel)
+    {
+        var isInvited = new Invitation(layout, list, time).Check(request.Token);
+        var (wanted, machines) = (Check(request), list.Read());
+        var known = Array.Find(machines, machine => machine.Certificate == wanted.Certificate);
+        if (known is null)
+        {
+            Invitation.RequireRoom(machines, wanted.Name, wanted.Address);
+        }
+
+        var asked = await _requests.FindAsync(request.Acts, cancel)
+            ?? (
+                request.IsOpen ? throw new RefusalException("The request to join was rejected, or has expired.", PendingRequests.OpenAgain)
+                : isInvited ? await _requests.OpenAsync(request.Acts, request.Hsm.IdentityRequest, QuorumService.Cluster, cancel)
+                : throw Invitation.Expired()
+            );
+        if (
+            known?.Stage == MachineStage.Leaving
+            || (known is null && (asked.Used || list.ReadFormer().Any(former => former.Certificate == wanted.Certificate)))
+        )
+        {
+            throw new RefusalException($"{wanted.Name} was removed from the cluster.", MachineList.HowToBeginAgain);
+        }
+
+        if (PendingRequests.WaitOf(asked) is { } admins)
+        {
+            return new(admins) { NeedsAdmins = true };
+        }
+
+        if (known is null && !HsmCertificates.Parse(asked.Answer).HaveRootsOf(await _clusters.FindCertificatesAsync(list.Cluster, cancel)))
+        {
+            throw new RefusalException(
+                $"Request {asked.Number} was approved with the identity CAs of another cluster, so {wanted.Name} has not joined.",
+                MachineList.HowToBeginAgain
+            );
+        }
+
+        if (known is null && await AddAsync(wanted, machines, cancel) is { } obstacle)
+        {
+            return new(obstacle);
+        }
+
+        machines = list.Read();
+        if (known?.Stage != MachineStage.Member)
+        {
+            var trust = MemberFiles.HashOf(MachineList.CertificatesOf(machines));
+            if (await FindAsync(machines, (_, state) => state is { IsBusy: false } && state.Trust == trust, cancel) is { } late)
+            {
+                return new($"{late.Name} restarts its member of etcd");
+            }
+
+            using var etcd = MemberView.Connect(list.Files);
+            if (await MemberView.ReadAsync(etcd, machines, cancel) is var view && !view.HasCaughtUp(wanted))
+            {
+                return new("this machine's member of etcd copies the store") { Machines = machines, CopyTime = view.CopyTime };
+            }
+        }
+
+        return new("") { Admission = await AdmitAsync(request, asked, cancel) };
+    }
+
+    /// <summary>Removes a machine that gives up before it is admitted. The leader's machine then removes its learner.</summary>
+    public async Task<JoinAnswer> UndoAsync(JoinRequest request, CancellationToken cancel)
+    {
+        // The token may have expired since the admins approved.
+        new Invitation(layout, list, time).Check(request.Token);
+        _ = await _requests.FindAsync(request.Acts, cancel) ?? throw new RefusalException("There is no such request to join.");
+        list.Change(all => all.Where(machine => machine.Stage != MachineStage.Joining || machine.Certificate != request.Machine.Certificate));
+        return new("");
+    }
+
+    // Returns the first member that does not fit.
+    private static async Task<Machine?> FindAsync(Machine[] machines, Func<Machine, MachineState?, bool> fits, CancellationToken cancel)
+    {
+        var members = Array.FindAll(machines, machine => machine.Stage == MachineStage.Member);
+        var states = await Task.WhenAll(members.Select(machine => MachinePort.FindStateAsync(machine, cancel)));
+        return members.Where((machine, at) => !fits(machine, states[at])).FirstOrDefault();
+    }
+
+    // The record is built from checked parts only. A text with a second certificate would make the machines trust one that admins have not seen.
+    private Machine Check(JoinRequest request)
+    {
+        var (given, hsm) = (request.Machine, HsmId.Parse(request.Hsm.Hsm).Value);
+        using var certificate = X509Certificate2.CreateFromPem(given.Certificate);
+        return
+            given.Certificate == certificate.ExportCertificatePem() + "\n"
+            && certificate.Extensions.OfType<X509BasicConstraintsExtension>().ToArray() is [{ CertificateAuthority: false }]
+            && IPAddress.TryParse(given.Address, out var address)
+            && address.ToString() == given.Address
+            && request.Hsm.Cluster == list.Cluster.Cluster
+            && RootsOfTrust.All.Contains(request.RootOfTrust)
+            && given.KmsServer?.All(letter => letter is > ' ' and <= '~') != false
+            ? new(Machine.CheckName(given.Name), Machine.CheckName(given.Zone), given.Address, given.Certificate, list.Member.Store)
+            {
+                Hsms = [hsm],
+                KmsServer = given.KmsServer,
+                Stage = MachineStage.Joining,
+            }
+            : throw new RefusalException("The request to join is not valid.");
+    }
+
+    // Returns what the machine must wait for; null if it has its record now.
+    private async Task<string?> AddAsync(Machine wanted, Machine[] machines, CancellationToken cancel)
+    {
+        using var etcd = MemberView.Connect(list.Files);
+        var view = await MemberView.ReadAsync(etcd, machines, cancel);
+        if (Array.Find(machines, machine => machine.Stage != MachineStage.Member) is { } other)
+        {
+            return $"{other.Name} is {(other.Stage == MachineStage.Joining ? "joining" : "being removed")}, and machines change one at a time";
+        }
+
+        await MachinesReader.RequireDiskRoomAsync(machines, cancel);
+
+        // A restart of the others could stop etcd while a member is away.
+        if (
+            await FindAsync(machines, (machine, state) => state is { Hsm: MachineState.Active, IsBusy: false } && view.HasCaughtUp(machine), cancel) is { } away
+        )
+        {
+            return $"{away.Name} does not work. Start and unseal it, or remove it with `strongroom machine remove {away.Name}`";
+        }
+
+        var after = list.Change(all =>
+            all.Select(machine => (machine.Certificate, machine.Stage)).SequenceEqual(machines.Select(machine => (machine.Certificate, machine.Stage)))
+                ? [.. all, wanted with { IsSecond = all.Length == 1 }]
+                : all
+        );
+        return after.Any(machine => machine.Certificate == wanted.Certificate) ? null : "another machine came first";
+    }
+
+    private async Task<SentAdmission> AdmitAsync(JoinRequest request, WirePendingRequest approved, CancellationToken cancel)
+    {
+        // From now on, nothing undoes the join by itself.
+        if (
+            !list.Change(request.Machine, machine => machine with { Stage = MachineStage.Member })
+                .Any(machine => machine.Certificate == request.Machine.Certificate)
+        )
+        {
+            throw new DeploymentException("The join was undone just now.");
+        }
+
+        var admission = await new RemoteJoining(layout, time).AdmitAsync(
+            request.Hsm,
+            HsmCertificates.Parse(approved.Answer),
+            PendingRequests.Credentials,
+            cancel
+        );
+        if (request.Machine.KmsServer is { } server)
+        {
+            await using var control = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(list.Cluster, except: null, cancel)));
+            await control.ChangeKmsServerAsync(server, request.KmsKey, PendingRequests.Credentials, cancel);
+        }
+
+        return admission;
+    }
+}

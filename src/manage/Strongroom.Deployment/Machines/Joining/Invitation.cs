@@ -1,0 +1,149 @@
+using System.Net;
+using System.Net.Sockets;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+
+namespace Strongroom.Deployment.Machines.Joining;
+
+/// <summary>On a machine of the cluster: creates tokens, and checks a new machine before that creates anything.</summary>
+public sealed class Invitation(Layout layout, MachineList list, TimeProvider time)
+{
+    private const int MaxMachines = 7;
+
+    private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(30);
+
+    private readonly ClusterId _cluster = list.Cluster.Id;
+
+    /// <summary>Returns the command for new machines, as soon as this machine can take their requests.</summary>
+    public async Task<string> CreateAsync(TimeSpan validFor, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(ReadyWithin, time); ; await poll.PauseAsync(cancel))
+        {
+            if (Array.Find(list.Read(), machine => machine.Name == list.Member.Name) is { } own && await MachinePort.FindStateAsync(own, cancel) is not null)
+            {
+                return $"strongroom join {own.Address} --zone ZONE --token {JoinToken.Create(_cluster, list.Files, time.GetUtcNow() + validFor).Text}";
+            }
+
+            if (poll.IsOver)
+            {
+                throw new RefusalException(
+                    $"This machine does not answer on port {MachinePort.Port}, so no other one could apply.",
+                    OwnCommand.In(layout, "status")
+                );
+            }
+        }
+    }
+
+    /// <summary>Returns those of the ports that don't accept a connection.</summary>
+    internal static async Task<int[]> FindClosedAsync(IPAddress address, IEnumerable<int> ports, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(TimeSpan.FromSeconds(5));
+        return [.. (await Task.WhenAll(ports.Select(TryAsync))).OfType<int>()];
+
+        async Task<int?> TryAsync(int port)
+        {
+            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            try
+            {
+                await socket.ConnectAsync(address, port, deadline.Token);
+                return null;
+            }
+            catch (Exception closed) when (closed is SocketException or OperationCanceledException && !cancel.IsCancellationRequested)
+            {
+                return port;
+            }
+        }
+    }
+
+    /// <summary>Refuses a name or an address that another machine has.</summary>
+    internal static void RequireRoom(Machine[] machines, string name, string address)
+    {
+        if (Array.Find(machines, machine => machine.Name == name || machine.Address == address) is { } other)
+        {
+            throw new RefusalException(
+                $"The cluster already has the machine {other.Name} at {other.Address}.",
+                $"Choose another name with --machine, or first run on a machine of the cluster: strongroom machine remove {other.Name}"
+            );
+        }
+
+        if (machines.Length >= MaxMachines)
+        {
+            throw new RefusalException($"A cluster can have at most {MaxMachines} machines.");
+        }
+    }
+
+    /// <summary>Refuses a token that this machine has not created.</summary>
+    /// <returns>Whether the token has not expired yet.</returns>
+    internal bool Check(string text) =>
+        JoinToken.Parse(text) is var token && token.IsOf(_cluster, list.Files)
+            ? time.GetUtcNow() < token.Expires
+            : throw new RefusalException("The token is mistyped.", "Copy the whole line that `strongroom machine invite` has printed.");
+
+    internal static RefusalException Expired() => new("The token has expired.", "Get a new one with `strongroom machine invite`.");
+
+    /// <param name="caller">The address from which the question came.</param>
+    internal async Task<JoinOffer> OfferAsync(JoinQuestion question, IPAddress caller, CancellationToken cancel)
+    {
+        if (!Check(question.Token))
+        {
+            throw Expired();
+        }
+
+        var (here, skew) = (list.Member.Name, (question.Time - time.GetUtcNow()).Duration());
+        if (question.Version != InstalledPrograms.Version)
+        {
+            throw new RefusalException(
+                $"This machine has Strongroom {Printable.Text(question.Version)}, and {here} has {InstalledPrograms.Version}.",
+                "Install the same version on both."
+            );
+        }
+
+        if (skew > MachineClocks.MaxSkew)
+        {
+            throw new RefusalException(
+                $"The clocks of this machine and of {here} differ by {skew.TotalMinutes:0} minutes.",
+                "Correct the wrong clock, for example with NTP."
+            );
+        }
+
+        // etcd refuses a peer that connects from another address than the one in its certificate.
+        if (
+            !IPAddress.TryParse(question.Address, out var address)
+            || !(address.Equals(caller) || (IPAddress.IsLoopback(address) && IPAddress.IsLoopback(caller)))
+        )
+        {
+            throw new RefusalException(
+                $"This machine's connections reach {here} from {caller}, not from {Printable.Text(question.Address)}.",
+                "Name that address with --address. Machines can't join through NAT."
+            );
+        }
+
+        var machines = list.Read();
+        RequireRoom(machines, question.Name, question.Address);
+        if (await FindClosedAsync(address, question.Listens.Intersect(MachinePort.AllPorts), cancel) is [_, ..] closed)
+        {
+            throw new RefusalException(
+                $"{here} can't reach this machine on port {string.Join(", ", closed)}.",
+                $"Open the ports {string.Join(", ", MachinePort.AllPorts)} between all machines."
+            );
+        }
+
+        var hsm = await new ClusterControl(layout).ServingHsmAsync(list.Cluster, except: null, cancel);
+        return new(
+            hsm.RootOfTrust,
+            RootsOfTrust.SetFileOf(layout.Hsm(hsm.Id)),
+            machines,
+            new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster ? new EndpointFiles(layout).Read() : null,
+            (await EtcdVersion.FindAsync(cancel))?.ToString() ?? "",
+            list.Cluster.Mode == "FIPS",
+            FipsTrial.RequiresProvider(
+                (await new ClusterControl(layout).DescribeHsmAsync(hsm, cancel)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value)
+            )
+        );
+    }
+}

@@ -1,0 +1,34 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment.Hsms.Adding;
+
+namespace Strongroom.Deployment.Machines.Joining;
+
+/// <summary>A new machine's request to join. The machine repeats it until it is admitted.</summary>
+/// <param name="RootOfTrust">That of its HSM, as the machine states it.</param>
+/// <param name="KmsKey">The identity of its KMS server; empty if it has none.</param>
+internal sealed record JoinRequest(string Token, Machine Machine, SentApplication Hsm, string RootOfTrust, byte[] KmsKey)
+{
+    /// <summary>Whether the command has shown a request. If that request was rejected or has expired, the server does not open another.</summary>
+    public bool IsOpen { get; init; }
+
+    /// <summary>What admins approve. It covers everything that the cluster will trust.</summary>
+    public string Acts =>
+        string.Join(
+            '\n',
+            [
+                $"add the machine {Machine.Name} at {Machine.Address} in zone {Machine.Zone}, with the root of trust {RootOfTrust} and the certificate {Convert.ToHexStringLower(MachinePort.PinOf(Machine.Certificate))}",
+                ApprovalActs.AdmitHsm(Hsm.Hsm, IdentityKeyOf(Hsm.IdentityRequest), Hsm.Cluster),
+                .. Machine.KmsServer is { } server ? [ApprovalActs.EnrolKmsServer(server, KmsKey)] : Array.Empty<string>(),
+            ]
+        );
+
+    /// <summary>Returns the address of the machine that these acts add; null if they add none.</summary>
+    public static IPAddress? FindAddress(string acts) =>
+        acts.Split(' ') is ["add", "the", "machine", _, "at", var text, ..] && IPAddress.TryParse(text, out var address) ? address : null;
+
+    /// <exception cref="CryptographicException">The text is not a certificate signing request.</exception>
+    public static byte[] IdentityKeyOf(string request) =>
+        CertificateRequest.LoadSigningRequestPem(request, HashAlgorithmName.SHA384).PublicKey.ExportSubjectPublicKeyInfo();
+}

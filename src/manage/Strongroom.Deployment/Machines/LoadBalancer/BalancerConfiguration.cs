@@ -1,0 +1,90 @@
+using System.Net;
+using System.Text;
+using Strongroom.Aws.Records;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+
+namespace Strongroom.Deployment.Machines.LoadBalancer;
+
+/// <summary>Writes the configuration of other programs for the present machines.</summary>
+public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
+{
+    private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(30);
+
+    /// <summary>After a restore or a new KMS, the servers need a moment to record this machine. A configuration without it would serve nobody.</summary>
+    public static async Task<BalancerConfiguration> ReadAsync(Layout layout, CancellationToken cancel)
+    {
+        var list = MachineList.Require(layout);
+        var hasKms = new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster;
+        for (var poll = new PollTimer(ListedWithin); !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            var members = Array.FindAll(list.Read(), machine => machine.Stage == MachineStage.Member);
+            if (members.Any(machine => machine.Name == list.Member.Name && (machine.KmsServer is not null || !hasKms)))
+            {
+                return new(layout, members);
+            }
+        }
+
+        throw new RefusalException($"The cluster's list of machines does not have {list.Member.Name} and its servers yet.", OwnCommand.In(layout, "status"));
+    }
+
+    /// <summary>
+    /// HAProxy passes TLS on. It notices a lost machine within two seconds, and then ends its connections, so clients retry elsewhere. The checks wait longer
+    /// than an election in etcd takes, so that one failure does not take all servers out.
+    /// </summary>
+    /// <param name="bind">The address on which HAProxy listens; null for all.</param>
+    public string OfHaproxy(IPAddress? bind)
+    {
+        var files = new EndpointFiles(layout);
+        var endpoint = files.Read() ?? throw EndpointFiles.Missing(layout);
+        var proxy = ListedProxies.In(files.Records.ReadNewest()) is [] ? "" : " send-proxy-v2";
+        var text = new StringBuilder(
+            $"""
+            global
+                # After a reload, the old process checks no server. So it must not keep its connections.
+                hard-stop-after 5s
+
+            defaults
+                mode tcp
+                timeout connect 1s
+                timeout check 3s
+                timeout client 1h
+                timeout server 1h
+                retries 2
+                option redispatch 1
+                default-server check port {EndpointRecord.MetricsPort} inter 500ms fall 2 rise 1 on-marked-down shutdown-sessions{proxy}
+
+            """
+        );
+        (string Name, int? Port)[] services =
+        [
+            ("kms", endpoint.Port),
+            .. new[] { ServiceSettings.Vault, ServiceSettings.Kmip }.Select(name => (name, files.AddressOf(name)?.Port)),
+        ];
+        foreach (var (name, port) in services.Where(service => service.Port is not null))
+        {
+            text.AppendJoin('\n', ["", $"listen {name}", $"    bind {bind}:{port}", $"    option httpchk GET {WatchedServer.HealthPath}/{name}", ""]);
+            text.AppendJoin(
+                "",
+                machines.Where(machine => machine.KmsServer is not null).Select(machine => $"    server {machine.Name} {machine.Address}:{port}\n")
+            );
+        }
+
+        return text.ToString();
+    }
+
+    public string OfPrometheus()
+    {
+        return $"scrape_configs:\n{Job("strongroom", HsmAddress.MetricsPort)}{Job("strongroom-servers", EndpointRecord.MetricsPort)}";
+
+        string Job(string name, int port) =>
+            $"  - job_name: {name}\n    static_configs:\n"
+            + string.Concat(
+                machines.Select(machine =>
+                    $"      - {{ targets: [\"{new IPEndPoint(IPAddress.Parse(machine.Address), port)}\"], labels: {{ machine: \"{machine.Name}\" }} }}\n"
+                )
+            );
+    }
+}

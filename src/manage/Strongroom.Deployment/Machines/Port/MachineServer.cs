@@ -1,0 +1,237 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Serving;
+using Strongroom.Aws.Tls;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Removing;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Joining;
+using Strongroom.Deployment.Machines.Removing;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Store;
+
+namespace Strongroom.Deployment.Machines.Port;
+
+/// <summary>
+/// Serves <see cref="MachinePort"/>. Clients have no identity here: the state is public, applying needs a token, and each change needs a request that admins
+/// have approved.
+/// </summary>
+/// <param name="servers">Returns the state of this machine's servers.</param>
+/// <param name="diagnose">Returns the findings of this machine.</param>
+public sealed class MachineServer(
+    Layout layout,
+    MachineKeeper keeper,
+    Func<CancellationToken, Task<ChildReport[]?>> servers,
+    Func<DeploymentStatus, FindingList> diagnose,
+    ILoggerFactory loggers,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan MemberWithin = TimeSpan.FromSeconds(0.5);
+
+    private readonly ILogger _log = loggers.CreateLogger("machines");
+
+    /// <summary>Null until the port has been served.</summary>
+    public ListenerLoad? Load { get; private set; }
+
+    public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the port for other machines", ServeAsync, _log, stop);
+
+    private static async Task<T> ReadAsync<T>(HttpContext http, JsonTypeInfo<T> type) =>
+        http.Request.ContentLength <= MachinePort.MaxMessageBytes
+        && await JsonSerializer.DeserializeAsync(http.Request.Body, type, http.RequestAborted) is { } read
+            ? read
+            : throw new JsonException("it is empty or too long");
+
+    private static Task WriteAsync<T>(HttpContext http, T answer, JsonTypeInfo<T> type) =>
+        http.Response.Body.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(answer, type), http.RequestAborted).AsTask();
+
+    // Anybody can ask, so only the ports of the cluster's own machines are tried.
+    private async Task<int[]> FindClosedPortsAsync(MachineList list, string? name, CancellationToken cancel)
+    {
+        var machine = Array.Find(list.Known, known => known.Name == name) ?? throw new RefusalException("There is no such machine.");
+
+        // etcd logs each knock as a failed handshake, so a member that works gets none.
+        using var etcd = MemberView.Connect(list.Files);
+        var member = etcd.FindStatusAsync(machine.EtcdAddress, cancel);
+        await Task.WhenAny(member, Task.Delay(MemberWithin, cancel));
+        int[] working = member.IsCompletedSuccessfully && await member is { Leader: not 0 } ? [MemberProgram.ClientPort, MemberProgram.PeerPort] : [];
+        return await MachinePort.FindClosedAsync(machine.Address, MachinePort.ListServed(layout).Except(working), cancel);
+    }
+
+    private async Task<bool> ServeAsync(CancellationToken stop)
+    {
+        if (MachineList.Find(layout) is not { Member.Peers: not null } list)
+        {
+            return false;
+        }
+
+        var (certificate, place) = (
+            new ServedCertificate(list.Files.Certificate, list.Files.Key, _log),
+            new IPEndPoint(IPAddress.Parse(list.Member.Address), MachinePort.Port)
+        );
+        var state = new CachedCheck<MachineState?>(ReadStateAsync, TimeSpan.FromSeconds(0.25), null, TimeProvider.System);
+        await using var server = LazyWebServer.Start(
+            place,
+            new TlsServer(() => certificate.Current),
+            http => AnswerAsync(http, state),
+            loggers,
+            load: Load ??= new("machines")
+        );
+        await LastingServer.WatchAsync(
+            $"other machines at https://{place}",
+            () => MachineList.Find(layout)?.Member.Store == list.Member.Store,
+            _log,
+            null,
+            stop
+        );
+        return true;
+    }
+
+    private async Task AnswerAsync(HttpContext http, CachedCheck<MachineState?> state)
+    {
+        try
+        {
+            var (list, cancel) = (MachineList.Require(layout), http.RequestAborted);
+            await (
+                http.Request.Path.Value switch
+                {
+                    "/state" => WriteAsync(
+                        http,
+                        (await state.AskAsync() ?? throw new DeploymentException("This machine does not find its state in time.")) with
+                        {
+                            Trust = list.Files.LoadedTrust,
+                            IsBusy = keeper.IsBusy,
+                            IsMemberSuspended = list.Data.IsSuspended,
+                            Fork = ForkReport.FindOpen(list),
+                            IsAccepting = Machines.Forks.ForkFacts.IsAccepting(layout, list.Cluster),
+                            IsDiskFull = DiskRoom.IsFull(layout.Root),
+                            Trusts =
+                            [
+                                .. list
+                                    .Known.Where(machine => machine.Stage != MachineStage.Leaving)
+                                    .Select(machine => MemberFiles.HashOf(machine.Certificate)),
+                            ],
+                        },
+                        MachineJson.Default.MachineState
+                    ),
+                    "/time" => WriteAsync(http, $"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
+                    "/closed-ports" => WriteAsync(
+                        http,
+                        await FindClosedPortsAsync(list, http.Request.Query["machine"], cancel),
+                        MachineJson.Default.Int32Array
+                    ),
+                    "/offer" => WriteAsync(
+                        http,
+                        await new Invitation(layout, list, time).OfferAsync(
+                            await ReadAsync(http, JoinJson.Default.JoinQuestion),
+                            http.Connection.RemoteIpAddress!,
+                            cancel
+                        ),
+                        JoinJson.Default.JoinOffer
+                    ),
+                    "/join" => WriteAsync(
+                        http,
+                        await new Admission(layout, list, time).ContinueAsync(await ReadAsync(http, JoinJson.Default.JoinRequest), cancel),
+                        JoinJson.Default.JoinAnswer
+                    ),
+                    "/undo" => WriteAsync(
+                        http,
+                        await new Admission(layout, list, time).UndoAsync(await ReadAsync(http, JoinJson.Default.JoinRequest), cancel),
+                        JoinJson.Default.JoinAnswer
+                    ),
+                    "/erase" => WriteAsync(
+                        http,
+                        await EraseAsync(list, await ReadAsync(http, MachineJson.Default.String), cancel),
+                        MachineJson.Default.ByteArray
+                    ),
+                    _ => throw new RefusalException("There is no such function."),
+                }
+            );
+        }
+        catch (Exception refused)
+            when (refused
+                    is RefusalException
+                        or JsonException
+                        or CryptographicException
+                        or ArgumentException
+                        or HsmRefusedException { Rv: Pkcs11.Ckr.ArgumentsBad or Pkcs11.Ckr.FunctionRejected }
+            )
+        {
+            http.Response.StatusCode = StatusCodes.Status400BadRequest;
+            await http.Response.WriteAsync(
+                $"{refused.Message.ReplaceLineEndings(" ")}{((refused as RefusalException)?.Remedy is { } remedy ? $"\n{remedy}" : "")}",
+                http.RequestAborted
+            );
+        }
+        catch (Exception failed) when (failed is DeploymentException or StoreException or HsmRefusedException or HsmUnreachableException or IOException)
+        {
+            http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            await http.Response.WriteAsync(failed.Message.ReplaceLineEndings(" "), http.RequestAborted);
+        }
+    }
+
+    // Lets an HSM destroy its keys if admins have approved the removal of this machine. Returns its receipt.
+    private async Task<byte[]> EraseAsync(MachineList list, string id, CancellationToken cancel)
+    {
+        var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == id && known.Cluster == list.Cluster.Cluster);
+        var own = Array.Find(list.Known, machine => machine.Name == list.Member.Name);
+        var isErased = hsm is not null && File.Exists(HsmMembership.ReceiptOf(layout, hsm));
+        return
+            hsm is not null
+            && own is not null
+            && (isErased || await new PendingRequests(layout, list.Cluster).FindAsync(MachineRemoval.ActsOf(own, list.Cluster), cancel) is { Missing: 0 })
+            ? (await new HsmMembership(layout, time).LeaveAsync(hsm, cancel)).ToArray()
+            : throw new RefusalException("Admins have not approved the removal of this machine.");
+    }
+
+    private async Task<MachineState?> ReadStateAsync(CancellationToken cancel)
+    {
+        var (cluster, reader) = (MachineList.Require(layout).Cluster.Cluster, new StatusReader(layout, time));
+        var (hsms, reports) = (reader.ReadHsmsAsync(cancel), servers(cancel));
+
+        // An HSM without its store can take longer to answer than the other machine waits.
+        await Task.WhenAll(hsms, reports).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var backups = Array.Find(BackupCheck.Run(layout, time.GetUtcNow()), one => one.Cluster == cluster);
+        var state = new MachineState(
+            InstalledPrograms.Version,
+            MachineState.WithoutStore,
+            MachineState.Failing,
+            "",
+            false,
+            backups?.LastOfAnyMachine,
+            backups?.IsFailing == true
+        );
+        if (!hsms.IsCompletedSuccessfully)
+        {
+            return state;
+        }
+
+        var status = await hsms;
+        status = status with { Hsms = Array.FindAll(status.Hsms, one => one.Cluster == cluster), Backups = backups is null ? [] : [backups] };
+        var findings = diagnose(new ServersReader(layout).Add(status, reports.IsCompletedSuccessfully ? await reports : null));
+        var isFailing = findings.FindObstacle(Calls.ToServers) is not null || findings.Of(FindingKind.ServerFailing, FindingKind.EndpointOnLoopback).Any();
+        var apis = isFailing ? MachineState.Failing : "ok";
+        return state with
+        {
+            Hsm = status.Hsms.FirstOrDefault(one => !one.IsServing) switch
+            {
+                null => MachineState.Active,
+                { State: HsmRunState.Active } => MachineState.WithoutStore,
+                var other => other.State.ToText(),
+            },
+            Apis = new EndpointFiles(layout).Exist ? apis : "none",
+            IsHsmUnusable = findings.FindObstacle(Calls.Hsm) is not null,
+            Faults = [.. findings.AtLeast(Severity.Fault).Select(finding => finding.Kind.Code).Distinct()],
+        };
+    }
+}

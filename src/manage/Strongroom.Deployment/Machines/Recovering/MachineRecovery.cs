@@ -1,0 +1,207 @@
+using System.Net;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Deployment.Machines.Removing;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Store;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Machines.Recovering;
+
+/// <summary>
+/// Continues a cluster on one machine after most machines are lost. The records move into a new etcd with a new identity, and the HSM treats them as a
+/// restored backup. So the lost machines reach neither the store nor later keys. An interrupted recovery can be repeated.
+/// </summary>
+/// <param name="askAdmins">Returns the admins' credentials.</param>
+public sealed class MachineRecovery(
+    Layout layout,
+    IHsmCommands commands,
+    Func<WireAdminWord[]> askAdmins,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    private const string Command = ManagedMember.Recovery;
+
+    // Lost machines that return can begin epochs of their own. Clients that have seen a higher one refuse them.
+    private const ulong SkippedEpochs = 100;
+
+    private readonly ClusterControl _clusters = new(layout);
+    private readonly NewEtcd _etcd = new(layout, time);
+
+    /// <summary>Whether to continue although a backup is newer than this machine's copy of the store.</summary>
+    public bool IgnoresNewerBackup { get; init; }
+
+    /// <param name="lost">The names of all other machines. A person confirms with them that these machines are off.</param>
+    public async Task RunAsync(IReadOnlyCollection<string> lost, CancellationToken cancel)
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        var list = MachineList.Find(layout) is { Member.Transfer: Command } begun ? begun : MachineList.Require(layout);
+        var cluster = list.Cluster;
+        if (!list.Member.IsRecovering)
+        {
+            await CheckAsync(list, lost, cancel);
+            await new RecoveryLoss(layout, list, progress).CheckAsync(await ReadPositionAsync(list, cancel), IgnoresNewerBackup, cancel);
+            askAdmins(); // Only an HSM with a store can check them, but a missing password must stop the command now.
+        }
+
+        if (!list.Member.IsRecovering || list.Member.Transfer is not null)
+        {
+            cluster = await _etcd.PauseAsync(cluster, list.Member with { Transfer = Command, IsRecovering = true }, cancel);
+            cluster = await progress.StepAsync(
+                time,
+                "rebuilding the store",
+                () => RebuildAsync(cluster, cancel),
+                _ => "the records are in a new etcd, which trusts only this machine"
+            );
+        }
+
+        await AcceptAsync(cluster, cancel);
+        list = new(layout, cluster);
+        await new KmsKeyChange(layout, cluster, progress, time).RunAsync(list.ReadFormer(), askAdmins(), cancel);
+        new OwnMember(layout, list, time).DeleteData(except: list.Member.Store);
+        new ForkSides(layout, list, time).Forget();
+        DeploymentFile.Change(layout, cluster, known => known with { Member = known.Member! with { IsRecovering = false } });
+        await new ManualBackups(layout).TryStoreAsync(cluster, progress, time, cancel);
+        progress.Done($"{cluster.Cluster} serves on {list.Member.Name}, which is its only machine now");
+        progress.Line(
+            $"Leave only {list.Member.Address} in the load balancer, and run `strongroom connect FILE --address {list.Member.Address}` on each client. Restart programs that stay connected elsewhere."
+        );
+        progress.Line("Erase the lost machines before they start again. Then add new ones:");
+        progress.Command(OwnCommand.In(layout, "machine invite"));
+    }
+
+    private static string ExportFolder(MachineList list) => Path.Combine(list.Files.Folder, "recovered");
+
+    private static async Task CheckAsync(MachineList list, IReadOnlyCollection<string> lost, CancellationToken cancel)
+    {
+        MemberExport.RequireProgram();
+        if (HsmAddress.TryBind(IPAddress.Parse(list.Member.Address), 0) is not null)
+        {
+            throw new RefusalException(
+                $"This machine no longer has its address {list.Member.Address}. Nothing was changed.",
+                "Give it that address again, and repeat the command. Or restore a backup into another --dir, with --address."
+            );
+        }
+
+        var others = Array.FindAll(list.Known, machine => machine.Name != list.Member.Name && machine.Stage != MachineStage.Leaving);
+        using var etcd = MemberView.Connect(list.Files);
+        var view = await MemberView.ReadAsync(etcd, list.Known, cancel);
+        if (view.Voter is not null || others is [])
+        {
+            throw new RefusalException(
+                $"{(others is [] ? "This is the only machine" : "etcd still has a majority")}, so there is nothing to recover.",
+                "To give up a machine, use `strongroom machine remove`. If this machine's data is lost, restore a backup."
+            );
+        }
+
+        foreach (var other in others)
+        {
+            if (view.Answers.ContainsKey(other.Name) || await MachinePort.FindStateAsync(other, cancel) is not null)
+            {
+                throw new RefusalException($"{other.Name} still answers.", "Only one machine can continue the cluster. Turn the others off.");
+            }
+        }
+
+        if (!File.Exists(list.Data.Database))
+        {
+            throw new RefusalException($"This machine has no copy of the store: {list.Data.Database} is missing.", "Use another machine, or restore a backup.");
+        }
+
+        list.Data.RequireRoomForCopy(list.Data.Database);
+        var names = others.Select(other => other.Name).ToArray();
+        if (!lost.ToHashSet().SetEquals(names))
+        {
+            throw new RefusalException(
+                $"Machines that are only cut off would continue as a second cluster, and its writes would be lost. Make sure that {string.Join(" and ", names)} can't start again.",
+                $"Then confirm that with: {string.Join(' ', names.Select(name => $"--off {name}"))}"
+            );
+        }
+    }
+
+    // In a fork, the other side may have overwritten the member's database since this machine has saved its own.
+    private async Task<StorePair> ExportAsync(MachineList list, CancellationToken cancel)
+    {
+        var copy = ForkReport.FindOpen(list) is { HasHistory: true }
+            ? new ForkSides(layout, list, time).Own
+            : await new MemberExport(layout, list, time).RunAsync(list.Data.Database, ExportFolder(list), cancel);
+        return File.Exists(copy.Cluster)
+            ? copy
+            : throw new RefusalException($"This machine's copy of the store has no records of {list.Cluster.Cluster}.", "Restore a backup into another --dir.");
+    }
+
+    private async Task<BackupPosition> ReadPositionAsync(MachineList list, CancellationToken cancel)
+    {
+        try
+        {
+            return await (await ExportAsync(list, cancel)).ReadPositionAsync(cancel);
+        }
+        finally
+        {
+            MemberExport.Delete(ExportFolder(list));
+        }
+    }
+
+    private async Task<DeployedCluster> RebuildAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var list = new MachineList(layout, cluster);
+
+        // An interrupted attempt may have left half an identity.
+        list.Files.CreateIdentity(list.Member.Name, IPAddress.Parse(list.Member.Address));
+        var copy = await ExportAsync(list, cancel);
+        MarkHsm(cluster);
+        var rebuilt = await _etcd.FillAsync(cluster, location => copy.CopyToAsync(StorePair.InEtcd(layout, cluster, location), cancel), cancel);
+        MemberExport.Delete(ExportFolder(list));
+        if (ForkReport.FindOpen(list) is not null)
+        {
+            list.Data.SetAside(time.GetUtcNow());
+        }
+
+        return rebuilt;
+    }
+
+    // As after a restore, only one HSM continues.
+    private void MarkHsm(DeployedCluster cluster)
+    {
+        var hsms = _clusters.Hsms(cluster);
+        PrivateFile.Write(Path.Combine(layout.Hsm(hsms[0].Id), HsmPlace.RecoveryFileName), "");
+        DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Except(hsms[1..])] });
+        foreach (var other in hsms[1..])
+        {
+            progress.Warning($"{other.Hsm} is not a part of the recovered cluster. Delete {layout.Hsm(other.Id)} afterwards, and use `strongroom hsm add`.");
+        }
+    }
+
+    // The HSM reports no epoch for a store that it treats as a backup.
+    private async Task<ulong> ReadEpochAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        try
+        {
+            return (await StorePair.InEtcd(layout, cluster, new MachineList(layout, cluster).LocationWith([])).ReadPositionAsync(cancel)).Epoch;
+        }
+        catch (StoreException failed)
+        {
+            throw new RefusalException(failed.Message, "Correct that, and repeat the command.", failed);
+        }
+    }
+
+    private async Task AcceptAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var hsm = _clusters.Hsms(cluster)[0];
+        await new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, "and repeat this command", cancel, unsealsFromPipe: true);
+        await using (var control = new ControlClient(_clusters.ControlSocket(hsm)))
+        {
+            await control.SkipEpochsAsync(await ReadEpochAsync(cluster, cancel) + SkippedEpochs, cancel);
+        }
+
+        await new StoreAcceptance(layout, cluster, askAdmins, progress, time).RunAsync(cancel);
+        ClientFiles.FollowHsms(layout, cluster);
+    }
+}

@@ -1,0 +1,97 @@
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Machines.Recovering;
+
+/// <summary>Says which writes a recovery from this machine loses, and whether a backup has them.</summary>
+internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<ProgressReport> progress)
+{
+    private readonly LastContact _contact = new(layout, list);
+
+    /// <param name="copy">The end of the records from which the recovery continues. The HSM may have seen more, through other members of etcd.</param>
+    /// <param name="ignoresBackups">Whether a newer backup, or a store that can't be read, only causes a warning.</param>
+    public async Task CheckAsync(BackupPosition copy, bool ignoresBackups, CancellationToken cancel)
+    {
+        var fork = ForkReport.FindOpen(list);
+        var facts = await ForkFacts.ReadAsync(layout, list.Cluster, cancel);
+        var hasNewerSide = fork is { HasHistory: true };
+        var obstacle =
+            facts.Missing is not [] && !hasNewerSide
+                ? (
+                    $"The store is forked, and {list.Member.Name} does not have the newer side.",
+                    $"Start all machines, and follow `{OwnCommand.In(layout, "status")}`."
+                )
+                : await FindBackupAsync(copy, backup => !hasNewerSide || MayBeOfOwnSide(backup, facts), cancel);
+
+        if (obstacle is var (text, remedy))
+        {
+            progress.Warning(
+                ignoresBackups ? text : throw new RefusalException($"{text} Nothing was changed.", $"{remedy} To continue anyway, add --ignore-newer-backup.")
+            );
+        }
+
+        if (fork is { HasHistory: true })
+        {
+            progress.Warning(
+                fork.StoreBackup is { } kept
+                    ? $"The other side of the fork is given up. Its keys are in {Path.Combine(layout.Backups, kept)}."
+                    : "The other side of the fork is given up, and this machine has no backup of it. Keep the other machines' folders."
+            );
+        }
+
+        var seen = hasNewerSide ? facts.OwnEnd : _contact.Position;
+        if (LastContact.IsNewer(seen, copy))
+        {
+            progress.Warning(
+                $"The member of etcd on {list.Member.Name} lagged, so earlier writes are lost too. Its copy ends at sequence {copy.Sequence} of the cluster and {copy.KmsSequence} of the KMS. This machine had seen {seen.Sequence} and {seen.KmsSequence ?? 0}."
+            );
+        }
+
+        if (!hasNewerSide)
+        {
+            progress.Warning(
+                $"All writes since {list.Member.Name} last reached the other machines are lost{(_contact.Time is { } time ? $"; by its clock, that was at {time:u}" : "")}. "
+                    + "Check the keys that were created since then. Repeat deletions of users and access keys. Open requests end."
+            );
+        }
+    }
+
+    // The other side's backups can have higher sequences. Its store contains their heads.
+    private static bool MayBeOfOwnSide(ListedBackup backup, ForkFacts facts) =>
+        backup.Entry!.Position!.Proof is null || facts.Missing.Any(seen => seen.Witness == backup.Id);
+
+    private async Task<(string Text, string Remedy)?> FindBackupAsync(BackupPosition copy, Predicate<ListedBackup> counts, CancellationToken cancel)
+    {
+        const string Repair = "Repair the store for backups, and repeat the command.";
+        var regions = new RegionFiles(layout);
+        try
+        {
+            if (regions.ReadTarget(regions.RegionOf(list.Cluster)) is not { } store)
+            {
+                return null;
+            }
+
+            var listed = await ListedBackup.ListAsync(store, cancel);
+            var newer = Array.Find(listed, backup =>
+                backup is { Fault: null, Entry: { Position: { } at } entry }
+                && entry.Content == list.Cluster.Cluster
+                && LastContact.IsNewer(at, copy)
+                && counts(backup)
+            );
+            return newer is not null
+                    ? (
+                        $"{newer.Id} from {newer.Entry!.Created:u} has commits that are not in this machine's copy, and may have keys that {list.Member.Name} lacks.",
+                        $"Restore that backup on a new machine, with `strongroom restore --from {ShellWord.Quote(store.Store)}`."
+                    )
+                : Array.Find(listed, backup => backup.IsUnread) is { } unread
+                    ? ($"{unread.Id} may be newer than this machine's copy, but {unread.Fault}", Repair)
+                : null;
+        }
+        catch (DeploymentException unread)
+        {
+            return ($"Cannot look for a newer backup: {unread.Message}", Repair);
+        }
+    }
+}

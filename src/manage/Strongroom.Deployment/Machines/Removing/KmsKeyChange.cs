@@ -1,0 +1,60 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Machines.Removing;
+
+/// <summary>Withdraws the KMS servers of machines that are gone, and replaces the keys that these servers knew.</summary>
+internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private static readonly TimeSpan MaxStandstill = TimeSpan.FromMinutes(2);
+
+    /// <returns>The epoch of the new metadata key; null if the machines had no server.</returns>
+    public async Task<ulong?> WithdrawAsync(IEnumerable<Machine> gone, WireAdminWord[] credentials, CancellationToken cancel)
+    {
+        var (clusters, epoch) = (new ClusterControl(layout), (ulong?)null);
+        await using var control = new ControlClient(clusters.ControlSocket(await clusters.ServingHsmAsync(cluster, except: null, cancel)));
+        foreach (var server in gone.Select(machine => machine.KmsServer).OfType<string>().Except([new KmsFiles(layout).Read()?.Server ?? ""]))
+        {
+            epoch = await control.ChangeKmsServerAsync(server, default, credentials, cancel);
+        }
+
+        return epoch;
+    }
+
+    public async Task RunAsync(IEnumerable<Machine> gone, WireAdminWord[] credentials, CancellationToken cancel)
+    {
+        if (await WithdrawAsync(gone, credentials, cancel) is not { } epoch)
+        {
+            return;
+        }
+
+        if (new KmsFiles(layout).Read() is null)
+        {
+            progress.Warning("The KMS replaces its metadata key by itself. After that, run `strongroom iam end-sessions` on a machine with a KMS server.");
+            return;
+        }
+
+        var (kms, poll, left) = (new KmsMaintenance(layout, time), new PollTimer(MaxStandstill, time), -1);
+        for (var done = (await kms.ReadAsync(cancel)).Rotation; done.Epoch < epoch || done.Left > 0; done = (await kms.ReadAsync(cancel)).Rotation)
+        {
+            (poll, left) = (done.Left == left ? poll : new(MaxStandstill, time), done.Left);
+            if (poll.IsOver)
+            {
+                throw new RefusalException(
+                    "The KMS has not replaced its metadata key yet. All HSMs must serve for that. Repeat the command when this shows that they do:",
+                    OwnCommand.In(layout, "status")
+                );
+            }
+
+            await poll.PauseAsync(cancel);
+        }
+
+        // Only now, because the old metadata key would have revealed the new key of sessions.
+        new EndpointFiles(layout).Identities.EndSessions();
+        progress.Done("the KMS has a new metadata key and a new key for temporary credentials");
+    }
+}

@@ -1,0 +1,39 @@
+using System.Text;
+
+namespace Strongroom.Deployment.Processes.Logs;
+
+/// <summary>Copies log files to standard error if STRONGROOM_PRINT_LOGS is 1. A container engine collects only the output of the first process.</summary>
+public sealed class PrintedLogs(Stream output)
+{
+    private static readonly TimeSpan RestWithin = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _writing = new();
+
+    /// <summary>Null unless the program has chosen a stream.</summary>
+    public static PrintedLogs? OfProcess { get; set; }
+
+    /// <summary>Prints the lines that are appended to a file while <paramref name="work"/> runs. A blocked or closed output does not affect that work.</summary>
+    public static async Task CopyWhileAsync(string name, string file, Func<Task> work)
+    {
+        using var ended = new CancellationTokenSource();
+        var copying = OfProcess is { } logs ? LogTail.FollowAsync(file, line => logs.Print(name, line), TimeProvider.System, ended.Token) : Task.CompletedTask;
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            await Task.WhenAll(ended.CancelAsync(), copying)
+                .WaitAsync(RestWithin, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public void Print(string name, string line)
+    {
+        lock (_writing)
+        {
+            output.Write(Encoding.UTF8.GetBytes($"{name}  {line}\n"));
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Machines.Etcd;
+
+namespace Strongroom.Deployment.Processes.Supervision;
+
+/// <summary>Processes of a DIR that still run after their supervisor was killed. They are found by DIR's folders, so strongroom.json is not needed.</summary>
+internal sealed class LeftProcesses(Layout layout, TimeProvider time)
+{
+    /// <summary>Ends these processes.</summary>
+    /// <param name="isMeant">Selects processes by their names in a supervisor's reports.</param>
+    /// <returns>Whether there were any.</returns>
+    public async Task<bool> StopAsync(Func<string, bool> isMeant)
+    {
+        var hsms = Directory.Exists(layout.Hsms) ? Directory.GetDirectories(layout.Hsms).Where(folder => File.Exists(Path.Combine(folder, "hsm.json"))) : [];
+        var stopped = await StopAsync(
+            hsms.Select(Hsm)
+                .OfType<ChildProgram>()
+                .Concat([ServersProgram.Program(layout), ConsoleProgram.Program(layout)])
+                .Where(program => isMeant(program.Name))
+        );
+
+        // HSMs and servers write until they end, so their etcd must end after them.
+        return await StopAsync(OwnEtcd.ProgramsIn(layout).Concat(MemberProgram.In(layout)).Where(program => isMeant(program.Name))) || stopped;
+    }
+
+    private async Task<bool> StopAsync(IEnumerable<ChildProgram> programs) => (await Task.WhenAll(programs.Select(StopAsync))).Any(stopped => stopped);
+
+    private async Task<bool> StopAsync(ChildProgram program)
+    {
+        using var process = program.Find();
+        if (process is null)
+        {
+            return false;
+        }
+
+        await SupervisedProcess.EndAsync(program, process, time, NullLogger.Instance);
+        return true;
+    }
+
+    // Null if the folder is a draft of an HSM that is still being created.
+    private ChildProgram? Hsm(string folder)
+    {
+        try
+        {
+            return HsmLauncher.Program(layout, HsmId.Parse(Path.GetFileName(folder)));
+        }
+        catch (DeploymentException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using Microsoft.Extensions.Logging;
+
+namespace Strongroom.Deployment.Processes.Supervision;
+
+/// <summary>
+/// Ends an HSM process that was stopped (by SIGSTOP or a debugger) while it had the turn to write to its cluster's store. Until it ends, no other HSM of the
+/// cluster can write. The supervisor then starts the HSM again, like any HSM that has ended.
+/// </summary>
+internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILogger log)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxStall = TimeSpan.FromMilliseconds(300);
+
+    private readonly Dictionary<string, (TurnHolder Holder, long Since)> _seen = [];
+
+    /// <summary>Checks regularly until it is cancelled.</summary>
+    /// <param name="clusters">Returns the clusters that have several HSMs on this machine.</param>
+    /// <param name="children">Returns the process ids of the supervisor's HSMs. No other process is ended.</param>
+    public async Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            foreach (var cluster in clusters())
+            {
+                Look(cluster, children);
+            }
+
+            await Background.PauseAsync(clusters() is [] ? IdleInterval : Interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private void Look(ClusterId cluster, Func<IReadOnlyCollection<int>> children)
+    {
+        var holder = TurnHolder.Read(layout.Store(cluster) + "-lock");
+        var now = time.GetTimestamp();
+        if (!_seen.TryGetValue(cluster.Value, out var seen) || seen.Holder != holder)
+        {
+            _seen[cluster.Value] = (holder, now);
+        }
+        else if (holder.Pid != 0 && time.GetElapsedTime(seen.Since, now) >= MaxStall && holder.StandsStill && children().Contains((int)holder.Pid))
+        {
+            log.StillWriterEnded((int)holder.Pid, cluster.Value);
+            using var process = ProcessHandle.Open((int)holder.Pid);
+            process?.End();
+        }
+    }
+}

@@ -1,0 +1,176 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Processes.Logs;
+
+namespace Strongroom.Deployment.Processes.Supervision;
+
+/// <summary>
+/// Keeps one program running until it is told to stop. The program shares nothing with this process, and continues when this process ends unexpectedly. The
+/// next supervisor finds the program and takes it over.
+/// </summary>
+public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, ILogger log)
+{
+    /// <summary>How long a program may take to end after SIGTERM before it is killed.</summary>
+    public static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(10);
+
+    // $0 is the log file. $1 is the program's oom_score_adj, which determines the order in which the kernel ends processes when memory runs out (proc(5)). The
+    // shell is needed because .NET can't start a program whose output goes to a file, and because the .NET runtime passes copies of this process's descriptors
+    // on to the program. The variables that `env -u` removes were added by the shell.
+    private const string Script = """
+        exec >>"$0" 2>&1 || exec >/dev/null 2>&1
+        [ "$1" = 0 ] || echo "$1" >/proc/self/oom_score_adj
+        shift
+        for f in /proc/self/fd/*; do f=${f##*/}; [ "$f" -gt 2 ] && eval "exec $f>&-"; done
+        exec /usr/bin/env -u PWD -u OLDPWD -u SHLVL -u _ "$@"
+        """;
+
+    private readonly ChildLog _log = new(program.LogFile);
+    private readonly BackOff _backOff = new();
+    private bool _hasSucceeded;
+
+    // Only RunAsync writes this. Each report is replaced as a whole, so that readers on other threads see values of the same moment.
+    private volatile ChildReport _report = new(program.Name, ChildState.Waiting, 0, 0, "");
+
+    public ChildReport Report => _report;
+
+    /// <summary>Limits the size of the program's log. Must be called regularly.</summary>
+    public void RotateLog() => _log.Rotate();
+
+    /// <summary>Starts the program again each time it ends, until <paramref name="stop"/> is cancelled. Returns when the program has ended.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            var began = time.GetTimestamp();
+            var cause = await RunOnceAsync(stop);
+            if (stop.IsCancellationRequested)
+            {
+                break;
+            }
+
+            var wait = program.StaysEndedAfterSuccess && _hasSucceeded ? Timeout.InfiniteTimeSpan : _backOff.After(time.GetElapsedTime(began));
+            _report = _report with { State = ChildState.Waiting, Pid = 0, Cause = cause };
+            if (wait == Timeout.InfiniteTimeSpan)
+            {
+                log.EndedForGood(program.Name, cause);
+            }
+            else
+            {
+                log.Ended(program.Name, cause, wait.TotalSeconds);
+            }
+
+            await Task.Delay(wait, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        _report = _report with { State = ChildState.Stopped, Pid = 0 };
+        log.Stopped(program.Name);
+    }
+
+    /// <summary>Ends a process with SIGTERM. If the process does not end in time, SIGKILL is used.</summary>
+    internal static async Task EndAsync(ChildProgram program, ProcessHandle process, TimeProvider time, ILogger log)
+    {
+        if (!program.StopsByKill)
+        {
+            process.AskToEnd();
+            using var deadline = new CancellationTokenSource(StopWithin, time);
+            if (await process.WaitAsync(time, deadline.Token))
+            {
+                return;
+            }
+
+            log.Killed(program.Name, process.Id, StopWithin.TotalSeconds);
+        }
+
+        process.End();
+        await process.WaitAsync(time, CancellationToken.None);
+    }
+
+    // Returns how the program ended.
+    private async Task<string> RunOnceAsync(CancellationToken stop)
+    {
+        using var found = program.Find();
+        if (found is null)
+        {
+            return await StartAsync(stop);
+        }
+
+        if (program.IsReplaceable)
+        {
+            await EndAsync(program, found, time, log);
+            return await StartAsync(stop);
+        }
+
+        _report = _report with { State = ChildState.Running, Pid = found.Id };
+        log.TakenOver(program.Name, found.Id);
+        if (!await found.WaitAsync(time, stop))
+        {
+            await EndAsync(program, found, time, log);
+        }
+
+        return Describe("ended");
+    }
+
+    private async Task<string> StartAsync(CancellationToken stop)
+    {
+        if (program.FindObstacle() is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        await program.Prepare(stop);
+        _log.Begin();
+        using var process = new Process { StartInfo = StartInfo() };
+        try
+        {
+            process.Start();
+        }
+        catch (Win32Exception error)
+        {
+            return $"{program.File} can't be started: {error.Message}";
+        }
+
+        _report = _report with { State = ChildState.Running, Pid = process.Id, Starts = _report.Starts + 1 };
+        log.Started(program.Name, process.Id);
+        try
+        {
+            await process.WaitForExitAsync(stop);
+        }
+        catch (OperationCanceledException)
+        {
+            // Null if the process has just ended.
+            using var handle = ProcessHandle.Open(process.Id);
+            if (handle is not null)
+            {
+                await EndAsync(program, handle, time, log);
+            }
+
+            await process.WaitForExitAsync(CancellationToken.None);
+        }
+
+        _hasSucceeded = process.ExitCode == 0;
+        return Describe(process.ExitCode > 128 ? $"ended by signal {process.ExitCode - 128}" : $"ended with exit code {process.ExitCode}");
+    }
+
+    private string Describe(string how) => _log.LastLine() is { Length: > 0 } line ? $"{how}; last line: {line}" : how;
+
+    private ProcessStartInfo StartInfo()
+    {
+        var (input, command) = program.EndsWithParent ? ("", (string[])["setsid", program.File]) : ("exec </dev/null; ", [program.File]);
+        var start = new ProcessStartInfo(
+            "/bin/bash",
+            ["-c", input + Script, program.LogFile, program.IsReplaceable ? "500" : "0", .. command, .. program.Arguments]
+        )
+        {
+            RedirectStandardInput = program.EndsWithParent,
+            WorkingDirectory = "/",
+        };
+        start.Environment.Clear();
+        foreach (var (name, value) in program.Environment)
+        {
+            start.Environment[name] = value;
+        }
+
+        return start;
+    }
+}

@@ -1,0 +1,197 @@
+using System.Runtime.InteropServices;
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Processes.Logs;
+using Strongroom.Deployment.Setup.Development;
+
+namespace Strongroom.Deployment.Processes.Supervision;
+
+/// <summary>
+/// Runs every HSM of a DIR, the etcd of each cluster that has its own, and the servers for other clients. It runs until it is told to stop, or until DIR is
+/// removed. The supervisor itself serves no clients and opens no database. If it is killed, the other processes continue, and the next supervisor takes them
+/// over.
+/// </summary>
+/// <param name="time">The clock for pauses.</param>
+/// <param name="log">Receives the starts and ends of processes.</param>
+/// <param name="beside">Other work that runs until the supervisor stops; null if there is none.</param>
+public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Func<CancellationToken, Task>? beside = null)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    // Protects the set of children, which requests on the socket and the start can change. The children themselves can be read without this lock.
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Child> _children = [];
+
+    private readonly ChildLog _ownLog = new(layout.SupervisorLog);
+
+    // The clusters with several HSMs. The array is replaced as a whole.
+    private volatile ClusterId[] _shared = [];
+
+    // Why strongroom.json could not be applied; null if it could. Written under _lock.
+    private volatile string? _trouble;
+
+    private volatile string _cause = "its program ends";
+
+    /// <summary>For <c>strongroom dev</c>, which runs the servers in this process. Its HSMs end with this process.</summary>
+    public bool IsEmbedded { get; init; }
+
+    /// <summary>Supervises until a signal arrives. Returns false if another supervisor already runs for this DIR.</summary>
+    public async Task<bool> RunAsync()
+    {
+        using var stop = new CancellationTokenSource();
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
+        using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
+        return await RunUntilAsync(stop.Token);
+
+        void Stop(PosixSignalContext context)
+        {
+            (context.Cancel, _cause) = (true, context.Signal.ToString());
+            stop.Cancel();
+        }
+    }
+
+    /// <summary>Supervises until it is cancelled. Its socket listens when this method returns its task.</summary>
+    public async Task<bool> RunUntilAsync(CancellationToken cancellation)
+    {
+        using var pidFile = PidFile.TryTake(layout, time);
+        if (pidFile is null)
+        {
+            log.AnotherSupervisor(layout.Root);
+            return false;
+        }
+
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var stopEtcd = new CancellationTokenSource();
+        var ends = new Ends(stop.Token, stopEtcd.Token);
+
+        log.SupervisorStarted(Environment.ProcessId, layout.Root);
+        Reload(ends);
+        using var socket = new SupervisorSocket(layout.SupervisorSocket, (verb, _) => Task.FromResult(Answer(verb, ends)), log);
+        var serving = socket.ServeAsync(stop.Token);
+        var other = beside is null ? Task.CompletedTask : Task.Run(() => beside(stop.Token), CancellationToken.None);
+        var looking = new StalledWriterMonitor(layout, time, log).RunAsync(
+            () => _shared,
+            () => [.. Children().Select(child => child.Process.Report.Pid)],
+            stop.Token
+        );
+        await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token);
+        log.SupervisorStops(_cause);
+        await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]);
+
+        // HSMs write until they end, so their etcd must end after them.
+        await stopEtcd.CancelAsync();
+        await Task.WhenAll(Children().Select(child => child.Run));
+        return true;
+
+        async Task MaintainAsync(CancellationToken cancel)
+        {
+            if (!pidFile.IsInPlace())
+            {
+                _cause = $"{layout.Root} was removed";
+                await stop.CancelAsync();
+                return;
+            }
+
+            _ownLog.Rotate();
+            foreach (var child in Children())
+            {
+                child.Process.RotateLog();
+            }
+
+            if (_trouble is not null)
+            {
+                Reload(ends);
+            }
+        }
+    }
+
+    private Child[] Children()
+    {
+        lock (_lock)
+        {
+            return [.. _children.Values];
+        }
+    }
+
+    private ChildReport[] Answer(SupervisorVerb verb, Ends ends)
+    {
+        if (verb == SupervisorVerb.Reload)
+        {
+            Reload(ends);
+        }
+
+        return [.. Children().Select(child => child.Process.Report)];
+    }
+
+    // Starts the programs that strongroom.json requires and that do not run yet. Stops those that it no longer requires.
+    private void Reload(Ends ends)
+    {
+        lock (_lock)
+        {
+            try
+            {
+                Follow(DeploymentFile.Read(layout), ends);
+                _trouble = null;
+            }
+#pragma warning disable CA1031 // Whatever is wrong with the file, running programs continue.
+            catch (Exception error)
+#pragma warning restore CA1031
+            {
+                if (_trouble != error.Message)
+                {
+                    log.ReloadFailed(error.Message);
+                }
+
+                _trouble = error.Message;
+            }
+        }
+    }
+
+    // Called under _lock. Everything that can fail is done first, so that an invalid file changes nothing.
+    private void Follow(DeploymentRecord record, Ends ends)
+    {
+        if (!IsEmbedded)
+        {
+            DevelopmentMode.Refuse(layout);
+        }
+
+        ClusterId[] shared = [.. record.Hsms.GroupBy(hsm => hsm.Cluster).Where(cluster => cluster.Count() > 1).Select(cluster => ClusterId.Parse(cluster.Key))];
+        ChildProgram[] etcd = [.. OwnEtcd.Of(layout, record).SelectMany(own => own.Programs()), .. MemberProgram.Wanted(layout, record)];
+        var paused = record.Clusters.Where(cluster => cluster.Member?.Transfer is not null).Select(cluster => cluster.Cluster).ToArray();
+        ChildProgram[] programs =
+        [
+            .. etcd,
+            .. record.Hsms.Where(hsm => !paused.Contains(hsm.Cluster)).Select(hsm => HsmLauncher.Program(layout, hsm.Id, endsWithParent: IsEmbedded)),
+            .. IsEmbedded || paused is not [] ? Array.Empty<ChildProgram>() : [ServersProgram.Program(layout)],
+            .. ConsoleProgram.IfWanted(layout),
+        ];
+        var named = programs.Select(program => program.Name).ToHashSet();
+        _shared = shared;
+        foreach (var program in programs.Where(program => !_children.ContainsKey(program.Name)))
+        {
+            var isEtcd = etcd.Contains(program);
+            var process = new SupervisedProcess(program, time, log);
+            var own = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? ends.Etcd : ends.Hsms);
+            var run = Task.Run(() => PrintedLogs.CopyWhileAsync(program.Name, program.LogFile, () => process.RunAsync(own.Token)), CancellationToken.None);
+            _children.Add(program.Name, new Child(process, run, own, isEtcd));
+        }
+
+        foreach (var (name, child) in _children.Where(child => !named.Contains(child.Key)).ToArray())
+        {
+            if (!child.Run.IsCompleted)
+            {
+                child.Stop.Cancel();
+                continue;
+            }
+
+            child.Stop.Dispose();
+            _children.Remove(name);
+        }
+    }
+
+    private sealed record Child(SupervisedProcess Process, Task Run, CancellationTokenSource Stop, bool IsEtcd);
+
+    // When HSMs and members of etcd must end.
+    private sealed record Ends(CancellationToken Hsms, CancellationToken Etcd);
+}

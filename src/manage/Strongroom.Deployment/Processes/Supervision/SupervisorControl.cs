@@ -1,0 +1,309 @@
+using System.Diagnostics;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Processes.Logs;
+using Strongroom.Deployment.Setup.Development;
+
+namespace Strongroom.Deployment.Processes.Supervision;
+
+/// <summary>Starts and stops the supervisor of a DIR from another process.</summary>
+public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
+{
+    // A supervisor that fails ends at once, so only a very busy machine needs this long.
+    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(60);
+
+    // HSMs end first, then their etcd.
+    private static readonly TimeSpan StopWithin = (2 * SupervisedProcess.StopWithin) + TimeSpan.FromSeconds(5);
+
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
+
+    /// <summary>Ensures that a supervisor runs and has applied strongroom.json. If one already runs, it continues.</summary>
+    /// <exception cref="DeploymentException">The supervisor did not start within a minute. The message contains the end of its log.</exception>
+    public async Task<ChildReport[]> StartAsync(CancellationToken cancel)
+    {
+        if (DeploymentFile.Read(layout).Clusters.Any(cluster => cluster.Etcd is not null || cluster.Member is not null))
+        {
+            OwnEtcd.RequireInstalled();
+        }
+
+        Process? started = null;
+        try
+        {
+            for (var poll = new PollTimer(StartWithin, _time); !poll.IsOver; await poll.PauseAsync(cancel))
+            {
+                if (await AskToReloadAsync(cancel) is { } report)
+                {
+                    return report;
+                }
+
+                // A supervisor that was just killed still holds DIR for some time, so wait until DIR is free. If the process that was started here has ended
+                // but DIR is held, another supervisor was started at the same time. That one will answer.
+                if (PidFile.Holder(layout) is null)
+                {
+                    if (started is { HasExited: true })
+                    {
+                        break;
+                    }
+
+                    started ??= Launch();
+                }
+            }
+        }
+        finally
+        {
+            started?.Dispose();
+        }
+
+        throw new DeploymentException(
+            $"The supervisor of {layout.Root} did not start. The end of {layout.SupervisorLog}:\n{string.Join('\n', LogTail.Read(layout.SupervisorLog, 10))}"
+        );
+    }
+
+    /// <summary>
+    /// Ends a supervisor whose program was replaced by an upgrade, so that <see cref="StartAsync"/> starts the new program. The HSMs continue meanwhile.
+    /// </summary>
+    public async Task RenewAsync(CancellationToken cancel)
+    {
+        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+
+        // If the supervisor is process 1, it is not ended, because its container would end too.
+        if (
+            supervisor is null or { Id: 1 }
+            || new FileInfo($"/proc/{supervisor.Id}/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) != true
+            || !await LeavesItsHsmsAsync(cancel)
+        )
+        {
+            return;
+        }
+
+        var isService = ServiceUnit.Of(supervisor.Id) is not null;
+        supervisor.End();
+        await supervisor.WaitAsync(_time, cancel);
+
+        // systemd starts its service again itself. Wait for that. A supervisor that is started by a command would take the service's place.
+        for (var poll = new PollTimer(StartWithin, _time); isService && !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            isService = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is null;
+        }
+    }
+
+    /// <summary>
+    /// Replaces a supervisor from another folder, because it would restart the HSMs and servers with that folder's programs. The HSMs continue meanwhile.
+    /// </summary>
+    /// <returns>The reason if another version keeps running; otherwise null.</returns>
+    public async Task<RefusalException?> TakeOverAsync(CancellationToken cancel)
+    {
+        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        if (
+            supervisor is null
+            || supervisor.Id == Environment.ProcessId
+            || Path.GetDirectoryName(new FileInfo($"/proc/{supervisor.Id}/exe").LinkTarget) is not { } folder
+            || folder == InstalledPrograms.Folder
+            || await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not [var report, ..]
+        )
+        {
+            return null;
+        }
+
+        var version = report.SenderVersion ?? InstalledPrograms.UnreportedVersion;
+        var remedy =
+            supervisor.Id == 1 ? "Start the container with this version's image."
+            : ServiceUnit.Of(supervisor.Id) is { } service ? $"Install this version into that folder, or change the path in the service {service}."
+            : await IsNewerAsync(cancel) ? "Use the programs in that folder."
+            : !await LeavesItsHsmsAsync(cancel) ? $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}"
+            : null;
+        if (remedy is not null)
+        {
+            return version == InstalledPrograms.Version
+                ? null
+                : new($"Version {version} in {folder} still runs {layout.Root}, not {InstalledPrograms.Version}.", remedy);
+        }
+
+        supervisor.End();
+        await supervisor.WaitAsync(_time, cancel);
+        await StartAsync(cancel);
+        return null;
+    }
+
+    /// <summary>Whether a supervisor of a later version runs.</summary>
+    public async Task<bool> IsNewerAsync(CancellationToken cancel) =>
+        await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is [{ SenderVersion: { } version }, ..]
+        && Version.Parse(version) > Version.Parse(InstalledPrograms.Version);
+
+    /// <summary>Ends a supervisor that a command has started, so that a service can run DIR. The HSMs continue, and the service takes them over.</summary>
+    /// <returns>False if no supervisor runs, if a service has started it, or if its HSMs would end with it.</returns>
+    public async Task<bool> YieldToServiceAsync(CancellationToken cancel)
+    {
+        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        if (supervisor is null || ServiceUnit.Of(supervisor.Id) is not null || !await LeavesItsHsmsAsync(cancel))
+        {
+            return false;
+        }
+
+        supervisor.End();
+        return await supervisor.WaitAsync(_time, cancel);
+    }
+
+    /// <summary>Whether a supervisor answers now or within <paramref name="within"/>. systemd needs a moment to start one again.</summary>
+    public async Task<bool> AnswersAsync(TimeSpan within, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(within, _time); ; await poll.PauseAsync(cancel))
+        {
+            var answers = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not null;
+            if (answers || poll.IsOver)
+            {
+                return answers;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Makes the supervisor apply strongroom.json. This is for processes that the supervisor itself has started, because they must not start another
+    /// supervisor.
+    /// </summary>
+    /// <exception cref="DeploymentException">No supervisor answers.</exception>
+    public async Task ReloadAsync(CancellationToken cancel) =>
+        _ = await AskToReloadAsync(cancel) ?? throw new DeploymentException($"The supervisor of {layout.Root} does not answer.");
+
+    /// <summary>Stops the supervisor and everything that it runs, and processes that a killed supervisor has left. Returns false if nothing ran.</summary>
+    public async Task<bool> StopAsync(CancellationToken cancel)
+    {
+        var ran = false;
+        if (await FindAsync(cancel) is { } supervisor)
+        {
+            using (supervisor)
+            {
+                ran = true;
+                supervisor.AskToEnd();
+                using var timeout = new CancellationTokenSource(StopWithin, _time);
+                using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+                if (!await supervisor.WaitAsync(_time, deadline.Token))
+                {
+                    cancel.ThrowIfCancellationRequested();
+                    supervisor.End();
+                    await supervisor.WaitAsync(_time, cancel);
+                }
+            }
+        }
+
+        return await new LeftProcesses(layout, _time).StopAsync(_ => true) || ran;
+    }
+
+    /// <summary>
+    /// Ends one HSM, so that the supervisor starts it again with the program that is installed now. Returns when the new process has started.
+    /// </summary>
+    public async Task RestartAsync(string hsm, CancellationToken cancel)
+    {
+        var before = Find(await StartAsync(cancel));
+        using var process = ProcessHandle.Open(before.Pid);
+        if (process is null || Find(await ReportAsync()) != before)
+        {
+            return; // the supervisor is about to start it, or has just done so
+        }
+
+        process.AskToEnd();
+        for (var poll = new PollTimer(StopWithin, _time); Find(await ReportAsync()).Starts == before.Starts; await poll.PauseAsync(cancel))
+        {
+            if (poll.IsOver)
+            {
+                process.End();
+                poll = new PollTimer(TimeSpan.MaxValue, _time);
+            }
+        }
+
+        ChildReport Find(ChildReport[] children) =>
+            Array.Find(children, child => child.Name == hsm) ?? throw new DeploymentException($"The supervisor of {layout.Root} does not run {hsm}.");
+
+        async Task<ChildReport[]> ReportAsync() => await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? await StartAsync(cancel);
+    }
+
+    /// <summary>Waits until HSMs or members of etcd that strongroom.json no longer lists have stopped.</summary>
+    public async Task DropAsync(IReadOnlyCollection<string> hsms, CancellationToken cancel)
+    {
+        ChildReport[]? children = null;
+        for (var poll = new PollTimer(StopWithin, _time); !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            if (PidFile.Holder(layout) is null)
+            {
+                await new LeftProcesses(layout, _time).StopAsync(hsms.Contains);
+                return;
+            }
+
+            children = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel) ?? children;
+            if (children is not null && !children.Any(child => hsms.Contains(child.Name)))
+            {
+                return;
+            }
+        }
+
+        if (children is null || DevelopmentMode.IsOn(layout) || children.Any(child => child.Name == ServersProgram.Name))
+        {
+            throw new DeploymentException($"{string.Join(", ", hsms)}: not stopped within {StopWithin.TotalSeconds} s.");
+        }
+
+        // A supervisor of an older release can only add HSMs. So stop everything and start the remaining HSMs again.
+        await StopAsync(cancel);
+        await StartAsync(cancel);
+    }
+
+    // Whether the HSMs continue when the supervisor is ended. In earlier releases, the supervisor has no separate process for its servers, and its HSMs would
+    // end with it.
+    private async Task<bool> LeavesItsHsmsAsync(CancellationToken cancel) =>
+        await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is { } children && children.Any(child => child.Name == ServersProgram.Name);
+
+    // The servers must read changed files again too. If they do not answer because they are just starting, they have not read any files yet.
+    private async Task<ChildReport[]?> AskToReloadAsync(CancellationToken cancel)
+    {
+        var report = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Reload, cancel);
+        if (report is not null)
+        {
+            await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Reload, cancel);
+        }
+
+        return report;
+    }
+
+    // Finds the supervisor's process. The pid file is not used, because after a crash its id may belong to another program. A supervisor that has just started
+    // has no socket yet, so it is found by its command line.
+    private async Task<ProcessHandle?> FindAsync(CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(StartWithin, _time); ; await poll.PauseAsync(cancel))
+        {
+            if (
+                (
+                    ProcessHandle.Listening(layout.SupervisorSocket)
+                    ?? ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Strongroom), ["supervise", "--dir", layout.Root])
+                ) is
+                { } found
+            )
+            {
+                return found;
+            }
+
+            if (PidFile.Holder(layout) is not { } holder)
+            {
+                return null;
+            }
+
+            if (poll.IsOver)
+            {
+                throw new DeploymentException($"The supervisor of {layout.Root} does not answer. It may be process {holder}.");
+            }
+        }
+    }
+
+    // The supervisor must not keep descriptors of this process. Otherwise it would keep the pipe of `strongroom up | less` open for ever. The .NET runtime
+    // duplicates its standard descriptors before any of this program's code runs, and a shell may have passed on others. So a shell closes them all between
+    // fork and exec.
+    private Process Launch()
+    {
+        DevelopmentMode.Refuse(layout);
+        const string Script =
+            """exec </dev/null >>"$1" 2>&1; for f in /proc/self/fd/*; do f=${f##*/}; [ "$f" -gt 2 ] && eval "exec $f>&-"; done; shift; exec "$0" "$@" """;
+        return Process.Start(
+            new ProcessStartInfo("bash", ["-c", "umask 077; " + Script, InstalledPrograms.Strongroom, layout.SupervisorLog, "supervise", "--dir", layout.Root])
+            {
+                WorkingDirectory = "/",
+            }
+        ) ?? throw new DeploymentException("The supervisor could not be started.");
+    }
+}

@@ -1,0 +1,51 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+
+namespace Strongroom.Deployment.Processes.UserSeparation;
+
+/// <summary>The user as which the servers and the console run, if it is not DIR's owner.</summary>
+public static class ServersUser
+{
+    /// <summary>The variable in which the service names this user, or gives its id.</summary>
+    public const string Variable = "STRONGROOM_SERVERS_USER";
+
+    /// <summary>
+    /// Returns the user's id. Returns null if the servers run as the owner. The answer must not depend on anything that the servers can change, or an attacker
+    /// could have them started as the owner.
+    /// </summary>
+    /// <param name="name">The value of <see cref="Variable"/>.</param>
+    /// <exception cref="DeploymentException">The service names an unknown user.</exception>
+    public static uint? Find(Layout layout, string? name) =>
+        name is not { Length: > 0 } || FindObstacle(layout) is not null ? null
+        : (uint.TryParse(name, out var id) ? id : UnixUser.Named(name)) is { } user && user != UnixUser.Own ? user
+        : throw new DeploymentException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
+
+    /// <summary>Warns if the servers of a production deployment run as DIR's owner.</summary>
+    internal static IEnumerable<Finding> Check(Layout layout)
+    {
+        var isProduction = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.RootOfTrust != RootsOfTrust.InFile);
+        var hasServers = new EndpointFiles(layout).Exist || Directory.Exists(XksSetup.FolderOf(layout));
+        if (!isProduction || !hasServers || UnixUser.Listening(layout.ServersSocket) is not { } user)
+        {
+            return [];
+        }
+
+        return
+        [
+            user != UnixUser.Own
+                ? Finding.Passed("the servers run as another user than the HSMs")
+                : new Finding(
+                    FindingKind.HostAdvice,
+                    "servers",
+                    "the servers and the HSMs run as one user, so a fault in a server can expose the HSMs' files",
+                    FindObstacle(layout) is { } obstacle
+                        ? $"{obstacle}, and restart the service."
+                        : "Run the deployment as a service of the packages: docs/start/installing.md"
+                ),
+        ];
+    }
+
+    private static string? FindObstacle(Layout layout) => layout.HasServersUser ? null : ServersFolders.FindObstacle(layout);
+}

@@ -1,0 +1,81 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+
+namespace Strongroom.Deployment.Servers.ControlPlane;
+
+/// <summary>How the servers and the console connect to a cluster.</summary>
+/// <param name="Hsms">The HSMs' addresses with their ports.</param>
+/// <param name="TrustAnchor">The customer's CA in PEM.</param>
+/// <param name="KeySha256">Identifies the cluster's TLS key.</param>
+public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAnchor, string KeySha256)
+{
+    /// <summary>Asks the control plane, and returns the options for a client.</summary>
+    public static async Task<HsmClientOptions> AskAsync(ControlPlaneClient control, string cluster, CancellationToken cancel) =>
+        (await control.AskAsync(ControlRequests.ReachCluster, cluster, cancel)).ToOptions(control);
+
+    public HsmClientOptions ToOptions(ControlPlaneClient control)
+    {
+        var certificate = AskForCertificate(control, last: null);
+        return new HsmClientOptions
+        {
+            ClusterId = Cluster,
+            Hsms = [.. Hsms.Select(IPEndPoint.Parse)],
+            Trust = ToTrust().RenewedBy(async cancel => (await control.AskAsync(ControlRequests.ReachCluster, Cluster, cancel)).ToTrust()),
+            ClientCertificate = certificate,
+            ReadClientCertificate = () => certificate = AskForCertificate(control, certificate),
+            Application = "strongroom",
+        };
+    }
+
+    internal static async Task<ClusterAccess> ReadAsync(Layout layout, string id, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Find(id);
+        var (hsms, key) = await clusters.ReachAsync(cluster, cancel);
+        return new(id, [.. hsms.Select(hsm => hsm.ToString())], await File.ReadAllTextAsync(clusters.TrustAnchorFile(cluster), cancel), key);
+    }
+
+    internal static string? ReadClientCertificate(Layout layout, string cluster)
+    {
+        if (ClientConfiguration.CertificateFor(layout, cluster) is not { TargetCertificate: var own } context)
+        {
+            return null;
+        }
+
+        using var key = (AsymmetricAlgorithm?)own.GetRSAPrivateKey() ?? own.GetECDsaPrivateKey();
+        return string.Join(
+            '\n',
+            [own.ExportCertificatePem(), .. context.IntermediateCertificates.Select(one => one.ExportCertificatePem()), key?.ExportPkcs8PrivateKeyPem()]
+        );
+    }
+
+    private ClusterTrust ToTrust()
+    {
+        var anchors = new X509Certificate2Collection();
+        anchors.ImportFromPem(TrustAnchor);
+        return new(anchors, KeySha256);
+    }
+
+    private SslStreamCertificateContext? AskForCertificate(ControlPlaneClient control, SslStreamCertificateContext? last)
+    {
+        try
+        {
+            if (control.Ask(ControlRequests.ReadClientCertificate, Cluster) is not { } pem)
+            {
+                return null;
+            }
+
+            var chain = new X509Certificate2Collection();
+            chain.ImportFromPem(pem);
+            return CertificateContext.Create(X509Certificate2.CreateFromPem(pem, pem), chain);
+        }
+        catch (DeploymentException)
+        {
+            return last; // The client asks again for its next connection.
+        }
+    }
+}

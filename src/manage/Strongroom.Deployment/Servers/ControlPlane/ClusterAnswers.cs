@@ -1,0 +1,61 @@
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Servers.Starting;
+
+namespace Strongroom.Deployment.Servers.ControlPlane;
+
+/// <summary>Answers the servers' questions about this machine's clusters.</summary>
+public sealed class ClusterAnswers(Layout layout, TimeProvider time)
+{
+    private readonly ClusterControl _clusters = new(layout);
+    private volatile KmsMachine? _machine;
+
+    private KmsMachine Machine => _machine ?? throw new DeploymentException("The KMS has not started.");
+
+    public void AddTo(ControlAnswers answers)
+    {
+        answers.Add(ControlRequests.ReachCluster, (id, cancel) => ClusterAccess.ReadAsync(layout, id, cancel));
+        answers.Add(ControlRequests.ReadClientCertificate, id => ClusterAccess.ReadClientCertificate(layout, id));
+        answers.Add(ControlRequests.DescribeCluster, DescribeAsync);
+        answers.Add(ControlRequests.PlaceKms, _ => PlaceKms());
+        answers.Add(ControlRequests.HasOtherMachines, _ => Machine.HasOtherMachines);
+        answers.Add(ControlRequests.ListKmsServers, (_, cancel) => Machine.ListServersAsync(cancel));
+        answers.Add(ControlRequests.BackUpBeforeImport, (_, cancel) => Machine.BackUpAsync(cancel));
+        answers.Add(ControlRequests.OwnsClusters, account => ApiFile.ReadFrom(layout).Clusters.Any(entry => !entry.IsAdopted && entry.Account == account));
+        answers.Add(ControlRequests.ReadLoad, (_, cancel) => ReadLoadAsync(cancel));
+    }
+
+    private async Task<ClusterZones?> DescribeAsync(string id, CancellationToken cancel)
+    {
+        if (DeploymentFile.Read(layout).Clusters.FirstOrDefault(known => known.Cluster == id) is not { } cluster)
+        {
+            return ListedClusters.Contains(layout, id) ? new(IsActive: false, []) : null;
+        }
+
+        return await new ServingZones(layout, cluster).FindAsync(cancel);
+    }
+
+    private KmsPlace PlaceKms()
+    {
+        var kms = new KmsFiles(layout).Require();
+        var (cluster, lent) = (_clusters.Find(kms.Cluster), new LentFiles(layout));
+        _machine = _machine?.Cluster == cluster.Cluster ? _machine : new KmsMachine(layout, cluster);
+        var (store, members) = kms.IsShared ? new ClusterStore(layout, cluster).FollowedKmsLocation : default;
+        return new(
+            store is null ? null : Machines.Etcd.EtcdAccess.ReplaceFiles(store, lent.Lend),
+            members is null ? null : lent.Lend(members),
+            KmsSeeding.IsForTests(layout, kms),
+            _clusters.Hsms(cluster).Select(hsm => hsm.Zone).Distinct().ToArray() is [var zone] ? zone : null
+        );
+    }
+
+    private async Task<HsmLoad[]> ReadLoadAsync(CancellationToken cancel) =>
+        [
+            .. from hsm in (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms
+            where hsm.Counters.Count > 0
+            select new HsmLoad(hsm.Hsm, HsmMetrics.Operations(hsm.Counters) ?? 0, hsm.UptimeSeconds),
+        ];
+}

@@ -1,0 +1,178 @@
+using System.Net.Sockets;
+using System.Text;
+using Strongroom.Aws;
+using Strongroom.Client;
+using Strongroom.Deployment.Processes;
+
+namespace Strongroom.Deployment.Servers.ControlPlane;
+
+/// <summary>
+/// Carries <see cref="ControlRequests"/> between processes, one for each connection. A request is a line with its name, a space and its input. The answer is a
+/// line with the kind of failure, followed by the message. After an empty line, the output follows. A caller cancels by closing the connection.
+/// </summary>
+public static class ControlPlaneSocket
+{
+    internal const int MaxRequest = 1 << 20;
+    private const int MaxConnections = 256;
+    private const string Unreachable = "unreachable",
+        OfDisk = "disk",
+        OfApi = "aws:",
+        Failed = "failed";
+    private static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(30),
+        BlocksAtMost = TimeSpan.FromSeconds(30);
+
+    /// <summary>Serves until it is stopped. The socket listens when this returns its task.</summary>
+    /// <param name="servers">The id of the servers' user. Only it and this process's user get answers.</param>
+    public static async Task ServeAsync(Layout layout, ControlAnswers answers, uint? servers, Action<Exception> failed, CancellationToken stop)
+    {
+        using var server = new UnixSocketServer(layout.ControlPlaneSocket, backlog: int.MaxValue);
+        await server.ServeAsync(
+            (connection, cancel) =>
+                UnixUser.OfPeer(connection) is var user && (user == UnixUser.Own || user == servers)
+                    ? Task.Run(() => AnswerAsync(connection, answers, cancel), cancel).WaitAsync(cancel)
+                    : throw new UnauthorizedAccessException($"The user with the id {user} is not the servers' user."),
+            MaxConnections,
+            failed,
+            stop
+        );
+    }
+
+    internal static async Task<byte[]> AskAsync(Layout layout, string name, byte[] input, CancellationToken cancel)
+    {
+        using var answer = new MemoryStream();
+        try
+        {
+            using var stream = Send(layout, name, input);
+            await stream.CopyToAsync(answer, cancel);
+        }
+        catch (Exception lost) when (lost is SocketException or IOException)
+        {
+            throw Silent(lost);
+        }
+
+        return Open(answer.ToArray());
+    }
+
+    internal static byte[] Ask(Layout layout, string name, byte[] input)
+    {
+        using var answer = new MemoryStream();
+        try
+        {
+            using var stream = Send(layout, name, input);
+            stream.CopyTo(answer);
+        }
+        catch (Exception lost) when (lost is SocketException or IOException)
+        {
+            throw Silent(lost);
+        }
+
+        return Open(answer.ToArray());
+    }
+
+    internal static DeploymentException Silent(Exception? cause) =>
+        new("The control plane of this machine does not answer. Try again, or run: strongroom status", inner: cause);
+
+    private static NetworkStream Send(Layout layout, string name, byte[] input)
+    {
+        var limit = (int)BlocksAtMost.TotalMilliseconds;
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { SendTimeout = limit, ReceiveTimeout = limit };
+        try
+        {
+            socket.Connect(new UnixDomainSocketEndPoint(layout.ControlPlaneSocket));
+            socket.Send([.. Encoding.ASCII.GetBytes(name), (byte)' ', .. input, (byte)'\n']);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static byte[] Open(byte[] answer)
+    {
+        var end = Array.IndexOf(answer, (byte)'\n');
+        if (end <= 0)
+        {
+            return end == 0 ? answer[1..] : throw Silent(null);
+        }
+
+        var (kind, message) = (Encoding.UTF8.GetString(answer, 0, end), Encoding.UTF8.GetString(answer.AsSpan(end + 1)));
+        throw kind switch
+        {
+            Unreachable => new HsmUnreachableException(message, mayHaveTakenEffect: false),
+            OfDisk => new IOException(message),
+            Failed => new DeploymentException(message),
+            _ => new AwsException(kind[OfApi.Length..], message),
+        };
+    }
+
+    private static async Task AnswerAsync(Socket connection, ControlAnswers answers, CancellationToken stop)
+    {
+        using var stream = new NetworkStream(connection);
+        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        try
+        {
+            leaving.CancelAfter(ArrivesWithin);
+            if (await ReadLineAsync(stream, leaving.Token) is not { } line)
+            {
+                return;
+            }
+
+            leaving.CancelAfter(Timeout.InfiniteTimeSpan);
+            var left = stream.ReadAsync(new byte[1], stop).AsTask();
+            var answering = RunAsync(answers, line, leaving.Token);
+            if (await Task.WhenAny(answering, left) == left)
+            {
+                await leaving.CancelAsync();
+            }
+
+            await stream.WriteAsync(await answering, leaving.Token);
+            connection.Shutdown(SocketShutdown.Send);
+            await left;
+        }
+        catch (Exception gone) when (gone is SocketException or IOException or OperationCanceledException)
+        {
+            // Nobody waits for the answer.
+        }
+    }
+
+    // Returns null if the caller has left, or if the line is too long.
+    private static async Task<byte[]?> ReadLineAsync(NetworkStream stream, CancellationToken cancel)
+    {
+        using var line = new MemoryStream();
+        var piece = new byte[4096];
+        while (line.Length <= MaxRequest && await stream.ReadAsync(piece, cancel) is var count and > 0)
+        {
+            line.Write(piece, 0, count);
+            if (piece[count - 1] == '\n')
+            {
+                return line.ToArray();
+            }
+        }
+
+        return null;
+    }
+
+    private static async Task<byte[]> RunAsync(ControlAnswers answers, byte[] line, CancellationToken cancel)
+    {
+        try
+        {
+            var space = Math.Max(0, Array.IndexOf(line, (byte)' '));
+            return [(byte)'\n', .. await answers.RunAsync(Encoding.ASCII.GetString(line, 0, space), line.AsMemory(space), cancel)];
+        }
+#pragma warning disable CA1031 // Whatever fails, the caller gets the cause and logs it.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            var kind = failure switch
+            {
+                AwsException refusal => OfApi + refusal.Code,
+                HsmUnreachableException => Unreachable,
+                IOException => OfDisk,
+                _ => Failed,
+            };
+            return Encoding.UTF8.GetBytes($"{kind}\n{failure.Message}");
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Servers.ControlPlane;
+
+/// <summary>Finds the zones in which a cluster has HSMs that serve. Key stores need only two, so nobody waits for a third HSM that hangs.</summary>
+internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
+{
+    private const int Enough = 2;
+    private static readonly TimeSpan AllWithin = TimeSpan.FromMilliseconds(300);
+
+    private readonly ClusterControl _clusters = new(layout);
+
+    public async Task<ClusterZones> FindAsync(CancellationToken cancel)
+    {
+        using var asking = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        try
+        {
+            var all = AskAllAsync(asking.Token);
+            return await Task.WhenAny(all, Task.Delay(AllWithin, asking.Token)) != all && await FindEnoughAsync(asking.Token) is { } zones
+                ? new(IsActive: true, zones)
+                : await all;
+        }
+        finally
+        {
+            await asking.CancelAsync();
+        }
+    }
+
+    private async Task<ClusterZones> AskAllAsync(CancellationToken cancel)
+    {
+        var described = await _clusters.DescribeAsync(cluster, cancel);
+        var hsmsHere = described.Hsms.Where(hsm => hsm.State == CloudHsmState.Active).ToArray();
+        var serving = hsmsHere.Length > 0 ? hsmsHere : await _clusters.DescribeElsewhereAsync(cluster, cancel);
+        string[] zones = [.. serving.Where(hsm => hsm.State == CloudHsmState.Active).Select(hsm => hsm.Zone)];
+        return new(zones.Length > 0 && described.State is CloudHsmState.Active or CloudHsmState.Degraded, zones);
+    }
+
+    // Returns null if too few HSMs serve.
+    private async Task<string[]?> FindEnoughAsync(CancellationToken cancel)
+    {
+        var here = _clusters.Hsms(cluster);
+        HashSet<string> zones = [];
+        await foreach (var answer in Task.WhenEach([.. here.Select(AskHereAsync), .. KnownCluster.ElsewhereOf(layout, here).Select(AskElsewhereAsync)]))
+        {
+            if (answer is { IsCompletedSuccessfully: true, Result: { } zone } && zones.Add(zone) && zones.Count == Enough)
+            {
+                return [.. zones];
+            }
+        }
+
+        return null;
+
+        async Task<string?> AskHereAsync(HsmRecord hsm) => (await _clusters.DescribeHsmAsync(hsm, cancel)).State == (ulong)HsmState.Active ? hsm.Zone : null;
+
+        async Task<string?> AskElsewhereAsync(HsmPlace place) =>
+            await new RemoteHsms(await _clusters.ClientOptionsAsync(cluster, cancel)).DescribeAsync([place], cancel) is [{ State: CloudHsmState.Active }]
+                ? place.Zone
+                : null;
+    }
+}

@@ -1,0 +1,156 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Xks;
+
+namespace Strongroom.Deployment.Servers.Endpoint;
+
+/// <summary>Reads the files of release 0.1 as records, after an upgrade or the restore of an old backup.</summary>
+public sealed class EarlierFiles(Layout layout) : IEarlierFiles
+{
+    /// <summary>The kind of the console's passwords.</summary>
+    public const string ConsoleLogins = "console-logins";
+
+    private const string Identities = "endpoint/identities.sealed",
+        Common = "endpoint/identities-common.sealed",
+        Frozen = "endpoint/identities.frozen";
+    private const string Sessions = "endpoint/sessions.key",
+        Logins = "endpoint/console-logins.sealed";
+    private const string Authority = "endpoint/authority.crt",
+        AuthorityKey = "endpoint/authority.key";
+    private const string Vault = "vault/vault.sealed",
+        Kmip = "kmip/kmip.sealed",
+        Xks = "xks/xks.sealed",
+        Root = "endpoint/root.key";
+
+    // The last one is the sign that the others are there. The file of the XKS proxy stays in use, for its settings.
+    private static readonly string[] Retired =
+    [
+        Common,
+        Frozen,
+        Sessions,
+        Logins,
+        Authority,
+        AuthorityKey,
+        Vault,
+        Kmip,
+        "endpoint/authority.shared",
+        Identities,
+    ];
+
+    /// <summary>Whether the endpoint still has its files of that release.</summary>
+    public bool Exist => Has(Identities);
+
+    public LocalRecords? Read()
+    {
+        // If the endpoint has only lost its copy, the proxy's file is outdated.
+        var xks = Exist || !Has("endpoint/endpoint.json") ? OpenJson(Xks, "xks")?["Stores"] : null;
+        if (!Exist && xks is null)
+        {
+            return null;
+        }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(PathOf(Root))!, PrivateFile.OwnerOnlyDirectory);
+        using var root = Exist ? ServerRoot.Open(PathOf(Root)) : ServerRoot.OpenOrCreate(PathOf(Root));
+        var records = Add(RecordSet.Empty, XksStore.Kind, xks, root.Id);
+        return !Exist
+            ? new(records, RecordHome.File)
+            : new(WithServices(WithEndpoint(records), root.Id), Has(Common) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = Has(Frozen) };
+    }
+
+    /// <summary>
+    /// Whether a copy has nothing but the content of these files. Backups leave such a copy out: release 0.1 would restore and ignore it, and after the next
+    /// upgrade it would hide what was changed meanwhile.
+    /// </summary>
+    public bool HaveAllOf(LocalRecords copy) => Exist && Read()?.Committed.WritesTo(copy.WithQueue()) is [];
+
+    public void RequireUnused()
+    {
+        if (RecordSocket.Listens(layout.ServersSocket) && !RecordSocket.Listens(layout.RecordsSocket))
+        {
+            throw new RefusalException(
+                "The servers still run an earlier release, and would miss this change. Run the following, and repeat the command. If the new programs are in another folder, run `strongroom stop` first.",
+                OwnCommand.In(layout, "up")
+            );
+        }
+    }
+
+    /// <summary>Renames the files, so that no release reads their outdated content. Call this only when the records have replaced them.</summary>
+    public void Retire()
+    {
+        foreach (var file in Retired.Where(Has).Select(PathOf))
+        {
+            DurableFile.Rename(file, file + ".imported");
+        }
+    }
+
+    private static RecordSet Add<T>(RecordSet records, RecordKind<T> kind, JsonNode? items, string machine)
+        where T : class => (items?.AsArray() ?? []).Aggregate(records, (all, item) =>
+        {
+            item!["Machine"] = machine;
+            return all.With(kind, item.Deserialize(kind.Type)!);
+        });
+
+    private RecordSet WithEndpoint(RecordSet records)
+    {
+        // A withdrawn server loses the changes that the others did not receive.
+        var common = Open(Common, "common identities");
+        records = records.WithIdentities(IdentityMerge.Read(Has(Frozen) && common is not null ? common : Open(Identities, "identities")));
+        records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(PathOf(Has(Sessions) ? Sessions : Root))));
+        var endpoint = new EndpointFiles(layout).Read();
+        (string Name, string? Value)[] settings =
+        [
+            (Setting.CommonIdentities, common is null ? null : Encoding.UTF8.GetString(common)),
+            (Setting.EndpointAuthority, EndpointAuthority.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? EndpointAuthority.OfCustomer(layout)),
+            (Setting.EndpointNames, endpoint?.Names),
+            (Setting.EndpointOrigins, endpoint?.Origins),
+        ];
+        return settings.Aggregate(records, (all, setting) => Setting.Write(all, setting.Name, setting.Value));
+    }
+
+    private RecordSet WithServices(RecordSet records, string machine)
+    {
+        foreach (var (service, settings) in new[] { (ServiceSettings.Vault, OpenJson(Vault, "vault")), (ServiceSettings.Kmip, OpenJson(Kmip, "kmip")) })
+        {
+            if (settings is not null)
+            {
+                var port = IPEndPoint.Parse((string)settings["Listens"]!).Port;
+                records = records.With(
+                    ServiceSettings.Kind,
+                    new ServiceSettings(service, machine, port) { Region = (string?)settings["Region"], Key = (string?)settings["Key"] }
+                );
+                records = Add(Add(records, VaultToken.Kind, settings["Tokens"], machine), VaultSecret.Kind, settings["Secrets"], machine);
+            }
+        }
+
+        foreach (var login in OpenJson(Logins, ConsoleLogins)?["logins"]?.AsArray() ?? [])
+        {
+            login!["machine"] = machine;
+            records = records.Apply([new($"{ConsoleLogins}/{login["user_id"]}/{machine}", Encoding.UTF8.GetBytes(login.ToJsonString()))]);
+        }
+
+        return records;
+    }
+
+    private JsonNode? OpenJson(string name, string purpose) => Open(name, purpose) is { } content ? JsonNode.Parse(content) : null;
+
+    private byte[]? Open(string name, string purpose)
+    {
+        if (!Has(name))
+        {
+            return null;
+        }
+
+        using var root = ServerRoot.Open(Path.Combine(Path.GetDirectoryName(PathOf(name))!, "root.key"));
+        return root.Open(purpose, File.ReadAllBytes(PathOf(name)))
+            ?? throw new IdentityException($"{PathOf(name)} can't be decrypted: it was changed, or does not belong to the root.key in the same folder.");
+    }
+
+    private bool Has(string name) => File.Exists(PathOf(name));
+
+    private string PathOf(string name) => Path.Combine(layout.Root, name);
+}

@@ -1,0 +1,197 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Kms;
+
+namespace Strongroom.Deployment.Servers.Endpoint;
+
+/// <summary>
+/// The CA that signs the endpoint's certificate. It is a record of the deployment, so clients trust the endpoints of all machines with the same file.
+/// </summary>
+internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
+{
+    private const int Years = 10;
+
+    /// <summary>The certificate and the private key in PEM. Null if there is no CA yet.</summary>
+    public string? Text => Setting.Read(files.Records.Read(), Setting.EndpointAuthority);
+
+    /// <summary>Whether this CA has signed the endpoint's present certificate.</summary>
+    public bool IsInUse
+    {
+        get
+        {
+            using var own = X509Certificate2.CreateFromPem(Text);
+            using var trusted = X509Certificate2.CreateFromPem(File.ReadAllText(files.Authority));
+            return own.GetPublicKey().AsSpan().SequenceEqual(trusted.GetPublicKey());
+        }
+    }
+
+    /// <summary>Returns the fingerprint as <c>openssl x509 -fingerprint -sha256</c> prints it.</summary>
+    public static string FingerprintOf(string authority)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(authority);
+        return BitConverter.ToString(certificate.GetCertHash(HashAlgorithmName.SHA256)).Replace('-', ':');
+    }
+
+    /// <summary>Returns two files in the form of <see cref="Text"/>, or null if one is missing.</summary>
+    public static string? ReadPair(string certificate, string key) =>
+        File.Exists(certificate) && File.Exists(key) ? File.ReadAllText(certificate).Trim() + "\n" + File.ReadAllText(key).Trim() + "\n" : null;
+
+    /// <summary>A deployment that quickstart created uses the CA of DIR/customer, because its clients already know that CA.</summary>
+    /// <returns>Null if there is none, or if the servers' user can write the records. It could otherwise make the owner put this key there.</returns>
+    public static string? OfCustomer(Layout layout) =>
+        SharedFolder.IsShared(new EndpointFiles(layout).Folder)
+            ? null
+            : ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), Path.Combine(layout.Customer, "customerCA.key"));
+
+    /// <summary>Creates the CA if there is none, and renews one that ends within a year. The endpoint's certificate can't outlast its CA.</summary>
+    public void Prepare(DateTimeOffset now)
+    {
+        if (IfUsable(Text) is not { } present || Renewed(present, now) != present)
+        {
+            Change(text => Renewed(IfUsable(text) ?? IfUsable(OfCustomer(layout)) ?? New(AuthorityGeneration.FirstName, now), now));
+        }
+    }
+
+    /// <summary>Creates a CA with a new key. It replaces the present one, also on the other servers of the KMS.</summary>
+    public void Create(DateTimeOffset now) => Change(text => New(text is null ? AuthorityGeneration.FirstName : AuthorityGeneration.NameAfter(text), now));
+
+    private static string New(string name, DateTimeOffset now)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
+        var request = new CertificateRequest(name, key, HashAlgorithmName.SHA384);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(Years));
+        return certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem() + "\n";
+    }
+
+    /// <summary>Issues the endpoint's certificate (RFC 5280, RFC 9525), and gives clients the CA's certificate. </summary>
+    /// <param name="names">Other DNS names and IP addresses with which clients connect to the endpoint.</param>
+    public void Issue(IPAddress address, IReadOnlyList<string> names, DateTimeOffset now)
+    {
+        // A restored endpoint needs a certificate before its KMS has read the CA. No client trusts this one, and its key is not kept.
+        var text = Text ?? New(AuthorityGeneration.FirstName, now);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var certificate = Sign(text, key, address, names, now);
+        PrivateFile.Write(files.Authority, text[..StartOfKey(text)], PrivateFile.Everyone);
+        PrivateFile.Write(files.Key, key.ExportPkcs8PrivateKeyPem() + "\n");
+        PrivateFile.Write(files.Certificate, certificate, PrivateFile.Everyone);
+        File.Delete(files.InstalledAuthority);
+        if (File.Exists(files.RsaCertificate) || ServiceSettings.Find(files.Records, ServiceSettings.Kmip) is not null)
+        {
+            IssueRsa(text, address, names, now);
+        }
+    }
+
+    /// <summary>Issues KMIP's second certificate, if KMIP is on and lacks it.</summary>
+    public void AddRsa(EndpointRecord endpoint, DateTimeOffset now)
+    {
+        if (
+            !File.Exists(files.RsaCertificate)
+            && !File.Exists(files.InstalledAuthority)
+            && files.AddressOf(ServiceSettings.Kmip) is not null
+            && File.Exists(files.Authority)
+            && IsInUse
+        )
+        {
+            using var authority = X509Certificate2.CreateFromPem(Text);
+            if (authority.NotBefore <= now && now < authority.NotAfter)
+            {
+                IssueRsa(Text!, endpoint.Listens.Address, endpoint.AllNames, now);
+            }
+        }
+    }
+
+    /// <summary>Whether an operator has installed a certificate for this address.</summary>
+    public bool HasInstalled(string address)
+    {
+        using var present = File.Exists(files.InstalledAuthority) ? X509Certificate2.CreateFromPem(File.ReadAllText(files.Certificate)) : null;
+        return present?.MatchesHostname(address) == true;
+    }
+
+    /// <summary>Replaces the endpoint's certificate with one from another CA.</summary>
+    public void Install(OwnCertificate own)
+    {
+        // Clients keep trusting this CA too, because other machines may still have its certificates.
+        PrivateFile.Write(files.InstalledAuthority, own.Authority, PrivateFile.Everyone);
+        PrivateFile.Write(files.Authority, own.Authority + (Text is { } text ? text[..StartOfKey(text)] : ""), PrivateFile.Everyone);
+        File.Delete(files.RsaCertificate);
+        PrivateFile.Write(files.Key, own.Key);
+        PrivateFile.Write(files.Certificate, own.Chain, PrivateFile.Everyone);
+    }
+
+    private void IssueRsa(string text, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
+    {
+        using var key = RSA.Create(2048);
+        PrivateFile.Write(files.RsaCertificate, Sign(text, key, address, names, now) + key.ExportPkcs8PrivateKeyPem() + "\n");
+    }
+
+    private static string Sign(string text, AsymmetricAlgorithm key, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
+    {
+        using var authority = X509Certificate2.CreateFromPem(text, text);
+        using var ec = authority.GetECDsaPrivateKey();
+        using var rsa = authority.GetRSAPrivateKey();
+        var request = new CertificateRequest(new X500DistinguishedName($"CN={address}"), new PublicKey(key), HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(AlternativeNames(names.Prepend(address.ToString())));
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false)); // serverAuth
+        request.CertificateExtensions.Add(
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false)
+        );
+        var ends = now.AddYears(Years) < authority.NotAfter ? now.AddYears(Years) : authority.NotAfter;
+        using var certificate = request.Create(
+            authority.SubjectName,
+            ec is null ? X509SignatureGenerator.CreateForRSA(rsa!, RSASignaturePadding.Pkcs1) : X509SignatureGenerator.CreateForECDsa(ec),
+            now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore,
+            ends,
+            CertificateSerial.Draw()
+        );
+        return certificate.ExportCertificatePem() + "\n";
+    }
+
+    // Issue needs both extensions. So no client can depend on a CA without them, and it can be replaced.
+    private static string? IfUsable(string? text)
+    {
+        using var authority = text is null ? null : X509Certificate2.CreateFromPem(text);
+        return
+            authority is not null
+            && authority.Extensions.Any(extension => extension is X509BasicConstraintsExtension { CertificateAuthority: true })
+            && authority.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension)
+            ? text
+            : null;
+    }
+
+    private static int StartOfKey(string text) => text.LastIndexOf("-----BEGIN ", StringComparison.Ordinal);
+
+    private static string Renewed(string text, DateTimeOffset now)
+    {
+        using var authority = X509Certificate2.CreateFromPem(text, text);
+        return authority.NotAfter < now.AddYears(1) ? RootRenewal.Extend(authority, now.AddYears(Years)).Trim() + "\n" + text[StartOfKey(text)..] : text;
+    }
+
+    private void Change(Func<string?, string> change) =>
+        files.Records.Change(all => Setting.Write(all, Setting.EndpointAuthority, change(Setting.Read(all, Setting.EndpointAuthority))));
+
+    private static X509Extension AlternativeNames(IEnumerable<string> names)
+    {
+        var all = new SubjectAlternativeNameBuilder();
+        foreach (var name in names.Distinct())
+        {
+            if (IPAddress.TryParse(name, out var address))
+            {
+                all.AddIpAddress(address);
+            }
+            else
+            {
+                all.AddDnsName(name);
+            }
+        }
+
+        return all.Build();
+    }
+}

@@ -1,0 +1,109 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Strongroom.Deployment.Servers.KmipServing;
+
+/// <summary>The files that a KMIP client needs. They are written before the certificate is registered, and a key is never replaced.</summary>
+internal sealed class KmipClientFolder(string path)
+{
+    private const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
+
+    public string Root { get; } = Path.GetFullPath(path, Environment.CurrentDirectory);
+
+    public string Certificate => Path.Combine(Root, "client.crt");
+
+    public string Key => Path.Combine(Root, "client.key");
+
+    /// <summary>The certificate and its key. It is written first, so the other two files can be derived after an interruption.</summary>
+    public string Both => Path.Combine(Root, "client.pem");
+
+    public string Authority => Path.Combine(Root, "ca.crt");
+
+    /// <summary>A suggested IAM policy. It is written only if the user needs one.</summary>
+    public string Policy => Path.Combine(Root, "kmip-policy.json");
+
+    /// <summary>Whether the certificate still waits for its registration. This distinguishes an interrupted command from a revoked certificate.</summary>
+    internal bool IsPending => File.Exists(PendingFile);
+
+    private string PendingFile => Path.Combine(Root, ".unregistered");
+
+    /// <summary>Reads the first certificate of a file in PEM or DER.</summary>
+    internal static X509Certificate2 Read(string file)
+    {
+        try
+        {
+            return SavedText.ReadPemFile(file) is var text && PemEncoding.TryFind(text, out _)
+                ? X509Certificate2.CreateFromPem(text)
+                : X509CertificateLoader.LoadCertificateFromFile(file);
+        }
+        catch (CryptographicException unreadable)
+        {
+            throw new RefusalException($"{file} contains no X.509 certificate in PEM or DER.", inner: unreadable);
+        }
+    }
+
+    internal static DateTime CreationOf(X509Certificate2 generated) => generated.NotBefore.ToUniversalTime().AddDays(1);
+
+    internal IDisposable Lock()
+    {
+        Directory.CreateDirectory(Root, PrivateFile.OwnerOnlyDirectory);
+        DiskSync.DirectoryOf(Path.TrimEndingDirectorySeparator(Root));
+        return FileLock.Take(Path.Combine(Root, ".lock"));
+    }
+
+    /// <summary>Returns the folder's certificate. Generates it with its key if the folder has none.</summary>
+    internal X509Certificate2 Prepare(string name, int days, DateTimeOffset now)
+    {
+        if (!File.Exists(Both))
+        {
+            if (Array.Find([Key, Certificate], Path.Exists) is { } other)
+            {
+                throw new RefusalException($"{other} already exists, and is not overwritten.", "Name another folder with --out.");
+            }
+
+            PrivateFile.Write(PendingFile, "");
+            PrivateFile.Write(Both, Generate(name, days, now));
+        }
+
+        if (IsPending)
+        {
+            var text = File.ReadAllText(Both);
+            var end = PemEncoding.Find(text).Location.End;
+            PrivateFile.Write(Certificate, text[..end] + "\n", PrivateFile.Everyone);
+            PrivateFile.Write(Key, text[end..].TrimStart());
+        }
+
+        return Read(Both);
+    }
+
+    internal void WriteAuthority(string pem)
+    {
+        if (File.Exists(Authority) && File.ReadAllText(Authority) != pem)
+        {
+            throw new RefusalException($"{Authority} contains another CA, and is not overwritten.", "Name another folder with --out.");
+        }
+
+        PrivateFile.Write(Authority, pem, PrivateFile.Everyone);
+    }
+
+    internal void MarkRegistered()
+    {
+        File.Delete(PendingFile);
+        DiskSync.Directory(Root);
+    }
+
+    // Some appliances accept only RSA-2048. The certificate starts a day early, because their clocks can be wrong.
+    private static string Generate(string name, int days, DateTimeOffset now)
+    {
+        using var key = RSA.Create(2048);
+        var subject = new X500DistinguishedNameBuilder();
+        subject.AddCommonName(name);
+        var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity());
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, critical: true));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ClientAuthentication)], critical: false));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        using var certificate = request.CreateSelfSigned(now.AddDays(-1), now.AddDays(days));
+        return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+    }
+}

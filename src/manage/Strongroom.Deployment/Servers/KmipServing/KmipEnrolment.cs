@@ -1,0 +1,165 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Strongroom.Aws;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Kmip;
+
+namespace Strongroom.Deployment.Servers.KmipServing;
+
+/// <summary>Gives one KMIP client its first or its next certificate. Both can be repeated with the same folder.</summary>
+public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, string name, TimeProvider time)
+{
+    public const int DefaultDays = 1095;
+    private const int MaxDays = 3650;
+    private const string OtherFolder = "Name a new folder with --out.";
+
+    /// <summary>Null: a folder in the working directory, named after the client.</summary>
+    public string? Folder { get; init; }
+
+    public int? Days { get; init; }
+
+    /// <summary>A file with a certificate whose key the client already has. Null: a key is generated.</summary>
+    public string? OwnCertificate { get; init; }
+
+    public async Task<EnrolledKmipClient> CreateAsync(string user, string? scope, string? key, CancellationToken cancel)
+    {
+        var folder = new KmipClientFolder(Folder ?? $"kmip-{name}");
+        var old = await FindAsync(cancel);
+        if (old is not null && OwnCertificate is null && !File.Exists(folder.Both))
+        {
+            throw new RefusalException(
+                $"The KMIP client {name} already exists. Choose another --name, or give it a new certificate.",
+                OwnCommand.In(layout, "kmip renew-client", "--name", name)
+            );
+        }
+
+        var identities = new EndpointFiles(layout).Identities;
+        if (!identities.Read().Record.Users.Any(known => known.Name.Equals(user, StringComparison.OrdinalIgnoreCase)))
+        {
+            throw new RefusalException($"There is no IAM user {user}.", OwnCommand.In(layout, "iam user create", "--user", user));
+        }
+
+        var request = new JsonObject
+        {
+            ["UserName"] = user,
+            ["Scope"] = scope,
+            ["KeyId"] = key ?? old?.Text("KeyId") ?? new KmipSetup(layout, time).Read().Key,
+            ["PreferKeyOfScope"] = key is null && old is null,
+        };
+        return await RegisterAsync(Members.Compact(request), folder, isRenewal: false, cancel);
+    }
+
+    public async Task<EnrolledKmipClient> RenewAsync(CancellationToken cancel) =>
+        await FindAsync(cancel) is null
+            ? throw new RefusalException($"There is no KMIP client {name}.", OwnCommand.In(layout, "kmip list-clients"))
+            : await RegisterAsync(
+                [],
+                new KmipClientFolder(Folder ?? FormattableString.Invariant($"kmip-{name}-{time.GetUtcNow():yyyy-MM-dd}")),
+                isRenewal: true,
+                cancel
+            );
+
+    private static string[] Fingerprints(JsonObject? client) => [.. client?["Certificates"]!.AsArray().Select(one => $"{one!["Fingerprint"]}") ?? []];
+
+    private async Task<JsonObject?> FindAsync(CancellationToken cancel) =>
+        (await kms.ListAsync("ListKmipClients", "Clients", [], cancel)).Find(client => client.Text("ClientName") == name);
+
+    private async Task<EnrolledKmipClient> RegisterAsync(JsonObject request, KmipClientFolder folder, bool isRenewal, CancellationToken cancel)
+    {
+        var (listens, endpoint) = (new KmipSetup(layout, time).Read().Listens, new EndpointFiles(layout));
+        if (!ClientName().IsMatch(name))
+        {
+            throw new RefusalException("A client's name has 1 to 64 letters, digits and characters from +=,.@_-");
+        }
+
+        if (Days is < 1 or > MaxDays || (Days is not null && OwnCertificate is not null))
+        {
+            throw new RefusalException($"--days is a number from 1 to {MaxDays}. It can't be combined with --certificate.");
+        }
+
+        using var held = folder.Lock();
+        folder.WriteAuthority(await File.ReadAllTextAsync(endpoint.Authority, cancel));
+        using var certificate = OwnCertificate is null ? folder.Prepare(name, Days ?? DefaultDays, time.GetUtcNow()) : KmipClientFolder.Read(OwnCertificate);
+        if (OwnCertificate is null && !folder.IsPending)
+        {
+            RequireRepetition(folder, certificate, Fingerprints(await FindAsync(cancel)), isRenewal);
+        }
+
+        if (isRenewal && OwnCertificate is not null && Fingerprints(await FindAsync(cancel)).Contains(KmipPeer.FingerprintOf(certificate.RawData)))
+        {
+            throw new RefusalException($"The client {name} already has this certificate, so nothing was renewed.", "Name a new one with --certificate.");
+        }
+
+        if (Days is { } days && Lifetime(certificate) != days)
+        {
+            throw new RefusalException($"{folder.Root} already has a certificate for {Lifetime(certificate)} days.", OtherFolder);
+        }
+
+        (request["ClientName"], request["Certificate"]) = (name, Convert.ToBase64String(certificate.RawData));
+        var client = await kms.CallJsonAsync(isRenewal ? "RenewKmipClient" : "CreateKmipClient", request, cancel);
+        folder.MarkRegistered();
+        var fingerprint = KmipPeer.FingerprintOf(certificate.RawData);
+        var host = endpoint.Read()!.AllNames.FirstOrDefault(other => !other.StartsWith('*')) ?? listens.Address.ToString();
+        return new EnrolledKmipClient(
+            name,
+            client.Text("UserName"),
+            client.Text("Scope"),
+            fingerprint,
+            certificate.NotAfter.ToUniversalTime(),
+            [.. Fingerprints(client).TakeWhile(other => other != fingerprint)],
+            OwnCertificate is null
+                ? new KmipConfiguration(host, listens.Port, folder.Authority, folder.Certificate, folder.Key, folder.Both)
+                : new KmipConfiguration(
+                    host,
+                    listens.Port,
+                    folder.Authority,
+                    Path.GetFullPath(OwnCertificate),
+                    "YOUR_KEY_FILE",
+                    "YOUR_FILE_WITH_CERTIFICATE_AND_KEY"
+                ),
+            PolicyCommand(client, folder)
+        );
+    }
+
+    private static int Lifetime(X509Certificate2 certificate) => (certificate.NotAfter.ToUniversalTime() - KmipClientFolder.CreationOf(certificate)).Days;
+
+    private void RequireRepetition(KmipClientFolder folder, X509Certificate2 certificate, string[] registered, bool isRenewal)
+    {
+        var index = Array.IndexOf(registered, KmipPeer.FingerprintOf(certificate.RawData));
+        if (index < 0)
+        {
+            throw new RefusalException($"The certificate in {folder.Root} was revoked, or belongs to another client. It is not registered again.", OtherFolder);
+        }
+
+        // Only a renewal of the last 24 hours counts as the same one. Otherwise a yearly job would succeed without renewing anything.
+        if (isRenewal && (index == 0 || KmipClientFolder.CreationOf(certificate).AddDays(1) < time.GetUtcNow()))
+        {
+            throw new RefusalException($"The key in {folder.Root} is in use, and is not overwritten.", OtherFolder);
+        }
+    }
+
+    // A client needs one of these actions to use a key. Narrower policies than kmip:* are intended, and cause no warning.
+    private string? PolicyCommand(JsonObject client, KmipClientFolder folder)
+    {
+        var (key, scope) = (client.Text("KeyId").Split(':'), client.Text("Scope"));
+        var objects = $"arn:{key[1]}:kmip:{key[3]}:{key[4]}:object/{scope}/*";
+        var identities = new EndpointFiles(layout).Identities;
+        var known = identities.Read();
+        var user = known.Record.Find(key[4], client.Text("UserName"));
+        if (Array.Exists(["kmip:Get", "kmip:Encrypt", "kmip:Decrypt"], action => known.MayAllow(user, action, objects, key[3], time.GetUtcNow())))
+        {
+            return null;
+        }
+
+        var policy = $$"""{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"kmip:*","Resource":"{{objects}}"}]}""";
+        PrivateFile.Write(folder.Policy, policy + "\n", PrivateFile.Everyone);
+        return OwnCommand.In(layout, "iam policy put", "--account", key[4], "--user", user.Name, "--name", $"kmip-{scope}", "--file", folder.Policy);
+    }
+
+    [GeneratedRegex(@"\A[A-Za-z0-9+=,.@_-]{1,64}\z")]
+    private static partial Regex ClientName();
+}

@@ -1,0 +1,108 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+
+namespace Strongroom.Deployment.Servers.KmipServing;
+
+/// <summary>Sets up the servers for KMIP clients.</summary>
+public sealed class KmipSetup(Layout layout, TimeProvider time)
+{
+    public const int DefaultPort = 5696;
+    public const string DefaultKey = "alias/kmip";
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(20);
+
+    private readonly EndpointFiles _endpoint = new(layout);
+
+    /// <summary>Returns this machine's address for clients, and the KMS key for new scopes.</summary>
+    public (IPEndPoint Listens, string Key) Read() =>
+        Find() ?? throw new RefusalException($"{layout.Root} does not serve KMIP yet.", OwnCommand.In(layout, "kmip serve"));
+
+    /// <summary>Starts the server on the address of each endpoint, and waits until this machine's serves. A port or key that is null keeps its present value.</summary>
+    public async Task<(IPEndPoint Listens, string Key)> ServeAsync(KmsConnection kms, int? port, string? key, CancellationToken cancel)
+    {
+        var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
+        new KmsFiles(layout).Require();
+        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
+        var old = Find();
+        port ??= old?.Listens.Port ?? DefaultPort;
+        if (port is < 1 or > ushort.MaxValue || port == endpoint.Port)
+        {
+            throw new RefusalException($"A port is a number from 1 to {ushort.MaxValue}, and {endpoint.Port} is the endpoint's.");
+        }
+
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        await WaitAsync(ChildReport.EndpointName, "", cancel);
+        await WaitAsync(ChildReport.KmsName, "", cancel);
+        var listens = new IPEndPoint(endpoint.Listens.Address, port.Value);
+        ListenAddress.RequireFree(listens, old?.Listens.ToString());
+        key ??= old?.Key ?? await CreateDefaultKeyAsync(kms, cancel);
+        var found = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = key }, cancel))["KeyMetadata"]!.AsObject();
+        if ((found.Text("KeySpec"), found.Text("KeyState"), found.Text("Origin")) is not ("SYMMETRIC_DEFAULT", "Enabled", not "EXTERNAL"))
+        {
+            throw new RefusalException(
+                $"KMIP needs an enabled symmetric key that is not imported, but {key} is {found["KeySpec"]} and {found["KeyState"]}, from {found["Origin"]}.",
+                "Name another key with --key."
+            );
+        }
+
+        var own = new ServiceSettings(ServiceSettings.Kmip, _endpoint.Records.Machine, port.Value);
+        _endpoint.Records.Change(all =>
+            all.All(ServiceSettings.Kind)
+                .Where(one => one.Service == own.Service)
+                .Append(own)
+                .Aggregate(all, (changed, one) => changed.With(ServiceSettings.Kind, one with { Key = key }))
+        );
+        using (_endpoint.TakeTurn())
+        {
+            new EndpointAuthority(layout, _endpoint).AddRsa(endpoint, time.GetUtcNow());
+        }
+
+        await WaitAsync(ChildReport.KmipName, listens.ToString(), cancel);
+        return (listens, key);
+    }
+
+    /// <summary>Turns the server off on all machines.</summary>
+    public void Disable() => _endpoint.Records.Change(all => all.Without(ServiceSettings.Kind, one => one.Service == ServiceSettings.Kmip));
+
+    private (IPEndPoint Listens, string Key)? Find() =>
+        _endpoint.AddressOf(ServiceSettings.Kmip) is { } listens ? (listens, ServiceSettings.Find(_endpoint.Records, ServiceSettings.Kmip)!.Key!) : null;
+
+    private static async Task<string> CreateDefaultKeyAsync(KmsConnection kms, CancellationToken cancel)
+    {
+        if (!(await kms.ListAsync("ListAliases", "Aliases", [], cancel)).Exists(alias => alias.Text("AliasName") == DefaultKey))
+        {
+            var created = await kms.CallJsonAsync("CreateKey", new JsonObject { ["Description"] = "Encrypts the objects of KMIP clients" }, cancel);
+            await kms.CallJsonAsync("CreateAlias", new() { ["AliasName"] = DefaultKey, ["TargetKeyId"] = $"{created["KeyMetadata"]!["KeyId"]}" }, cancel);
+        }
+
+        return DefaultKey;
+    }
+
+    // After a change of its port, a server still reports its old address for a moment.
+    private async Task WaitAsync(string server, string address, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
+        {
+            var report = Array.Find(await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) ?? [], one => one.Name == server);
+            if (report is { State: ChildState.Running } && report.Cause.EndsWith(address, StringComparison.Ordinal))
+            {
+                return;
+            }
+
+            if (poll.IsOver)
+            {
+                throw new RefusalException(
+                    $"KMIP is not ready: {report?.Cause ?? "the servers do not report it. After an upgrade, restart the deployment"}.",
+                    OwnCommand.In(layout, "status")
+                );
+            }
+        }
+    }
+}

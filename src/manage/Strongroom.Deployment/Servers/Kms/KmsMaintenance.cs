@@ -1,0 +1,35 @@
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Kms.Maintenance;
+
+namespace Strongroom.Deployment.Servers.Kms;
+
+/// <summary>Sends requests to this machine's KMS server. If the servers do not run, it starts them.</summary>
+public sealed class KmsMaintenance(Layout layout, TimeProvider time)
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
+
+    /// <exception cref="RefusalException">The servers do not answer, or could not carry out the request.</exception>
+    public async Task<MaintenanceReport> AskAsync(MaintenanceRequest request, CancellationToken cancel)
+    {
+        for (var (poll, isStarted) = (new PollTimer(AnswerWithin, time), false); !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            if (await MaintenanceSocket.AskAsync(layout.KmsSocket, request, cancel) is { } report)
+            {
+                return report.Failure is { } cause
+                    ? throw new RefusalException($"The KMS server has failed: {cause}", OwnCommand.In(layout, "status"))
+                    : report;
+            }
+
+            if (!isStarted)
+            {
+                await new SupervisorControl(layout, time).StartAsync(cancel);
+                isStarted = true;
+            }
+        }
+
+        throw new RefusalException("The servers of this machine do not answer, or still run an earlier release.", OwnCommand.In(layout, "up"));
+    }
+
+    public Task<MaintenanceReport> ReadAsync(CancellationToken cancel) => AskAsync(new(), cancel);
+}

@@ -1,0 +1,128 @@
+using System.Globalization;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Servers.Kms;
+
+/// <summary>Replaces the identity of this deployment's KMS server, and the key that encrypts the KMS's records.</summary>
+/// <param name="admin">A client that is logged in as an admin of the KMS's cluster.</param>
+/// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
+public sealed class KmsRotation(
+    Layout layout,
+    HsmClient admin,
+    Func<ApprovedChange, Func<Task>, Task> approve,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan MaxStandstill = TimeSpan.FromSeconds(60);
+    private readonly KmsFiles _files = new(layout);
+    private readonly KmsMaintenance _kms = new(layout, time);
+
+    /// <summary>Begins a rotation, and waits until the old identity is withdrawn and all records are encrypted under the new key.</summary>
+    /// <exception cref="RefusalException">The rotation makes no progress. It continues by itself when the cause is gone.</exception>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        await BeginAsync(cancel);
+        await progress.StepAsync(time, "rotating", () => AwaitEndAsync(cancel), epoch => $"all records of the KMS are encrypted under metadata key {epoch}");
+        progress.Done($"{_files.Require().Server} has a new identity, and the HSMs refuse the old one");
+        if ((await admin.ListKmsServersAsync(cancel)).Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray() is [_, ..] others)
+        {
+            progress.Line($"These servers keep their identities, and also get the new key: {string.Join(", ", others)}.");
+        }
+
+        if ((await ReadAsync(cancel)).Days is > 0 and var days)
+        {
+            progress.Line($"The schedule repeats this in {days} days.");
+        }
+
+        progress.Line("To see when the HSMs destroy the older keys:");
+        progress.Command(OwnCommand.In(layout, "kms domain-keys", "--cluster", _files.Require().Cluster));
+    }
+
+    /// <summary>Enrols a new identity. The KMS server and the HSMs do the rest in the background.</summary>
+    public async Task BeginAsync(CancellationToken cancel)
+    {
+        var kms = _files.Require();
+        await ReadAsync(cancel);
+        if (!(await admin.ListKmsServersAsync(cancel)).Any(server => server.Name == kms.Server))
+        {
+            throw new RefusalException(
+                $"{kms.Server} is not enrolled in {kms.Cluster}. Enrol it, and then repeat this command:",
+                OwnCommand.In(layout, "kms create", "--cluster", kms.Cluster)
+            );
+        }
+
+        await approve(new(ApprovedOperation.RotateKmsKey, kms.Server), () =>
+            _files.RotateAsync(next => admin.CallAsync<RotateKmsKeyRequest, RotateKmsKeyReply>(new(kms.Server, next), cancel), cancel)
+        );
+    }
+
+    /// <summary>Describes what the rotation waits for. Returns null if it is finished.</summary>
+    public async Task<string?> FindRemainingAsync(CancellationToken cancel)
+    {
+        if (!_files.IsAmong(await admin.ListKmsServersAsync(cancel)))
+        {
+            return "the KMS server to confirm its new identity";
+        }
+
+        var (rotation, done) = (await ReadAsync(cancel), (await _kms.ReadAsync(cancel)).Rotation);
+        if (rotation.Reached >= rotation.Wanted && done.Epoch >= rotation.Wanted)
+        {
+            return done.Left == 0 ? null : $"the KMS to re-encrypt {done.Left} records";
+        }
+
+        return await admin.ListTokenEpochsAsync(cancel) is [.., { Begun: 0, WaitsFor: { Length: > 0 } hsms }]
+            ? $"{hsms} to receive the new key"
+            : "the KMS server to use the new key";
+    }
+
+    /// <summary>Lets every KMS server rotate at an interval, without further approvals.</summary>
+    /// <param name="days">The interval; null: never.</param>
+    public async Task ScheduleAsync(int? days, CancellationToken cancel)
+    {
+        await ReadAsync(cancel);
+        await approve(new(ApprovedOperation.ScheduleKmsRotation, (days ?? 0).ToString(CultureInfo.InvariantCulture)), () =>
+            admin.CallAsync<ScheduleKmsRotationRequest, ScheduleKmsRotationReply>(new((ulong)(days ?? 0)), cancel)
+        );
+        progress.Done(days is null ? "the KMS has no schedule for rotations" : $"each KMS server replaces its identity and the metadata key every {days} days");
+    }
+
+    // Returns the epoch of the new key.
+    private async Task<ulong> AwaitEndAsync(CancellationToken cancel)
+    {
+        var (poll, shown) = (new PollTimer(MaxStandstill, time), "");
+        for (; await FindRemainingAsync(cancel) is { } remaining; await poll.PauseAsync(cancel))
+        {
+            if (remaining != shown)
+            {
+                progress.Working($"waiting for {remaining}");
+                (poll, shown) = (new PollTimer(MaxStandstill, time), remaining);
+            }
+            else if (poll.IsOver || (await _kms.ReadAsync(cancel)).Older is not null)
+            {
+                throw new RefusalException(
+                    $"The rotation is not finished: it waits for {remaining}. It continues by itself when all HSMs and this KMS server serve. To see why one does not, run:",
+                    OwnCommand.In(layout, "status")
+                );
+            }
+        }
+
+        return (await ReadAsync(cancel)).Wanted;
+    }
+
+    private async Task<GetKmsRotationReply> ReadAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await admin.CallAsync<GetKmsRotationRequest, GetKmsRotationReply>(new(), cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            throw new RefusalException("An HSM runs a program that can't replace the KMS's metadata key.", "Upgrade every HSM and KMS server first.", refusal);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Setup.Development;
+using Strongroom.Kms.Maintenance;
+
+namespace Strongroom.Deployment.Servers.Kms;
+
+/// <summary>Decides which deployments take seeds, and names the keys that came from them.</summary>
+public static class KmsSeeding
+{
+    /// <summary>Returns the cluster of the KMS. Refuses if it is not for tests.</summary>
+    public static DeployedCluster RequireTestCluster(Layout layout)
+    {
+        var made = new KmsFiles(layout).Require();
+        if (!IsForTests(layout, made))
+        {
+            throw new RefusalException(
+                $"{made.Cluster} is not for tests: its HSMs have a passphrase. Anyone who reads a seed file has its keys.",
+                "Import key material by aws kms import-key-material."
+            );
+        }
+
+        return new ClusterControl(layout).Find(made.Cluster);
+    }
+
+    /// <summary>Lists HSM keys with chosen material, before they are created. The list is a file, because only their owners can see such keys.</summary>
+    public static void NoteHsmKeys(Layout layout, IEnumerable<string> labels)
+    {
+        if (labels.Select(Printable.Text).ToArray() is [_, ..] added && !DevelopmentMode.IsOn(layout))
+        {
+            PrivateFile.Write(HsmKeysFile(layout), string.Concat(ReadHsmKeys(layout).Union(added).Select(label => label + "\n")));
+        }
+    }
+
+    /// <param name="report">The KMS's answer to a check of its policies. Null if it does not run.</param>
+    internal static IEnumerable<Finding> FindSeededKeys(Layout layout, MaintenanceReport? report)
+    {
+        var kind = FindingKind.SeededKey;
+        foreach (var arn in report?.SeededKeys ?? [])
+        {
+            yield return new(kind, arn, $"{arn} comes from a seed file, so its material is not secret");
+        }
+
+        foreach (var label in ReadHsmKeys(layout))
+        {
+            yield return new(
+                kind,
+                label,
+                $"the HSM key {label} comes from a seed file, so its material is not secret",
+                $"{kind.Step} Then remove its line from {HsmKeysFile(layout)}."
+            );
+        }
+
+        if (new KmsFiles(layout).SeedFile is var file && File.Exists(file))
+        {
+            yield return new(
+                kind,
+                file,
+                $"an earlier release has seeded the keys in {file}, which has their material in plaintext",
+                $"{kind.Step} Then delete the file."
+            );
+        }
+    }
+
+    internal static bool IsForTests(Layout layout, KmsRecord kms)
+    {
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Find(kms.Cluster);
+        return clusters.Hsms(cluster) is not [] && clusters.RootOfTrust(cluster) == "file";
+    }
+
+    private static string HsmKeysFile(Layout layout) => Path.Combine(layout.Root, "seeded-hsm-keys");
+
+    private static string[] ReadHsmKeys(Layout layout) =>
+        File.Exists(HsmKeysFile(layout)) ? Array.FindAll(File.ReadAllLines(HsmKeysFile(layout)), line => line is not "") : [];
+}

@@ -1,0 +1,170 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Logging;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Selects calls for the console. Each name that the console shows finds its calls. Empty members match all calls.</summary>
+/// <param name="account">The reader's account. It sees its own calls, and other accounts' calls about its keys.</param>
+/// <param name="firstAccount">The account that also sees the calls without an account.</param>
+public sealed class ActivitySearch(string account, string firstAccount)
+{
+    private static readonly string[] KeyParameters = ["keyId", "aliasName", "targetKeyId", "sourceKeyId", "destinationKeyId"];
+    private static readonly string[] Reads = ["Describe", "Get", "List", "KmipDiscover", "KmipGetAttribute", "KmipLocate", "KmipQuery"];
+
+    private string[]? _needed;
+
+    /// <summary>An ARN, a name of <see cref="TrueCaller"/>, an access key's id, or a part of an ARN.</summary>
+    public string User { get; init; } = "";
+
+    /// <summary>Whether <see cref="User"/> is the whole name of a user, so that the index can find it.</summary>
+    public bool IsKnownUser { get; init; }
+
+    /// <summary>An alias or its ARN must match exactly. Other texts can match a part of a parameter or resource.</summary>
+    public string Target { get; init; } = "";
+
+    /// <summary>The ids of the keys that the alias in <see cref="Target"/> names now.</summary>
+    public IReadOnlyList<string> KeysOfAlias { get; init; } = [];
+
+    public string Operation { get; init; } = "";
+
+    public string Request { get; init; } = "";
+
+    /// <summary>"changes", "refused" or "uses". Other texts select all calls.</summary>
+    public string Show { get; init; } = "";
+
+    public DateTimeOffset Since { get; init; } = DateTimeOffset.MinValue;
+
+    public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
+
+    // Most other lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
+    private string[] Needed =>
+        _needed ??= [
+            .. new[] { User.Split(':')[^1], KeysOfAlias.Count == 0 ? Target.Split(':', '/')[^1] : "", Operation, Request }.Where(text =>
+                text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/')
+            ),
+        ];
+
+    /// <summary>Whether a text is a whole alias or its ARN.</summary>
+    public static bool IsAlias(string text) => LoggedCall.ResourceOf(text).StartsWith(LoggedCall.AliasPrefix, StringComparison.Ordinal) && text[^1] != '/';
+
+    /// <summary>The index finds callers, keys and requests by their whole names. A search for another text reads all events.</summary>
+    public TrailSearch ToSearch()
+    {
+        ulong[][] groups =
+        [
+            IsKnownUser || IsArn(User) ? [TrailTerms.Of(User)] : [],
+            IsId(Request) ? [TrailTerms.Of(Request)] : [],
+            // The index lacks the parameter aliasName, which only changes have.
+            IsAlias(Target) ? [.. KeysOfAlias.Append(Target).Select(TrailTerms.Of), TrailTerms.Change]
+            : IsId(Target) || Target.Split(':') is ["arn", _, "kms" or "kmip", _, _, [.., not '/']] ? [TrailTerms.Of(Target)]
+            : [],
+            Show is "changes" ? [TrailTerms.Change] : [],
+            Show is "refused" ? [TrailTerms.Failure] : [],
+        ];
+        return new(Takes)
+        {
+            Terms = Array.FindAll(groups, group => group.Length > 0),
+            Since = Since,
+            Until = Until,
+        };
+
+        static bool IsId(string text) => Guid.TryParseExact(text, "D", out _) || (text.StartsWith("mrk-", StringComparison.Ordinal) && text.Length == 36);
+    }
+
+    public bool Takes(string line)
+    {
+        try
+        {
+            // Writing the event reads all its texts, so a damaged text fails here and not in a page.
+            return Array.TrueForAll(Needed, text => line.Contains(text, StringComparison.OrdinalIgnoreCase))
+                && JsonNode.Parse(line) is JsonObject logged
+                && Takes(logged)
+                && (!line.Contains("\\ud", StringComparison.OrdinalIgnoreCase) || logged.ToJsonString().Length > 0);
+        }
+        catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return false; // A damaged line must not hide the others. The verification reports it.
+        }
+    }
+
+    private static bool IsArn(string text) => text.StartsWith("arn:", StringComparison.Ordinal);
+
+    private static bool Has(JsonNode? value, string text) =>
+        text.Length == 0
+        || value switch
+        {
+            JsonObject members => members.Any(member => Has(member.Value, text)),
+            JsonArray items => items.Any(item => Has(item, text)),
+            _ => $"{value}".Contains(text, StringComparison.OrdinalIgnoreCase),
+        };
+
+    // Also finds the call that created the access key.
+    private static bool HasAccessKey(JsonObject logged, string id) =>
+        LoggedCaller.IsKeyId(id) && ($"{logged["userIdentity"]?["accessKeyId"]}" == id || Has(logged["responseElements"], id));
+
+    private bool Takes(JsonObject logged)
+    {
+        var resources = (logged["resources"] as JsonArray ?? []).Select(resource => $"{resource?["ARN"]}").ToArray();
+        var recipient = $"{logged["recipientAccountId"]}" is { Length: > 0 } named ? named : firstAccount;
+        return DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var at)
+            && at >= Since
+            && at < Until
+            && (recipient == account || resources.Any(arn => arn.Split(':').ElementAtOrDefault(4) == account))
+            && HasUser(logged)
+            && Has(logged["requestID"], Request)
+            && Has(logged["eventName"], Operation)
+            && (IsAlias(Target) ? HasAlias(logged, resources, recipient) : HasTarget(logged, resources, recipient))
+            && Show switch
+            {
+                "changes" => $"{logged["readOnly"]}" == "false",
+                "refused" => logged["errorCode"] is not null,
+                "uses" => !Array.Exists(Reads, reading => $"{logged["eventName"]}".StartsWith(reading, StringComparison.Ordinal)),
+                _ => true,
+            };
+    }
+
+    // The ARN of bob must not find bobby.
+    private bool HasUser(JsonObject logged)
+    {
+        var caller = TrueCaller.Of(logged);
+        var role = $"{logged["userIdentity"]?["sessionContext"]?["sessionIssuer"]?["arn"]}";
+        return IsArn(User)
+            ? Array.Exists([caller.Arn, caller.AssumedBy, caller.FullName, role], arn => Partitions.Stored(arn) == Partitions.Stored(User))
+            : Array.Exists([caller.Arn, caller.AssumedBy], arn => arn.Contains(User, StringComparison.OrdinalIgnoreCase))
+                || caller.IsNamed(User, account)
+                || HasAccessKey(logged, User);
+    }
+
+    // Only resources and the parameters that name keys count. A caller can write any text into an encryption context.
+    private bool HasAlias(JsonObject logged, string[] resources, string recipient)
+    {
+        var (region, owner) = Target.Split(':') is ["arn", _, _, var place, var id, _] ? (place, id) : (null, account);
+        return resources
+            .Concat(KeyParameters.Select(name => $"{(logged["requestParameters"] as JsonObject)?[name]}"))
+            .Any(name => KeysOfAlias.Contains(LoggedCall.IdIn(name)) || (LoggedCall.ResourceOf(name) == LoggedCall.ResourceOf(Target) && IsInPlace(name)));
+
+        bool IsInPlace(string name) =>
+            name.Split(':') is ["arn", _, _, var itsRegion, var itsOwner, _]
+                ? itsOwner == owner && (region is null || region == itsRegion)
+                : recipient == owner && (region is null || region == $"{logged["awsRegion"]}");
+    }
+
+    private bool HasTarget(JsonObject logged, string[] resources, string recipient)
+    {
+        // IAM's calls name a user, role or group without its ARN.
+        if (Target.Split(':') is ["arn", _, "iam", "", var owner, var path] && path.Split('/') is [var kind, .., var name])
+        {
+            var parameters = logged["requestParameters"] as JsonObject ?? [];
+            return (owner == recipient && $"{parameters[kind + "Name"]}" == name)
+                || parameters.Select(member => $"{member.Value}").Concat(resources).Any(arn => Partitions.Stored(arn) == Partitions.Stored(Target));
+        }
+
+        return Has(logged["requestParameters"], Target)
+            || resources.Any(arn => arn.Contains(Target, StringComparison.OrdinalIgnoreCase))
+            || HasAccessKey(logged, Target);
+    }
+}

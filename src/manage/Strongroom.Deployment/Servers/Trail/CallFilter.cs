@@ -1,0 +1,101 @@
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Selects calls from the logs. A call must match every member that is set.</summary>
+public sealed record CallFilter
+{
+    /// <summary>The result of a call that was not refused.</summary>
+    public const string Success = "ok";
+
+    /// <summary>Tables on narrow terminals show this many characters of a key's id, and <see cref="Key"/> accepts them.</summary>
+    public const int ShortId = TrailTerms.Length;
+
+    /// <summary>The name or ARN of a user or role. A user's calls include those in the roles that the user assumed.</summary>
+    public string? User { get; init; }
+
+    /// <summary>A key or KMIP object, by id, beginning of the id, ARN or alias.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>The id of the key that the alias in <see cref="Key"/> names now.</summary>
+    public string? KeyOfAlias { get; init; }
+
+    public string? Operation { get; init; }
+
+    /// <summary><see cref="Success"/>, or an error's code with or without the ending "Exception".</summary>
+    public string? Result { get; init; }
+
+    public string? Request { get; init; }
+
+    public bool OnlyFailures { get; init; }
+
+    public DateTimeOffset Since { get; init; } = DateTimeOffset.MinValue;
+
+    public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
+
+    public bool Takes(LoggedCall call) =>
+        call.Time >= Since
+        && call.Time < Until
+        && (User is null || IsUser(call))
+        && (Key is null || IsKey(call, Key))
+        && (Operation is null || Same(call.Operation, Operation))
+        && (Result is null || (call.Error.Length == 0 ? Same(Result, Success) : Same(Result, call.Error) || Same(Result + "Exception", call.Error)))
+        && (Request is null || Same(call.Request, Request))
+        && (!OnlyFailures || call.Error.Length > 0);
+
+    /// <summary>Without a filter, no line is parsed. So --json also prints damaged lines.</summary>
+    public bool Takes(string line) => this == new CallFilter() || Takes(LoggedCall.Parse(line));
+
+    public TrailSearch ToSearch()
+    {
+        string?[][] groups =
+        [
+            [User],
+            [Key, KeyOfAlias],
+            [Operation],
+            [Request],
+        ];
+        var isRefused = OnlyFailures || (Result is not null && !Same(Result, Success));
+        return new(Takes)
+        {
+            Terms =
+            [
+                .. groups.Where(group => group[0] is not null).Select(group => group.OfType<string>().Select(TrailTerms.Of).ToArray()),
+                .. isRefused
+                    ?
+                    [
+                        [TrailTerms.Failure],
+                    ]
+                    : Array.Empty<ulong[]>(),
+            ],
+            Since = Since,
+            Until = Until,
+        };
+    }
+
+    private static bool Same(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
+
+    // The caller chooses the name of a session, so a match needs more than that name.
+    private bool IsUser(LoggedCall call) =>
+        new[]
+        {
+            call.Caller,
+            call.User,
+            call.User.Split('/')[call.IsSession ? 0 : ^1],
+            call.AssumedBy,
+            LoggedCall.NameIn(call.AssumedBy),
+            call.AssumedBy.Split('/')[^1],
+        }.Any(name => name.Length > 0 && Same(name, User))
+        || (User!.Split(':') is ["arn", var partition, "iam", "", var account, var role] && IsSessionOf(call, partition, account, role));
+
+    private static bool IsSessionOf(LoggedCall call, string partition, string account, string role) =>
+        call.Caller.StartsWith($"arn:{partition}:sts::{account}:assumed-{role.Split('/')[0]}/{role.Split('/')[^1]}/", StringComparison.Ordinal);
+
+    private bool IsKey(LoggedCall call, string key) =>
+        call.NamedKey == key
+        || call.NamedAlias == key
+        || call.Keys.Any(arn =>
+            arn == key
+            || (LoggedCall.IdIn(arn) is var id && (id == KeyOfAlias || (key.Length >= ShortId && id.StartsWith(key, StringComparison.OrdinalIgnoreCase))))
+        );
+}

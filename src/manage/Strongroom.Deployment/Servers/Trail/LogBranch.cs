@@ -1,0 +1,92 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Security.Cryptography;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>
+/// One copy of a log in the repository. A disk that went back writes other records at the same places. So its log goes into a new branch, named LOG.2
+/// and so on, and the earlier branch stays as it is.
+/// </summary>
+internal readonly record struct LogBranch(string Log, int Number)
+{
+    /// <summary>The name of its folder.</summary>
+    public string Source => Number == 1 ? Log : string.Create(CultureInfo.InvariantCulture, $"{Log}.{Number}");
+
+    public static LogBranch Parse(string source) =>
+        source.Split('.') is [var log, [not '0', ..] suffix]
+        && ushort.TryParse(suffix, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+        && number > 1
+            ? new(log, number)
+            : new(source, 1);
+
+    /// <summary>Returns the newest branch of a log, or its first one if it has none yet.</summary>
+    public static LogBranch Newest(string log, IEnumerable<string> sources) =>
+        sources.Select(Parse).Where(branch => branch.Log == log).Append(new(log, 1)).MaxBy(branch => branch.Number);
+
+    /// <summary>Returns the branch that the files of a log continue.</summary>
+    public static async Task<LogBranch> ChooseAsync(LogStore store, string log, IEnumerable<string> files, CancellationToken cancel)
+    {
+        var newest = Newest(log, await store.ListSourcesAsync(cancel));
+        var own = files.Where(HasRecords).ToDictionary(file => Path.GetFileName(file));
+        foreach (var piece in await newest.ListEndsAsync(store, cancel))
+        {
+            if (!await newest.IsInAsync(store, piece, own, cancel))
+            {
+                return new(log, newest.Number + 1);
+            }
+        }
+
+        return newest;
+    }
+
+    private static bool HasRecords(string file) => Path.GetExtension(file) is not (".crt" or ".index");
+
+    private static async Task<byte[]> ReadAsync(string path, bool decompresses, LogPiece piece, CancellationToken cancel)
+    {
+        await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        await using Stream content = decompresses ? new GZipStream(file, CompressionMode.Decompress) : file;
+        var buffer = new byte[Math.Max(piece.Length, 1 << 16)];
+        for (var left = piece.Offset; left > 0; )
+        {
+            var skipped = await content.ReadAsync(buffer.AsMemory(0, (int)Math.Min(left, buffer.Length)), cancel);
+            left = skipped == 0 ? 0 : left - skipped;
+        }
+
+        return buffer[..await content.ReadAtLeastAsync(buffer.AsMemory(0, piece.Length), piece.Length, throwOnEndOfStream: false, cancel)];
+    }
+
+    // Both logs are hash chains, so the last pieces of the newest part stand for the whole branch.
+    private async Task<LogPiece[]> ListEndsAsync(LogStore store, CancellationToken cancel)
+    {
+        var (pieces, growing) = await store.ListFilesAsync(Source, cancel);
+        foreach (var name in growing)
+        {
+            pieces.AddRange(await store.ListPiecesAsync(Source, name, cancel));
+        }
+
+        var part = pieces.Where(piece => HasRecords(piece.File)).GroupBy(piece => LogPiece.StemOf(piece.File)).MaxBy(same => same.Key, StringComparer.Ordinal);
+        return part is null ? [] : [.. part.GroupBy(piece => piece.File, (_, same) => same.MaxBy(piece => piece.Offset + piece.Length)!)];
+    }
+
+    private async Task<bool> IsInAsync(LogStore store, LogPiece piece, Dictionary<string, string> own, CancellationToken cancel)
+    {
+        if ((own.GetValueOrDefault(piece.File) ?? own.GetValueOrDefault($"{piece.File}.gz")) is not { } path)
+        {
+            // The disk may have thinned or deleted this part while the repository was away.
+            return LogPiece.LaterForms(piece.File).Any(own.ContainsKey) || own.Keys.All(name => string.CompareOrdinal(name, piece.File) > 0);
+        }
+
+        try
+        {
+            var stored = await store.GetAsync(Source, piece, cancel);
+            var local = await ReadAsync(path, decompresses: !own.ContainsKey(piece.File), piece, cancel);
+            return stored.AsSpan().SequenceEqual(local);
+        }
+        catch (Exception damaged)
+            when (damaged.GetBaseException() is CryptographicException or InvalidDataException or NotSupportedException or OverflowException)
+        {
+            return false; // A damaged copy must neither be continued, nor keep later records from the repository.
+        }
+    }
+}

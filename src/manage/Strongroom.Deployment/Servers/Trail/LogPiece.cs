@@ -1,0 +1,52 @@
+using System.Globalization;
+using Strongroom.Deployment.Backups.Repositories;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>A piece of a log's file. Its name in the store is FILE~OFFSET~LENGTH~TOTAL.</summary>
+/// <param name="Total">The length of a file that never changes; 0 for a file that can grow.</param>
+internal sealed record LogPiece(string File, long Offset, int Length, long Total)
+{
+    public const int MaxLength = 8 << 20;
+
+    public string Name => string.Create(CultureInfo.InvariantCulture, $"{File}~{Offset}~{Length}~{Total}");
+
+    public DateTimeOffset Written { get; init; }
+
+    public bool IsOfGrowingFile => Total == 0 && Length > 0;
+
+    public static bool IsName(string text) => text is [not '.', ..] && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-');
+
+    public static LogPiece? Parse(StoredFile stored) =>
+        stored.Name.Split('~') is [var file, var start, var size, var whole]
+        && IsName(file)
+        && long.TryParse(start, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
+        && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out var length)
+        && long.TryParse(whole, NumberStyles.None, CultureInfo.InvariantCulture, out var total)
+        && length <= MaxLength
+            ? new(file, offset, length, total) { Written = stored.Written }
+            : null;
+
+    /// <summary>Returns the pieces that continue a file without a hole.</summary>
+    public static IEnumerable<LogPiece> From(long offset, IEnumerable<LogPiece> pieces)
+    {
+        foreach (var piece in pieces.OrderBy(piece => piece.Offset).ThenByDescending(piece => piece.Length))
+        {
+            if (piece.Offset <= offset && (piece.Offset + piece.Length > offset || piece.Length + offset == 0))
+            {
+                offset = piece.Offset + piece.Length;
+                yield return piece;
+            }
+        }
+    }
+
+    /// <summary>Returns the length that the pieces have without a hole; null if the first piece is missing.</summary>
+    public static long? EndOf(IEnumerable<LogPiece> pieces) => From(0, pieces).LastOrDefault() is { } last ? last.Offset + last.Length : null;
+
+    /// <summary>Returns the names of the files that replace a file: compressed, or without the uses of keys.</summary>
+    public static string[] LaterForms(string file) =>
+        file.Contains(".jsonl", StringComparison.Ordinal) ? [$"{file}.gz", $"{StemOf(file)}.changes.gz"] : [$"{file}.gz"];
+
+    /// <summary>Returns the name of the part to which a file belongs.</summary>
+    public static string StemOf(string file) => string.Join('.', file.Split('.').Take(2));
+}

@@ -1,0 +1,142 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>
+/// A cluster's logs in the store for backups. logs/CLUSTER has a folder for each HSM and each log of calls, with the pieces of its finished files. The many
+/// pieces of a growing file are in a folder below, so that listings stay short. Each folder has an empty file FOLDER.folder beside it. A piece is a nonce,
+/// its compressed content under AES-256-GCM, and the tag. The key comes from the region's key. Failures are IOExceptions.
+/// </summary>
+internal sealed class LogStore(RegionRecord record, byte[] regionKey, string cluster)
+{
+    private const string FolderEnding = ".folder";
+    private const int NonceSize = 12,
+        TagSize = 16;
+
+    public RegionRecord Record => record;
+
+    /// <returns>Null if the deployment has no store.</returns>
+    public static LogStore? Of(Layout layout, DeployedCluster? cluster) =>
+        new RegionFiles(layout) is var regions && cluster is not null && regions.TargetOf(regions.RegionOf(cluster)) is { } region
+            ? new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster)
+            : null;
+
+    public async Task<string[]> ListSourcesAsync(CancellationToken cancel) => FoldersIn(await ListAsync("", cancel));
+
+    /// <summary>Returns the pieces of the finished files, and the names of the files that have a folder.</summary>
+    public async Task<(List<LogPiece> Pieces, string[] Growing)> ListFilesAsync(string source, CancellationToken cancel) =>
+        await ListAsync(source, cancel) is var files ? (PiecesIn(files), FoldersIn(files)) : default;
+
+    public async Task<List<LogPiece>> ListPiecesAsync(string source, string growing, CancellationToken cancel) =>
+        PiecesIn(await ListAsync($"{source}/{growing}", cancel)).FindAll(piece => piece.File == growing && piece.IsOfGrowingFile);
+
+    /// <param name="path">A source, or a source and a growing file.</param>
+    public async Task AddFolderAsync(string[] path, bool isListed, CancellationToken cancel)
+    {
+        if (record.Bucket is null)
+        {
+            await Task.Run(() => new FolderRegionStore(record.Store, record.IsMarked).CreateFolders(["logs", cluster, .. path]), cancel).WaitAsync(cancel);
+        }
+
+        using var store = Open(string.Join('/', path[..^1]));
+        await (isListed ? Task.CompletedTask : store.UploadAsync(path[^1] + FolderEnding, [], cancel));
+    }
+
+    /// <summary>Deletes the pieces of a growing file, and then its folder.</summary>
+    public async Task DeleteFolderAsync(string source, string growing, CancellationToken cancel)
+    {
+        foreach (var piece in await ListPiecesAsync(source, growing, cancel))
+        {
+            await DeleteAsync(source, piece, cancel);
+        }
+
+        using var store = Open(source);
+        await store.DeleteAsync(growing + FolderEnding, cancel);
+        if (record.Bucket is null && Path.Combine(record.Store, "logs", cluster, source, growing) is var folder && Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    public async Task PutAsync(string source, LogPiece piece, byte[] content, CancellationToken cancel)
+    {
+        using var packed = new MemoryStream();
+        await using (var gzip = new GZipStream(packed, piece.Total > 0 ? CompressionLevel.NoCompression : CompressionLevel.Fastest, leaveOpen: true))
+        {
+            await gzip.WriteAsync(content, cancel);
+        }
+
+        var stored = new byte[NonceSize + packed.Length + TagSize];
+        RandomNumberGenerator.Fill(stored.AsSpan(..NonceSize));
+        using var cipher = CipherOf(source, piece);
+        cipher.Encrypt(stored.AsSpan(..NonceSize), packed.ToArray(), stored.AsSpan(NonceSize..^TagSize), stored.AsSpan(^TagSize..));
+        using var store = Open(source, piece);
+        await store.PutAsync(piece.Name, new MemoryStream(stored), cancel);
+    }
+
+    public async Task<byte[]> GetAsync(string source, LogPiece piece, CancellationToken cancel)
+    {
+        var (stored, content) = (new byte[(2 * piece.Length) + 1024], new byte[piece.Length]);
+        using var target = new MemoryStream(stored);
+        using var store = Open(source, piece);
+        using var cipher = CipherOf(source, piece);
+        try
+        {
+            await store.GetAsync(piece.Name, version: null, target, cancel);
+            var packed = new byte[target.Position - NonceSize - TagSize];
+            cipher.Decrypt(stored.AsSpan(..NonceSize), stored.AsSpan(NonceSize, packed.Length), stored.AsSpan(NonceSize + packed.Length, TagSize), packed);
+            await using var gzip = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
+            await gzip.ReadExactlyAsync(content, cancel);
+            return content;
+        }
+        catch (Exception damaged) when (damaged is CryptographicException or NotSupportedException or OverflowException or InvalidDataException)
+        {
+            throw new IOException($"{source}/{piece.Name} in {record.Store} is damaged, or was written with another region key.", damaged);
+        }
+    }
+
+    public async Task DeleteAsync(string source, LogPiece piece, CancellationToken cancel)
+    {
+        using var store = Open(source, piece);
+        await store.DeleteAsync(piece.Name, cancel);
+    }
+
+    private static List<LogPiece> PiecesIn(IEnumerable<StoredFile> files) => [.. files.Select(LogPiece.Parse).OfType<LogPiece>()];
+
+    private static string[] FoldersIn(IEnumerable<StoredFile> files) =>
+        [
+            .. files
+                .Where(file => file.Name.EndsWith(FolderEnding, StringComparison.Ordinal))
+                .Select(file => file.Name[..^FolderEnding.Length])
+                .Where(LogPiece.IsName),
+        ];
+
+    private IRegionStore Open(string source, LogPiece piece) => Open(piece.IsOfGrowingFile ? $"{source}/{piece.File}" : source);
+
+    // Each piece has a key of its own, which also binds it to its place.
+    private AesGcm CipherOf(string source, LogPiece piece) =>
+        new(
+            HKDF.DeriveKey(HashAlgorithmName.SHA256, regionKey, 32, info: Encoding.UTF8.GetBytes($"strongroom log 1\n{cluster}\n{source}\n{piece.Name}")),
+            TagSize
+        );
+
+    private IRegionStore Open(string source) =>
+        RegionFiles.Open(record with { Store = $"{record.Store.TrimEnd('/')}/logs/{cluster}/{source}", IsMarked = false });
+
+    private async Task<IReadOnlyList<StoredFile>> ListAsync(string source, CancellationToken cancel)
+    {
+        using var store = Open(source);
+        try
+        {
+            return await store.ListAsync(withVersions: false, cancel);
+        }
+        catch (DirectoryNotFoundException) when (Directory.Exists(record.Store))
+        {
+            return [];
+        }
+    }
+}

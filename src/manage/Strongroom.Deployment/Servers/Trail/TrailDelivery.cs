@@ -1,0 +1,154 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.AuditReceivers;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>
+/// The control plane's work for this machine's log of calls: it has marks signed, and sends the log to the store and to receivers. Each job has its own loop,
+/// so that a slow store or receiver does not delay the others.
+/// </summary>
+/// <param name="time">The clock of the log. Pauses use the real one.</param>
+public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1),
+        ShipEvery = TimeSpan.FromSeconds(20),
+        FetchEvery = TimeSpan.FromMinutes(5);
+    private readonly TrailFolders _folders = new(layout);
+    private readonly TrailAnchoring _anchoring = new(layout);
+    private readonly TrailJobs _jobs = new(log);
+    private readonly TaskCompletionSource _lastMark = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Counts the signatures, so that each is sent on at once.
+    private long _signed;
+
+    // Runs since the first mark that no HSM has signed. The servers send one mark at a time.
+    private PollTimer? _silence;
+
+    /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
+    public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
+        [
+            ("linking the log of calls", LinkAsync),
+            ("sending logs to the store", ShipAsync),
+            ("fetching other logs", FetchAsync),
+            ("forwarding calls", ForwardAsync),
+        ];
+
+    /// <summary>The jobs that fail now, each with its cause.</summary>
+    public ReportedFinding[] Failures => _jobs.Failures;
+
+    /// <summary>The machine's name in the log.</summary>
+    public string Machine =>
+        string.Concat(
+            (DeploymentFile.Read(layout).Clusters.Select(cluster => cluster.Member?.Name).FirstOrDefault(name => name is not null) ?? Environment.MachineName)
+                .Where(letter => letter is > ' ' and <= '~')
+                .Take(64)
+        );
+
+    public void AddTo(ControlAnswers answers)
+    {
+        answers.Add(ControlRequests.SignMark, SignAsync);
+        answers.Add(ControlRequests.IsExpired, IsExpired);
+        answers.AddAction(ControlRequests.EndTrail, End);
+    }
+
+    /// <summary>Says that the log gets no more marks, so that its end is sent.</summary>
+    public void End() => _lastMark.TrySetResult();
+
+    private static string JobOf(ForwardSettings receiver) => $"forwarding calls to {receiver.Name}";
+
+    private async Task<string?> SignAsync(TrailMark mark, CancellationToken cancel)
+    {
+        var signature = await _anchoring.SignAsync(_folders.Present, mark, cancel);
+        Interlocked.Add(ref _signed, signature is null ? 0 : 1);
+        _silence = signature is null ? _silence ?? new PollTimer(TimeSpan.FromMinutes(1)) : null;
+        return _silence is { IsOver: true } ? throw new IOException(_anchoring.Cause) : signature?.Text;
+    }
+
+    private Task LinkAsync(CancellationToken stop) =>
+        _jobs.RepeatAsync("linking the log of calls", Second / 2, cancel => Task.Run(_folders.Link, cancel), stop);
+
+    private bool IsExpired(DateTimeOffset written) =>
+        _folders.Retention is var retention
+        && written + retention <= time.GetUtcNow()
+        && PassedTime.Read(layout.TimeFile)?.IsOver(written + retention, retention) == true;
+
+    private async Task ShipAsync(CancellationToken stop)
+    {
+        const string Job = "sending logs to the store for backups";
+        var (shipping, sent, timer) = (new LogShipping(layout, IsExpired), 0L, new PollTimer(TimeSpan.Zero));
+        await Background.RepeatAsync(Second / 2, TimeProvider.System, StepAsync, stop);
+
+        // The machine may stop for good.
+        using var last = new CancellationTokenSource(4 * Second);
+        await _lastMark.Task.WaitAsync(last.Token);
+        await _jobs.TryAsync(Job, limit => SendAsync(withAuditLogs: true, limit), last.Token);
+
+        // After a failure, only the timer starts the next attempt.
+        Task StepAsync(CancellationToken cancel)
+        {
+            var (signed, isDue) = (Interlocked.Read(ref _signed), timer.IsOver);
+            var isNew = signed != sent && !_jobs.Fails(Job);
+            (timer, sent) = (isDue ? new PollTimer(ShipEvery) : timer, signed);
+            return isDue || isNew ? _jobs.TryAsync(Job, limit => SendAsync(isDue, limit), cancel) : Task.CompletedTask;
+        }
+
+        async Task SendAsync(bool withAuditLogs, CancellationToken cancel)
+        {
+            await shipping.SendCallsAsync(cancel);
+            await (withAuditLogs ? shipping.SendAuditLogsAsync(cancel) : Task.CompletedTask);
+        }
+    }
+
+    // Commands fetch too. This keeps them quick, and gives each log more copies.
+    private Task FetchAsync(CancellationToken stop) =>
+        Background.RepeatAfterPauseAsync(
+            FetchEvery,
+            TimeProvider.System,
+            async cancel =>
+            {
+                if (DeploymentLogs.FindSigned(_folders.Own) is { Mark.Log: var own })
+                {
+                    await DeploymentLogs.TryFetchAsync(layout, own, cancel);
+                    await _jobs.TryAsync("deleting old copies of logs", _ => Task.Run(() => LogFetcher.Expire(_folders.Copies, IsExpired), cancel), cancel);
+                }
+            },
+            stop
+        );
+
+    private async Task ForwardAsync(CancellationToken stop)
+    {
+        Dictionary<ForwardSettings, (TrailForwarder Forwarder, Task Sending)> running = [];
+        await _jobs.RepeatAsync("forwarding calls", Second, StepAsync, stop);
+        foreach (var (forwarder, sending) in running.Values)
+        {
+            await sending;
+            await forwarder.DisposeAsync();
+        }
+
+        async Task StepAsync(CancellationToken cancel)
+        {
+            ForwardSettings[] wanted =
+            [
+                .. DeploymentFile.Read(layout).Hsms.SelectMany(hsm => TrailForwarder.SettingsOf(layout, hsm)).DistinctBy(one => one.Name),
+            ];
+            foreach (var (settings, (forwarder, _)) in running.Where(one => one.Value.Sending.IsCompleted && !wanted.Contains(one.Key)).ToArray())
+            {
+                running.Remove(settings);
+                _jobs.Forget(JobOf(settings));
+                await forwarder.DisposeAsync();
+            }
+
+            foreach (var settings in wanted.Where(one => running.All(other => other.Key.Name != one.Name || other.Value.Sending.IsCompleted)))
+            {
+                var forwarder = running.TryGetValue(settings, out var known) ? known.Forwarder : new(_folders.Own, Machine, settings);
+                running[settings] = (
+                    forwarder,
+                    Task.Run(() => _jobs.TryAsync(JobOf(settings), forwarder.SendAsync, cancel, settings.Name), CancellationToken.None)
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Health.Findings;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Runs steps of the background work for the log of calls, and remembers their failures. Thread-safe.</summary>
+internal sealed class TrailJobs(ILogger log)
+{
+    // The last failure of each job that fails now.
+    private readonly ConcurrentDictionary<string, ReportedFinding> _failures = [];
+
+    /// <summary>The jobs that fail now, each with its cause.</summary>
+    public ReportedFinding[] Failures => [.. _failures.Values.OrderBy(failure => failure.Text, StringComparer.Ordinal)];
+
+    /// <summary>Ends the failure of a job that is no longer wanted.</summary>
+    public void Forget(string job) => _failures.TryRemove(job, out _);
+
+    public bool Fails(string job) => _failures.ContainsKey(job);
+
+    public Task RepeatAsync(string job, TimeSpan interval, Func<CancellationToken, Task> step, CancellationToken stop) =>
+        Background.RepeatAsync(interval, TimeProvider.System, cancel => TryAsync(job, step, cancel), stop);
+
+    /// <param name="receiver">The receiver that the job sends to, or null.</param>
+    public async Task TryAsync(string job, Func<CancellationToken, Task> step, CancellationToken cancel, string? receiver = null)
+    {
+        try
+        {
+            await step(cancel);
+            _failures.TryRemove(job, out _);
+        }
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
+        {
+            // The next start continues here.
+        }
+        catch (Exception failed)
+            when (failed
+                    is IOException
+                        or UnauthorizedAccessException
+                        or InvalidDataException
+                        or DeploymentException
+                        or System.Text.Json.JsonException
+                        or InvalidOperationException
+                        or ArgumentException
+            )
+        {
+            var failure = new ReportedFinding(FindingKind.TrailJobFailing.Code, receiver ?? job, $"{job} fails: {failed.Message}");
+            if (_failures.GetValueOrDefault(job) != failure)
+            {
+                log.TrailJobFailed(job, failed.Message);
+            }
+
+            _failures[job] = failure;
+        }
+    }
+}

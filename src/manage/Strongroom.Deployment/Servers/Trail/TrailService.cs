@@ -1,0 +1,79 @@
+using System.Text;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Logging;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>The servers' background work for this machine's log of calls: they mark, compress and delete its parts.</summary>
+/// <param name="time">The clock of the log. Pauses use the real one.</param>
+public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClient control, ILogger log, TimeProvider time)
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private readonly TrailFolders _folders = new(layout);
+    private readonly TrailJobs _jobs = new(log);
+
+    // Until when a cut of the log is reported, by Environment.TickCount64.
+    private long _cutUntil;
+
+    /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
+    public (string Name, Func<CancellationToken, Task> Run)[] Loops => [("signing the log of calls", SignAsync), ("compressing the log of calls", KeepAsync)];
+
+    /// <summary>The jobs that fail now, and a cut of the log within the last day.</summary>
+    public ReportedFinding[] Findings =>
+        Environment.TickCount64 < Volatile.Read(ref _cutUntil)
+            ? [.. _jobs.Failures, new(FindingKind.TrailCut.Code, "trail", FindingKind.TrailCut.Clause)]
+            : _jobs.Failures;
+
+    private async Task SignAsync(CancellationToken stop)
+    {
+        var (commands, marker, looked) = (new CommandEvents(layout), default(TrailMarker), default(DateTimeOffset?));
+        await _jobs.RepeatAsync("signing the log of calls", Second / 2, cancel => StepAsync(isLast: false, cancel), stop);
+        using var limit = new CancellationTokenSource(Second);
+        await _jobs.TryAsync("signing the log of calls", cancel => StepAsync(isLast: true, cancel), limit.Token);
+        await _jobs.TryAsync("ending the log of calls", cancel => control.AskAsync(ControlRequests.EndTrail, cancel), CancellationToken.None);
+
+        async Task StepAsync(bool isLast, CancellationToken cancel)
+        {
+            // Creating the log would bring back a DIR that was just removed.
+            if (File.Exists(layout.DeploymentFile))
+            {
+                marker ??= new(calls.Open(), SignMarkAsync, TimeProvider.System)
+                {
+                    NoteCut = () => Volatile.Write(ref _cutUntil, Environment.TickCount64 + TimeSpan.MillisecondsPerDay),
+                    Writer = () => (control.Ask(ControlRequests.DescribeMachine).Name, new KmsFiles(layout).Read()?.Server ?? ""),
+                };
+                var now = time.GetUtcNow();
+                commands.MoveTo(calls, looked ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time ?? DateTimeOffset.MinValue, now);
+                looked = now;
+                await marker.RunAsync(isLast, cancel);
+            }
+        }
+    }
+
+    private async Task<MarkSignature?> SignMarkAsync(TrailMark mark, CancellationToken cancel) =>
+        await control.AskAsync(ControlRequests.SignMark, mark, cancel) is { } signature ? MarkSignature.Parse(Encoding.UTF8.GetBytes(signature)) : null;
+
+    private Task KeepAsync(CancellationToken stop)
+    {
+        var keeping = new TrailKeeping(_folders.Present, IsExpired, ReportDeletion);
+        return _jobs.RepeatAsync("compressing the log of calls", 3 * Second, cancel => Task.Run(() => keeping.Run(_folders.MaxBytes, cancel), cancel), stop);
+    }
+
+    // The control plane knows whether that much time has really passed.
+    private bool IsExpired(DateTimeOffset written) => written + _folders.Retention <= time.GetUtcNow() && control.Ask(ControlRequests.IsExpired, written);
+
+    private void ReportDeletion(TrailPart part) =>
+        calls.Append(
+            CallLog.EventOf(
+                "Strongroom",
+                "AwsServiceEvent",
+                part.Form == PartForm.Gone ? "DeleteExpiredCalls" : "DeleteUsesOfKeys",
+                new() { ["part"] = part.Name },
+                time.GetUtcNow()
+            )
+        );
+}

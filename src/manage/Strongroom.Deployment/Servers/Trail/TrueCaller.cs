@@ -1,0 +1,34 @@
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Names who made a call. A session's name proves nothing, because the caller chooses it. Users of different accounts can have the same name.</summary>
+/// <param name="Arn">The ARN of the user or of the role's session. A caller without an ARN has another name here.</param>
+/// <param name="AssumedBy">The ARN of the user who assumed the role. Empty for other callers.</param>
+public sealed record TrueCaller(string Arn, string AssumedBy)
+{
+    /// <summary>The caller with whole ARNs, which contain the accounts.</summary>
+    public string FullName => Join(arn => arn);
+
+    /// <param name="call">An event of the log of calls.</param>
+    public static TrueCaller Of(JsonNode call)
+    {
+        var identity = call["userIdentity"] as JsonObject;
+        return new($"{identity?["arn"] ?? identity?["invokedBy"]}", $"{(identity?["sessionContext"] as JsonObject)?["sourceIdentity"]}");
+    }
+
+    /// <summary>Returns a name such as <c>otto of 111122223333 as admins/carol</c>.</summary>
+    /// <param name="account">The account that the reader assumes. Only other accounts are named.</param>
+    public string NameFor(string account) => Join(arn => ShortName(arn, account));
+
+    /// <summary>Whether the text is a short name of the caller, of the session, or of the user who assumed the role.</summary>
+    public bool IsNamed(string text, string account) =>
+        new[] { account, "" }
+            .SelectMany(known => new[] { NameFor(known), ShortName(Arn, known), ShortName(AssumedBy, known) })
+            .Contains(text, StringComparer.OrdinalIgnoreCase);
+
+    private static string ShortName(string arn, string account) =>
+        arn.Split(':') is ["arn", _, _, _, var owner, ..] && owner != account ? $"{LoggedCall.NameIn(arn)} of {owner}" : LoggedCall.NameIn(arn);
+
+    private string Join(Func<string, string> name) => AssumedBy is "" ? name(Arn) : $"{name(AssumedBy)} as {name(Arn)}";
+}

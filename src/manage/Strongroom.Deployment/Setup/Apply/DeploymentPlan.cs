@@ -1,0 +1,231 @@
+using System.Net;
+using System.Text.Json;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Clusters.Usage;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Hsms.Pool;
+using Strongroom.Deployment.Hsms.Removing;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Setup.Apply;
+
+/// <summary>Finds the steps that make a deployment match its file, in the order in which they are executed.</summary>
+/// <param name="folder">The file's folder. Relative paths in the file start there.</param>
+/// <param name="credentials">Names and passwords of the admins who approve changes of the cluster's HSMs. Not needed if
+/// the cluster's setting auto-join is on.</param>
+public sealed class DeploymentPlan(
+    Layout layout,
+    IHsmCommands commands,
+    IProgress<ProgressReport> progress,
+    TimeProvider time,
+    string folder,
+    IReadOnlyCollection<WireAdminWord> credentials
+)
+{
+    private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
+
+    /// <exception cref="RefusalException">The file asks for something that is not possible.</exception>
+    public async Task<IReadOnlyList<PlannedStep>> ReadAsync(WantedDeployment wanted, CancellationToken cancel) =>
+        Of(
+            wanted,
+            (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.Where(hsm => hsm.State == HsmRunState.Blank).Select(hsm => hsm.Hsm).ToHashSet()
+        );
+
+    private PlannedStep[] Of(WantedDeployment wanted, HashSet<string> blank) =>
+        [
+            .. wanted.Endpoint is null ? [] : Endpoint(wanted.Endpoint),
+            .. wanted.Regions.OrderBy(region => region.Key, StringComparer.Ordinal).SelectMany(region => Region(region.Key, region.Value)),
+            .. wanted.Hosts.SelectMany(Host),
+            .. wanted.Prices is null ? [] : Prices(wanted.Prices),
+            .. wanted.Cluster is null ? [] : Cluster(wanted.Cluster, blank),
+        ];
+
+    private IEnumerable<PlannedStep> Endpoint(WantedEndpoint wanted)
+    {
+        var files = new EndpointFiles(layout);
+        var made = files.Read();
+        if (made is not null && made.Region == wanted.Region && made.Port == wanted.Port && (wanted.Address is null || wanted.Address == made.Address))
+        {
+            yield break;
+        }
+
+        var address = wanted.Address is null ? null : Address(wanted.Address);
+        var formerPlace = made is null ? "" : $" no longer at {made.Url}, region {made.Region}, but";
+        yield return new PlannedStep(
+            $"serve AWS's clients{formerPlace} at {wanted.Address ?? "a loopback address"}, port {wanted.Port}, region {wanted.Region}",
+            async cancel =>
+            {
+                files.Delete();
+                new EndpointSetup(layout, time).Run(address, wanted.Port, wanted.Region, names: made?.Names);
+                await new SupervisorControl(layout, time).StartAsync(cancel);
+            }
+        );
+    }
+
+    private IEnumerable<PlannedStep> Region(string region, WantedRegion wanted)
+    {
+        var record = RegionRecord
+            .Parse(region, wanted.Store, wanted.S3Endpoint, wanted.S3Region, wanted.S3Credentials, folder)
+            .WithS3Options(wanted.S3Ca is null ? null : Path.GetFullPath(wanted.S3Ca, folder), wanted.S3Encryption, wanted.S3KmsKey);
+        if (new RegionFiles(layout).Read(region) is not { } present || present with { IsMarked = record.IsMarked } != record)
+        {
+            yield return new PlannedStep($"keep the backups of {region} in {record.Store}", cancel =>
+                new RegionStoreChange(layout).RunAsync(region, record, Path.GetFullPath(wanted.Key, folder), cancel)
+            );
+        }
+    }
+
+    private IEnumerable<PlannedStep> Host(WantedHost wanted)
+    {
+        var host = new PoolHost(
+            Address(wanted.Address).ToString(),
+            wanted.Zone,
+            wanted.Reach,
+            wanted.Directory,
+            wanted.EtcdCa,
+            wanted.EtcdCert,
+            wanted.EtcdKey
+        );
+        if (new PoolHosts(layout, time).Read().Hosts.FirstOrDefault(known => known.Address == host.Address) is not { } known || !known.IsSame(host))
+        {
+            yield return new PlannedStep($"make HSMs in zone {host.Zone} on {host.Address}, reached by {string.Join(' ', host.Reach)}", cancel =>
+                new PoolHosts(layout, time).AddAsync(host, cancel)
+            );
+        }
+    }
+
+    private IEnumerable<PlannedStep> Prices(PriceList wanted)
+    {
+        var file = PriceList.FileOf(layout);
+        if (!File.Exists(file) || PriceList.Read(file) != wanted)
+        {
+            yield return new PlannedStep($"take the prices, in {wanted.Currency}", _ =>
+            {
+                PrivateFile.Write(file, JsonSerializer.Serialize(wanted, PriceJson.Default.PriceList) + "\n");
+                return Task.CompletedTask;
+            });
+        }
+    }
+
+    private IEnumerable<PlannedStep> Cluster(WantedCluster wanted, HashSet<string> blank)
+    {
+        if (wanted.Hsms is not { Length: >= 1 and <= ClusterLimits.MaxHsms })
+        {
+            throw new RefusalException($"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs.");
+        }
+
+        if (wanted.Hsms.FirstOrDefault(hsm => hsm.RootOfTrust is not (null or "file" or "passphrase")) is { } odd)
+        {
+            throw new RefusalException(
+                $"'{odd.RootOfTrust}' can't be chosen here. Write file or passphrase, or leave it out to use the root of trust of the cluster's other HSMs."
+            );
+        }
+
+        foreach (var address in wanted.Hsms.Select(hsm => hsm.Address).OfType<string>())
+        {
+            Address(address);
+        }
+
+        var clusters = new ClusterControl(layout);
+        if (wanted.Id is null && DeploymentFile.Read(layout).Clusters.Length == 0)
+        {
+            var first = wanted.Hsms[0];
+            yield return new PlannedStep($"make a cluster, {wanted.Mode}, with an HSM in zone {first.Zone}", cancel =>
+                CreateClusterAsync(wanted.Mode, first, cancel)
+            );
+            foreach (var hsm in wanted.Hsms[1..])
+            {
+                yield return new PlannedStep($"add an HSM in zone {hsm.Zone}, once the cluster is active", _ =>
+                    throw new RefusalException("The cluster is new, and only you can claim it.", "Follow the steps above, then repeat this command.")
+                );
+            }
+
+            yield break;
+        }
+
+        var cluster = clusters.Find(wanted.Id);
+        var there = clusters.Hsms(cluster).ToList();
+        var own = clusters.RootOfTrust(cluster);
+        var missing = new List<WantedHsm>();
+        foreach (var hsm in wanted.Hsms.OrderBy(hsm => hsm.Address is null))
+        {
+            var found = there.Find(known => known.Zone == hsm.Zone && (hsm.Address is null || hsm.Address == known.Address));
+            if (found is null || blank.Contains(found.Hsm))
+            {
+                missing.Add(hsm);
+            }
+
+            there.Remove(found!);
+        }
+
+        // A new HSM that has not joined the cluster yet continues to join if the file describes it. Otherwise it is deleted.
+        foreach (var hsm in there.Where(hsm => blank.Contains(hsm.Hsm)))
+        {
+            yield return new PlannedStep($"delete {hsm.Hsm} in zone {hsm.Zone}, which never joined {cluster.Cluster}", cancel =>
+                new HsmMembership(layout, time).ForgetAsync(cluster, hsm.Hsm, cancel)
+            );
+        }
+
+        foreach (var hsm in missing)
+        {
+            var atAddress = hsm.Address is null ? "" : $" at {hsm.Address}";
+            var rootWarning =
+                hsm.RootOfTrust is { } chosen && chosen != own ? $", with the root of trust {chosen}, though the cluster's other HSMs have {own}" : "";
+            yield return new PlannedStep($"add an HSM in zone {hsm.Zone}{atAddress} to {cluster.Cluster}{rootWarning}", cancel =>
+                AddAsync(cluster, hsm, cancel)
+            );
+        }
+
+        foreach (var hsm in there.Where(hsm => !blank.Contains(hsm.Hsm)))
+        {
+            yield return new PlannedStep(
+                $"destroy the keys of {hsm.Hsm} in zone {hsm.Zone} and take it out of {cluster.Cluster}; the others keep everything",
+                cancel => new HsmMembership(layout, time).RemoveAsync(cluster, hsm, [.. credentials], cancel)
+            );
+        }
+    }
+
+    private async Task CreateClusterAsync(string mode, WantedHsm wanted, CancellationToken cancel)
+    {
+        layout.Create();
+        DevelopmentCeremony.CreateMissingRoots(layout, progress, time);
+        var cluster = ClusterControl.New(mode, time);
+        var again = OwnCommand.In(layout, "cluster create", "--cluster", cluster.Cluster);
+        await _provisioner.PrepareFirstAsync(cluster, New(wanted, layout.Ceremony), default, again, cancel);
+        var created = await new ClusterControl(layout).CreateClusterAsync(cluster, cancel);
+        progress.Line($"Activation code of {created.Cluster}, shown this once: {created.ActivationCode}");
+        progress.Line("Next, have your CA sign the cluster's request:");
+        progress.Command(OwnCommand.In(layout, "cluster csr", "--cluster", created.Cluster, "--out", "cluster.csr"));
+    }
+
+    private async Task AddAsync(DeployedCluster cluster, WantedHsm wanted, CancellationToken cancel)
+    {
+        var ceremony = new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Ceremony).FirstOrDefault(one => one is not null) ?? layout.Ceremony;
+        if (new CeremonyRoots(ceremony).AreEncrypted)
+        {
+            throw new RefusalException(
+                $"The identity CAs in {ceremony} have a passphrase, which this command does not ask for.",
+                OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster, "--zone", wanted.Zone, "--ceremony", ceremony, "--as", "admin")
+            );
+        }
+
+        var again = OwnCommand.In(layout, "hsm add", "--cluster", cluster.Cluster);
+        await _provisioner.AddAsync(cluster, New(wanted, ceremony), default, [.. credentials], again, cancel);
+    }
+
+    private static NewHsm New(WantedHsm wanted, string ceremony) =>
+        new(wanted.RootOfTrust, wanted.Zone, ceremony, wanted.Address is null ? null : Address(wanted.Address));
+
+    private static IPAddress Address(string text) =>
+        IPAddress.TryParse(text, out var address) ? address : throw new RefusalException($"'{text}' is not an IP address.");
+}

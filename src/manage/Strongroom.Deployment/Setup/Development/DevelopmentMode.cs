@@ -1,0 +1,44 @@
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Setup.Development;
+
+/// <summary>
+/// Keeps the deployments of <c>strongroom dev</c> apart from all others. The mode is part of each cluster's id, to which its records, certificates
+/// and backups are bound. So editing a file can't change the mode of a cluster.
+/// </summary>
+public static class DevelopmentMode
+{
+    public const string Warning = "DEVELOPMENT MODE: every unknown access key is the admin. Use it only for tests.";
+
+    public static bool IsOn(Layout layout) => DeploymentFile.Read(layout).Clusters is [var first, ..] ? IsOf(first.Cluster) : DevelopmentRecord.Exists(layout);
+
+    public static bool IsOf(string cluster) => DevelopmentCluster.HasId(cluster);
+
+    public static string NewClusterId(Layout layout) =>
+        IsOn(layout) ? (DevelopmentCluster.Prefix + ResourceName.Draw())[..DevelopmentCluster.IdLength] : ClusterId.New().Value;
+
+    /// <summary>For commands that would run such a deployment in another way, or make it look secure.</summary>
+    public static void Refuse(Layout layout)
+    {
+        if (IsOn(layout))
+        {
+            throw new RefusalException(
+                $"{layout.Root} is in development mode, and can't become another kind of deployment.",
+                $"Choose another --dir. To start this one, run: {OwnCommand.Program} dev --dir {ShellWord.Quote(layout.Root)}"
+            );
+        }
+    }
+
+    /// <summary>Keeps a backup or a new HSM from moving a cluster between the modes.</summary>
+    public static void RequireSame(Layout layout, string cluster)
+    {
+        if (IsOn(layout) != IsOf(cluster))
+        {
+            throw new DeploymentException(
+                IsOf(cluster)
+                    ? $"{cluster} was made in development mode, so {layout.Root} can't have it. Create a new cluster."
+                    : $"{layout.Root} is in development mode, so it takes only clusters that its own CloudHSM API has created. Choose another --dir."
+            );
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Deleting;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Setup;
+
+/// <summary>
+/// Creates the cluster of <c>init</c> or <c>quickstart</c>, and stores its activation code. The HSM returns the code only once, so a command that is killed
+/// in between leaves a cluster that nobody can activate. The caller must have the deployment's turn (<see cref="HsmChanges"/>).
+/// </summary>
+public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly ClusterControl _clusters = new(layout);
+    private readonly ActivationCode _code = new(layout);
+
+    // Contains the cluster's id until the code is stored. A cluster of `cluster create` has no stored code either, but its user has seen the code.
+    private string Marker => Path.Combine(layout.Customer, "unfinished-cluster");
+
+    /// <summary>Creates the cluster on its first HSM, which must be running, blank and certified.</summary>
+    public Task CreateAsync(DeployedCluster cluster) =>
+        Uninterrupted.RunAsync(async () =>
+        {
+            if (_code.IsKept)
+            {
+                _code.Delete(); // of a cluster that was deleted before its activation
+            }
+
+            PrivateFile.Write(Marker, cluster.Cluster);
+            _code.Keep((await _clusters.CreateClusterAsync(cluster, CancellationToken.None)).ActivationCode);
+            File.Delete(Marker);
+        });
+
+    /// <summary>Deletes the cluster and its HSM if <see cref="CreateAsync"/> began but did not store the code. Such a cluster has no users or keys.</summary>
+    /// <param name="cluster">The cluster that the command continues with.</param>
+    /// <param name="state">The state of its first HSM. An HSM that is still creating the cluster is blank.</param>
+    /// <returns>Whether the cluster was deleted.</returns>
+    public async Task<bool> DeleteIfUnfinishedAsync(DeployedCluster cluster, HsmRunState state, CancellationToken cancel)
+    {
+        if (!File.Exists(Marker) || await File.ReadAllTextAsync(Marker, cancel) != cluster.Cluster)
+        {
+            return false;
+        }
+
+        if (_code.IsKept)
+        {
+            File.Delete(Marker);
+            return false;
+        }
+
+        // An initialized HSM also reports "uninitialized" until it listens, so the certificates are checked too. That request waits for a running creation.
+        if (
+            state is not (HsmRunState.Blank or HsmRunState.Uninitialized)
+            || DeploymentFile.Read(layout) is not { Clusters.Length: 1, Hsms.Length: 1 }
+            || (await _clusters.GetCertificatesAsync(cluster, cancel)) is not { ClusterCertificate: "", TrustAnchor: "" }
+        )
+        {
+            return false;
+        }
+
+        progress.Note(
+            $"An earlier run ended while it created {cluster.Cluster}. That cluster has no users or keys, so a new cluster with a new HSM replaces it."
+        );
+        await new ClusterDeletion(layout, time).RunAsync(cluster, cancel);
+        File.Delete(Marker);
+        return true;
+    }
+}

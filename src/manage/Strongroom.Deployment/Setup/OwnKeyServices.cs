@@ -1,0 +1,31 @@
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Joining;
+using Strongroom.Deployment.Servers.Endpoint;
+
+namespace Strongroom.Deployment.Setup;
+
+/// <summary>Recognizes the deployment's own KMS and tokens. They serve only while an HSM is unsealed, so they can't be a root of trust.</summary>
+public static class OwnKeyServices
+{
+    /// <param name="serial">The serial number of a token of Strongroom's PKCS#11 library.</param>
+    public static bool HasToken(Layout layout, string serial) => DeploymentFile.Read(layout).Clusters.Any(cluster => cluster.Cluster == $"cluster-{serial}");
+
+    /// <summary>The access key identifies the KMS also behind a load balancer. A machine that is joining has no access keys yet, so it compares hosts.</summary>
+    public static bool HasKms(Layout layout, Uri endpoint, string accessKeyId)
+    {
+        if (new EndpointFiles(layout) is { Exist: true } files)
+        {
+            return files.Identities.Read().Record.Users.SelectMany(user => user.Keys).Any(key => key.Id == accessKeyId);
+        }
+
+        return DeploymentFile
+            .Read(layout)
+            .Clusters.Select(cluster => MachineJoin.OfferFileOf(new MemberFiles(layout, cluster.Id)))
+            .Where(File.Exists)
+            .Select(file => SavedJson.Read(file, JoinJson.Default.JoinOffer)!)
+            .Any(offer =>
+                offer.Endpoint?.AllNames.Contains(endpoint.IdnHost, StringComparer.OrdinalIgnoreCase) == true
+                || (offer.Endpoint?.Port == endpoint.Port && offer.Machines.Any(machine => machine.Address == endpoint.IdnHost))
+            );
+    }
+}
